@@ -80,7 +80,7 @@ class Site:
         out = {}
         for line in run("scontrol -o show node", c=self.c).out.splitlines():
             f = fields(line)
-            out[f["NodeName"]] = {k: re.sub(r"[*~#+]|\+PLANNED", "", f.get(k, "")) for k in NODE}
+            out[f["NodeName"]] = {k: re.sub(r"\+PLANNED|[*~#+]", "", f.get(k, "")) for k in NODE}
         return out
 
     def rest(self):

@@ -102,8 +102,9 @@ if OURS:
         "-p s --gres=gpu:a100:1,gpu:v100:2 --cpus-per-gpu=2 -n3": "q1:0-5:600:a100:1(0),v100:2(2-3)",
         "-p e --gpus=a100:1,v100:1": "q1:0-3:6000:a100:1(0),v100:1(2)",
         "-p e --gres=gpu:a100:1,gpu:v100:2 -N2": "q[1-2]:0-5:6000:a100:1(0),v100:2(2-3)",
-        "-p e --gpus-per-task=a100:1,v100:1 -n2": "q1:0-7:6000:a100:2(0-1),v100:2(2-3)",
     }))
+    if REL != "24.11":      # its sbatch sends the first type alone
+        ROWS[-1][1]["-p e --gpus-per-task=a100:1,v100:1 -n2"] = "q1:0-7:6000:a100:2(0-1),v100:2(2-3)"
 # Reads requests, says what each got, and gives it back.
 LOOP = r"""
 idle() { for i in $(seq 600); do [ "$(squeue -h -o %i | wc -l)" = "$1" ] && return; sleep 0.03; done; }

@@ -18,7 +18,7 @@ from sltest import REL, STOCK, TOP, main, same  # noqa: E402
 def twin() -> None:
     seed = os.environ.get("SLUICE_SEED", time.strftime("%Y%m%d"))
     said = subprocess.run([f"{TOP}/compat-tests/twin", f"--release={REL}", f"--beside={REL if STOCK else 'ours'}",
-                           f"--seed={seed}", f"--count={os.environ.get('SLUICE_COUNT', '300')}"],
+                           "--jobs=6", f"--seed={seed}", f"--count={os.environ.get('SLUICE_COUNT', '300')}"],
                           capture_output=True, text=True)
     same(said.returncode, 0, f"nothing differs that is not in twin.d/known.py, seed {seed}", said.stdout, said.stderr)
 

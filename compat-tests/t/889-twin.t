@@ -12,8 +12,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
 from sltest import REL, STOCK, TOP, like, main, same  # noqa: E402
 
 # own
-# takes 50
-# limit 420
+# takes 150
+# limit 900
 
 
 MENDED = f"{TOP}/compat-tests/twin.d/mended"
@@ -21,7 +21,8 @@ MENDED = f"{TOP}/compat-tests/twin.d/mended"
 
 def twin() -> None:
     said = subprocess.run([f"{TOP}/compat-tests/twin", f"--release={REL}", f"--beside={REL if STOCK else 'ours'}",
-                           f"--play={MENDED}", "--area=depend,arrays", "--seed=1", "--count=15", "--seconds=20"], capture_output=True, text=True)
+                           *([f"--play={MENDED}", "--jobs=3"] if REL == "26.05" else []),      # they are of that release
+                           "--area=depend,arrays", "--seed=1", "--count=15", "--seconds=20"], capture_output=True, text=True)
     same(said.returncode, 0, "nothing differs that is not in twin.d/known.py", said.stdout, said.stderr)
     like(said.stdout, r"arrays: 15 commands", "all commands were typed")
 

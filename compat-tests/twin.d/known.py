@@ -6,7 +6,7 @@ commands about that job, or about none.  Nothing stands here that a user would c
 import re
 from typing import NamedTuple
 
-from sight import PLANNED, Seen, node_names
+from sight import PLANNED, SCHEDULER, Seen, node_names
 
 Differences = dict[tuple[str, str], tuple[str, str]]    # (object, field): stock's value, ours
 
@@ -19,6 +19,7 @@ class Known(NamedTuple):
     stock: str
     ours: str
     reason: str
+    job: str = ""           # the state that the job has on stock; "BEHIND": it waits, and another one does
 
 
 class Idle(NamedTuple):
@@ -50,8 +51,8 @@ class Apart(NamedTuple):
 
 
 class Better(NamedTuple):
-    """A command that stock refuses in these words and ours carries out.  It is taken back there, and what follows
-    is compared."""
+    """A command that stock refuses in these words and ours carries out.  It is taken back there, or the job is
+    cancelled on both sides (back is its name), and what follows is compared."""
     releases: str
     typed: str
     stock: str
@@ -68,7 +69,38 @@ WAITS = r"Resources|Priority|PartitionNodeLimit|PartitionTimeLimit|ReqNodeNotAva
 PARTS = r"sbatch.* -p \w+,|(?i:partition=\w+,)"
 REFUSED = r"PartitionConfig|PartitionDown|PartitionInactive|AccountNotAllowed|uid_\S+|Job's_QOS\S+|QOSMaxWall\w+|PartitionNodeLimit|PartitionTimeLimit"
 SEVERAL = r"sbatch.* -p \w+,.* : | : .* -p \w+,"
+KEPT = r"Nodes_required_for_job\S*|ReqNodeNotAvail,_May_be_reserved_for_other_job"
+TURN = "its nodes are kept for others: stock has the words of whichever of its schedulers found that first, and keeps them"
+TWO = "it waits for two things: stock goes on telling the one that it found first"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, ANY, r"^job \S+ Reason$", f"Resources|Priority|None|{KEPT}", KEPT, TURN, "BEHIND"),
+    Known(ANY, ANY, r"^job \S+ Reason$", KEPT, "Resources|Priority", TURN, "BEHIND"),
+    Known(ANY, r"srun .*-c\d", "^command err$", r"srun: Cancelled pending job step.*", r".*More processors requested than permitted.*",
+          "a task wants more CPUs than the job has on any node: on stock the step waits for ever"),
+    Known("24.11|26.05", r"nodename=.* state=(drain|fail)", r"^job \S+ Reason$", r"ReqNodeNotAvail,_UnavailableNodes:\S+", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
+          "ours also names the nodes that are drained, as 22.05"),
+    Known(ANY, r"TRES\w*=node=", r"^job \S+ Reason$", "Resources|Priority", r"(QOS|Assoc)\w+Node\w*Limit",
+          "its GPUs need more nodes than it may have: stock finds that out only now and then"),
+    Known(ANY, r"modify account .*TRES", "^command out$", r"C = \w+ A = \w+ of \w+\n[^\n]*", r".* U = .*",
+          "a limit of resources is set to what it was: stock names the users below for other limits only"),
+    Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command err$", "", r"j\d+_\S+: Job is no longer pending execution",
+          "stock has forgotten the text when it comes to the tasks that run"),
+    Known(ANY, r"--time-min", r"^job \S+ Reason$", "None", WAITS, "only its backfill looks at a job that wants more time than "
+          "the partition gives, and tells no reason", "PENDING"),
+    Known(ANY, r"(?i)partitionname=", r"^job \S+ Reason$", r"JobArrayTaskLimit|(QOS|Assoc)\w+", REFUSED, TWO),
+    Known(ANY, r"sbatch.* -p \w+,.* -a ", r"^job \S+ Reason$", "None", WAITS,
+          "of an array in several partitions stock takes the reason back that it has just found", "PENDING"),
+    Known(ANY, "-p learn", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", "", r"\S+",
+          "stock shows what comes with GPUs by default only when it has looked for nodes", "PENDING|CANCELLED"),
+    Known(ANY, "-p learn", r"^job \S+ MinMemoryNode$", "0", "", "the same", "PENDING|CANCELLED"),
+    Known(ANY, "requeue", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that had ended shows what it had until it runs again",
+          "PENDING|SPECIAL_EXIT|CANCELLED"),
+    Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "00:59:00", "01:00:00", "stock's backfill takes a minute from such a job, "
+          "its other scheduler does not"),
+    Known(ANY, r"(?i)dependency=\w", r"^sacct ", r"\S+\|\S+\|PENDING\|.*", "",
+          "stock does not tell the accounts that a job which now waits for another is no longer eligible"),
+    Known(ANY, r"(?i)dependency=\w+:\{(j\d+)_", "^command err$", r"\S+: Job dependency problem", r"\S+: Circular job dependency\n.*",
+          "ours also refuses the other tasks, which would wait for one that waits for them"),
     Known(ANY, "scancel", r"^job \S+ ArrayTaskId$", "4294967294", ANY,
           "the tasks of an array that were all cancelled, but not by its id alone: stock forgets which they were"),
     Known(ANY, r"singleton.* -H |-H .*singleton| hold ", r"^job \S+ Dependency$", r"\(null\)", r"singleton\(unfulfilled\)",
@@ -156,8 +188,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, SEVERAL, r"^job \S+\+\d+ AllocTRES$", r"cpu=\d+,mem=\w+,node=\d+(,billing=\d+)?(,gres\S+)?",
           r"cpu=\d+,mem=\w+,node=\d+,billing=\d+(,gres\S+)?", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ (env SLURM_MEM_PER_CPU(_\w+)?|on \S+ Mem)$", r"\d+", r"\d+", LAST),
+    Known(ANY, r"in \{j\d+\+\d\}", "^command out$", r".* mem=:(200|250|500) .*", r".* mem=:(200|250|500) .*", LAST),
     Known(ANY, SEVERAL, r"^node \S+ AllocMem$", r"\d+", r"\d+", LAST),
-    Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"cpu=\d+,mem=\w+", r"cpu=\d+,mem=\w+", LAST),
+    Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"cpu=\d+,mem=\S+", r"cpu=\d+,mem=\S+", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d+$", r"\w+(,\w+)+", r"\w+",
           "stock names all partitions that were asked for, not the one where it runs"),
     Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|CANCELLED[^|]*)\|.*",
@@ -165,6 +198,7 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^job \S+ Licenses$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf"),
     Idle(r"^job \S+ JOB_GRES$|^job \S+ on \S+ GRES$", r",?gpu:\w+:0(\(IDX:(N/A)?\))?(?!\w)",
          "stock also names the types of GPU of which a job has none"),
     Idle(r"^job \S+\+\d+ AllocTRES$", r",billing=\d+", UNBILLED),
@@ -181,9 +215,17 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
 )
 ORDER: tuple[Order, ...] = (
-    Order(r"^job \S+ Partition$", "stock sorts a job's partitions when it finds room for it"),
+    Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*a100:\d,(gpu:)?v100)(?=.*(-p learn|--cpus-per-gpu|--ntasks-per-gpu))",
+           "Requested node configuration is not available", r"\1", "stock wants the CPUs of the GPUs of both types, and offers those of one"),
+    Better(ANY, r"update jobid=\{(j\d+)\S* NumNodes=", "no longer pending", r"\1",
+           "stock does not shrink a job with --ntasks-per-node, since the number of its tasks would change"),
+    Better(ANY, r"sbatch -J (\w+) .*-d \w+:\{j\d+\}_\d", "Job dependency problem", r"\1",
+           "stock has forgotten which tasks a cancelled array had; ours lets the job wait, and says that it is for ever"),
+    Better("26.05", r"sbatch -J (\w+) -p \w+,", "Task count specification invalid", r"\1",
+           "where the first of several partitions is closed to the user, stock wants a task for each of 4294967295 nodes"),
     Better(ANY, r"sbatch -J (\w+) .*(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))",
            "Requested node configuration is not available", r"root# scancel -n \1", "the same as below: tasks on the first node alone"),
     Better("24.11|26.05", r"create reservationname=(\w+) (?!.*partitionname=).*(corecnt|tres)=", "Requested nodes are busy",
@@ -212,7 +254,19 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r" -a \S+%\d", "NodeList", ".+", ".+", "where its throttle lets a task begin because others go, stock does so at once: "
           "whether their nodes are clean by then is a matter of time", "^end|requeue|scancel"),
     Apart(ANY, "sbatch", r"NodeList|on \w+ CPUs", ".+", ".+", "who waited for a limit or another job starts at once when that ends, on stock "
-          "when its nodes are clean: these then have more room", "^end |scancel|requeue", r"(QOS|Assoc)\w+Limit|Dependency"),
+          "when its nodes are clean: these then have more room", "^end |scancel|requeue", r"(QOS|Assoc)\w+|Dependency|Licenses"),
+    Apart(ANY, r"(?=.* -p \w+,).*--time-min", "Partition", r"\w+", r"\w+", "stock's backfill takes the first partition, with "
+          "less time; its other scheduler, as ours, one that gives all: which of them comes first is chance"),
+    Apart("26.05", r"(?=.* -n\d).*--ntasks-per-node=", "NumCPUs", r"\d+", r"\d+",
+          "it gives the last node CPUs for as many tasks as the others, though fewer are left; earlier releases and ours count"),
+    Apart(ANY, r"(?=.* -c\d)(?!.* -n\d).*--mincpus=", "NumCPUs", r"\d+", r"\d+",
+          "stock gives fewer CPUs than --mincpus where these are no whole number of tasks"),
+    Apart(ANY, r"(?=.* -O )(?=.*( -c\d|--cpus-per-gpu))", "JobState", "PENDING", "RUNNING|",
+          "with -O and several CPUs a task stock neither starts such a job nor refuses it"),
+    Apart(ANY, r"--reservation=\w+,", "Partition", r"\w+", r"\w+",
+          "in a reservation without a partition stock takes that of the reservation which it has looked at before"),
+    Apart("22.05", r"--mem-per-cpu.* -N[2-9]| -N[2-9].*--mem-per-cpu", "NodeList", ".+", ".+",
+          "nodes that are too small for their part of the tasks are left out all at once there, later one by one"),
     Apart(ANY, "sbatch", r"QOS|TresPer\w+", ANY, ANY, "stock changes one record, and has forgotten the text when it comes to the other "
           "components or tasks", r"jobid=\{j\d+\} (QOS|Gres|TresPer\w+)="),
     Apart(ANY, r"(?=.* : ).* -p \w+,", "JobState", "PENDING", "RUNNING",
@@ -227,7 +281,8 @@ def kept(seen: Seen, job: str) -> set[str]:
         parts = seen.get((name, "Partition"), "").split(",")
         return (max(int(seen.get((f"partition {p}", "PriorityTier"), "1")) for p in parts),
                 int(seen.get((name, "Priority"), "0")))
-    return {node for (name, field), nodes in seen.items() if field == PLANNED and name != job and
+    several = "," in seen.get((job, "Partition"), "")       # planned in one, it is in its own way in the others
+    return {node for (name, field), nodes in seen.items() if field == PLANNED and (name != job or several) and
             rank(name) >= rank(job) for node in node_names(nodes)}
 
 
@@ -237,6 +292,13 @@ def passes(seen: Seen, found: Differences, job: str) -> bool:
     stock, ours = found.get((job, "NodeList"), ("", ""))
     whole = job if (job, "JobState") in seen else job.split("_")[0]     # a task that began here alone
     return bool((node_names(ours) - node_names(stock)) & kept(seen, whole))
+
+
+def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:
+    """Stock's backfill has started it, and has left out the nodes that it had just planned for others, or for this
+    job in another of its partitions."""
+    return seen.get((job, SCHEDULER)) == "Backfill" and (any(re.search(PARTS, line) for line in lines) or
+                                                        any(field == PLANNED for _, field in seen))
 
 
 def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
@@ -256,6 +318,12 @@ def taken_back(release: str, line: str, stock: str) -> str:
     return ""
 
 
+def first_of_parts(typed: list[str], stock: str, ours: str) -> bool:
+    """Of an update of a heterogeneous job stock tells only how its last component took it; ours that one refused."""
+    job = re.search(r"scontrol update jobid=\{(j\d+)\} ", typed[-1])
+    return bool(job and not stock and ours and any(f" -J {job[1]} " in line and " : " in line for line in typed))
+
+
 def about(typed: list[str], name: str) -> list[str]:
     """The commands that may have made an object what it is: those about other jobs did not."""
     match = re.match(r"(?:job|step|sacct) (j\d+)", name)
@@ -273,29 +341,37 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if (key[1] == "JobState" and waits and ours == "RUNNING" or key[1] == "NodeList" and stock and ours) and \
             passes(seen, found, key[0]):
         return True
-    if key[1] == "NodeList" and stock and ours and re.match(r"end |.*(scancel|requeue)", typed[-1]) and \
-            cleaned(before, seen, stock, ours):
-        return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [line for line in typed if f" -J {job} " in line]
+    if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or cleaned(before, seen, stock, ours) and
+                                                   re.match(r"end |.*(scancel|requeue)", typed[-1])):
+        return True
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)
 
 
-def reason(release: str, typed: list[str], key: tuple[str, str], values: tuple[str, str]) -> str:
-    """Why these two values may differ; empty: they may not."""
+def state_of(seen: Seen, job: str) -> str:
+    """Its state, and BEHIND where others wait for nodes as well."""
+    others = any(field == "Reason" and name != job and re.fullmatch(WAITS, why) for (name, field), why in seen.items())
+    state = seen.get((job, "JobState"), "")
+    return state + " BEHIND" * (state == "PENDING" and others)
+
+
+def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> str:
+    """Why these two values may differ; empty: they may not.  seen: what stock shows."""
     for idle in IDLE:
         if re.search(idle.where, " ".join(key)) and re.search(idle.releases, release) and \
                 (not idle.typed or any(re.search(idle.typed, line) for line in about(typed, key[0]))) and \
                 len({re.sub(idle.words, "", v).strip(",") for v in values}) == 1:
             return idle.reason
     for order in ORDER:
-        if re.search(order.where, " ".join(key)) and sorted(values[0].split(",")) == sorted(values[1].split(",")):
+        if re.search(order.where, " ".join(key)) and sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason
     for row in TABLE:
         if re.search(row.where, " ".join(key)) and re.search(row.releases, release) and \
                 re.fullmatch(row.stock, values[0], re.S) and re.fullmatch(row.ours, values[1], re.S) and \
+                (not row.job or re.search(row.job, state_of(seen, key[0]))) and \
                 any(re.search(row.typed, line) for line in (typed[-1:] if key[0] == "command" else about(typed, key[0]))):
             return row.reason
     return ""

@@ -26,7 +26,7 @@ CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete)|^set |^re
 
 def either(a: sight.Seen, b: sight.Seen) -> Differences:
     """What is not the same in both."""
-    return {k: (a.get(k, ""), b.get(k, "")) for k in a.keys() | b.keys() if a.get(k, "") != b.get(k, "") and k[1] != sight.PLANNED}
+    return {k: (a.get(k, ""), b.get(k, "")) for k in a.keys() | b.keys() if a.get(k, "") != b.get(k, "") and k[1][:1] != "~"}
 
 
 def whole(name: str) -> str:
@@ -45,6 +45,7 @@ class Pair:
         self.muted: set[tuple[str, str]] = set()        # told already; (object, "*"): all of it
         self.typed: list[str] = []                      # since the clusters were empty
         self.before: sight.Seen = {}                    # what stock showed when the last line was typed
+        self.seen: sight.Seen = {}                      # and at the last look
         self.changed = self.limited = False
         self.first = [{k: h.meta[k] for k in ("conf", "part_lines", "node_lines")} for h in self.halves]
         self.first = [{k: dict(v) if isinstance(v, dict) else v for k, v in m.items()} for m in self.first]
@@ -72,6 +73,7 @@ class Pair:
         last: Differences = {}
         while True:
             stock, ours = self.both(Half.look)
+            self.seen = stock
             found, now = self.unknown(either(stock, ours)), time.monotonic()
             busy = sight.busy(stock) or sight.busy(ours)
             if not found and not busy and now - start >= least:
@@ -82,14 +84,14 @@ class Pair:
                 ("PENDING", "RUNNING") in found.values()
             if not busy and now - since > (MARKED if late else quiet) or now - start > MOST:
                 return stock, found if now - since > STEADY else {}
-            time.sleep(.15)
+            time.sleep(min(.15 + (now - start) / 4, .6))
 
     def unknown(self, found: Differences) -> Differences:
         """Without what was told already and what the table explains."""
         refused = {name for (name, field), said in found.items() if field == "JobState" and said in (("FAILED", ""), ("CANCELLED", ""))}
         return {k: v for k, v in found.items()
                 if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[0] not in refused and
-                not known.reason(self.release, self.typed, k, v)}
+                not known.reason(self.release, self.typed, self.seen, k, v)}
 
     def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
         """One line on both; returns what stock shows then, and all that differs."""
@@ -99,14 +101,21 @@ class Pair:
         said: list[Said] = self.both(lambda half: half.type(line))
         back = known.taken_back(self.release, line, said[0].err) if said[0].status and not said[1].status else ""
         if back:
-            self.halves[1].type(back)
+            self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
+            said = [Said(), Said()]
+        if known.first_of_parts(self.typed, said[0].err, said[1].err):
             said = [Said(), Said()]
         seen, found = self.settle(quiet, max(least, SOON if LATER.search(line) else 0))
         words = [{("command", field): half.sight.words(str(value)) for field, value in zip(Said._fields, answer)}
                  for half, answer in zip(self.halves, said)]
         found = self.unknown(either(*words)) | found
         return self.part(seen, found)
+
+    def give_up(self, job: str) -> None:
+        """A job is cancelled on both sides, and not looked at any more."""
+        self.both(lambda half: half.type(f"root# scancel -n {job}"))
+        self.muted |= {(f"{kind} {job}", "*") for kind in ("job", "step", "sacct")}
 
     def rest(self) -> tuple[sight.Seen, Differences]:
         """What still comes by itself when nothing more is typed."""

@@ -44,6 +44,8 @@ def made_of(lines: list[str]) -> frozenset[str]:
     """What commands are made of, without values: {"sbatch", "--gpus", "-N"}."""
     out = set()
     for line in lines:
+        if line.startswith("conf "):
+            continue
         if "scontrol" in line or "sacctmgr" in line or line.startswith("set"):
             out |= {re.sub(r"\{.*?\}|=\S*|\d+", "", w) for w in line.split()[1:]} - {""}
         else:

@@ -32,9 +32,10 @@ FIELD = re.compile(r"(?:^|\s+)([A-Za-z][\w/:.]*)=")
 PART = re.compile(r"\n\s*\n|\nscontrol: |^scontrol: |\n(?=LicenseName=)")
 OF_JOB = re.compile(r"^\s*JobId=(\d+)", re.M)
 ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
+OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d|\[?\d\d:\d\d:\d\d\.\d+\]?")
 FORGOTTEN = "4294967294"    # which tasks the rest of an array were, when stock has cancelled them
-PLANNED = "~planned"        # a field that begins with ~ is not compared
+PLANNED, SCHEDULER = "~planned", "~scheduler"       # a field that begins with ~ is not compared
 
 
 @functools.lru_cache(4096)
@@ -121,7 +122,7 @@ class Sight:
         if text in self.said:
             return self.said[text]
         some = TIME.sub("TIME", ID.sub(lambda m: self.bases.get(m[0]) or self.ids.get(m[0], "ID"),
-                                       text.replace(self.dir, "DIR")))
+                                       OF_STEPD.sub(r"\1", text).replace(self.dir, "DIR")))
         some = "\n".join(sorted(" ".join(line.split()) for line in some.splitlines()))
         if not ID.search(text) and len(text) < 200:
             self.said[text] = some
@@ -169,6 +170,7 @@ class Sight:
             if state == "PENDING":                  # backfill forgets its plan when it begins anew
                 self.planned[name] = job.get("SchedNodeList", [""])[0].replace("(null)", "") or self.planned.get(name, "")
                 seen[name, PLANNED] = self.planned[name]
+            seen[name, SCHEDULER] = job.get("Scheduler", [""])[0].rstrip(":*")
             for (node, field), had in shares(job).items():
                 seen[name, f"on {node} {field}"] = had
             for key, value in job.items():

@@ -7,7 +7,7 @@ import re
 
 from sight import ENDED, Seen
 from site_of_both import NAMES
-from words import GPU, GPU_PARTS, OPTIONS, PARTS, POOLS, STEP, STEP_GPU, TYPED, area_of
+from words import GPU, GPU_PARTS, GPU_SHAPE, OPTIONS, PARTS, POOLS, STEP, STEP_GPU, TYPED, area_of
 
 RUNNING_MAX = 9         # more jobs than that end before new ones come
 
@@ -22,6 +22,7 @@ class Stream:
 
     def __init__(self, seed: int, area: str) -> None:
         self.random, self.area, self.jobs = random.Random(f"{seed} {area}"), area_of(area), 0
+        self.shapes = area.endswith("shapes")
 
     def fill(self, text: str, seen: Seen, want: str = "") -> str:
         """A line of the pools with jobs, nodes and names in it; jobs in the wanted state are preferred."""
@@ -42,13 +43,13 @@ class Stream:
         for mark, pool in (("{N}", NAMES), ("{P}", ("main", "main", "gpu", "short", "shared")), ("{A}", ("phys", "chem")),
                            ("{Q}", ("small", "normal", "high")), ("{who}", ("alice$", "root#", "root#"))):
             text = text.replace(mark, draw.choice(pool))
-        return text
+        return re.sub(r"\{(\d+)-(\d+)\}", lambda m: str(draw.randint(int(m[1]), int(m[2]))), text)
 
     def sbatch(self, seen: Seen) -> str:
         """A submission."""
         draw, self.jobs = self.random, self.jobs + 1
         gpu = draw.random() < self.area.gpu
-        words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU)] if gpu else [])
+        words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
         for pool, chance in self.area.options.items():
             if draw.random() < chance:
                 words.append(draw.choice(OPTIONS[pool]))
@@ -72,9 +73,11 @@ class Stream:
         if kind == "step":
             job = draw.choice(running[-6:])
             words = [draw.choice(STEP)]
+            if self.shapes:
+                words = [w for w in ("-n{1-4}", "-N{1-2}", "-c{1-3}", "--exact", "--ntasks-per-node={1-2}") if draw.random() < .35]
             if seen.get((f"job {job}", "env SLURM_JOB_GPUS")) and draw.random() < .75:
                 words.append(draw.choice(STEP_GPU))
-            return f"in {{{job}}}: srun {' '.join(words)} ./task.sh"
+            return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
         want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if kind in ("update", "order", "cancel") else ""
         text = draw.choice(POOLS[kind])
         if "-s " in text and kind == "cancel":      # scancel asks stock for minutes to signal one that waits

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people type, by area.
 
-{J} and {K} stand for jobs, {J:name} for a job's name, {N} for a node, {P} a partition, {A} an account, {Q} a QOS."""
+{J} and {K} stand for jobs, {J:name} for a job's name, {N} for a node, {P} a partition, {A} an account, {Q} a QOS,
+{2-6} for a number between these."""
 from typing import NamedTuple
 
 
@@ -53,7 +54,15 @@ HET = rows("""
 : -n2\n: -p gpu -G1\n: -p shared -c2 --mem=1G\n: -n1 -t 10\n: -n2 : -c2\n: -N2\n: -n40\n: -p gpu --gres=gpu:2 -n2""")
 PARTS = ["", "", "", "", "", "-p short", "-p shared", "-p main,shared", "-p short,main"]
 GPU_PARTS = ["-p gpu"] * 7 + ["-p learn", "-p short", "-p shared", "-p gpu,short"]
-OPTIONS = {"cpu": CPU, "mem": MEM, "gpu": GPU, "gpumore": GPU_MORE, "time": TIME, "array": ARRAY, "depend": DEPEND,
+# Each option with any number, beside any other
+SHAPE = {"tasks": ["-n{1-12}"], "nodes": rows("-N{1-3} -N{1-3} -N1-{2-4} -N2-{3-4}"), "each": ["-c{1-5}"],
+         "per": rows("--ntasks-per-node={1-5} --ntasks-per-node={1-5} --ntasks-per-socket={1-3} --ntasks-per-core={1-2} --mincpus={2-9}"),
+         "how": rows("--exclusive --threads-per-core=1 --hint=nomultithread -O --distribution=cyclic --distribution=plane={2-3}"),
+         "memory": rows("--mem={1-9}G --mem-per-cpu={1-30}00M --mem=0")}
+GPU_SHAPE = rows("-G{1-7} -G{1-7} --gpus=a100:{1-5} --gres=gpu:{1-4} --gres=gpu:v100:{1-2} --gpus-per-node={1-4} "
+                 "--gpus-per-task={1-2} --gpus-per-task=a100:1")
+WITH_GPU = rows("--cpus-per-gpu={1-5} --cpus-per-gpu={1-5} --mem-per-gpu={1-12}G --ntasks-per-gpu={1-3}")
+OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gpumore": GPU_MORE, "time": TIME, "array": ARRAY, "depend": DEPEND,
            "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
@@ -165,6 +174,8 @@ def area(kinds: str, options: str, gpu: float = .1, **conf: str) -> Area:
 AREAS = {
     "jobs": area("sbatch=56 end=16 order=8 update=8 cancel=6 ask=6", "cpu=.8 mem=.4 time=.3 place=.4 when=.2"),
     "gpu": area("sbatch=62 end=18 step=8 update=4 cancel=3 ask=2", "cpu=.4 mem=.3 gpumore=.4 time=.2 place=.1", .92),
+    "shapes": area("sbatch=50 end=35 step=15", "tasks=.6 nodes=.4 each=.4 per=.5 how=.2 memory=.3", 0),
+    "gpushapes": area("sbatch=48 end=37 step=15", "tasks=.5 nodes=.4 each=.25 per=.25 how=.1 memory=.15 withgpu=.5", 1),
     "steps": area("sbatch=22 end=8 step=62 cancel=3 ask=3", "cpu=.6 mem=.3", .4),
     "limits": area("sbatch=52 end=14 limit=18 update=6 order=4 cancel=3 ask=3", "cpu=.7 mem=.3 time=.3 who=.6 license=.1"),
     "queue": area("sbatch=50 end=12 update=14 order=12 cancel=8 ask=5", "cpu=.7 mem=.3 time=.3 when=.5 who=.2"),

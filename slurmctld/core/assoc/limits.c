@@ -429,6 +429,8 @@ uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct p
 		return 0;
 	v = arena_zalloc(&mem, c->tres_count * sizeof(*v));
 	tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
+	if (v[TRES_CPU] < v[TRES_NODE] * j->pn_min_cpus && !(j->bitflags & JOB_NTASKS_SET))
+		v[TRES_CPU] = v[TRES_NODE] * j->pn_min_cpus;    /* --mincpus */
 	/* whole nodes are more than it may have asked for */
 	if (part_gives_whole_nodes(p, j) && v[TRES_CPU] < v[TRES_NODE] * p->least_cpus)
 		v[TRES_CPU] = v[TRES_NODE] * p->least_cpus;

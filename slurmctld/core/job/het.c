@@ -159,6 +159,7 @@ void het_end(struct core *c, struct job *j, uint32_t state, struct effects *out)
 			continue;
 		if (k != j) {
 			job_run(k)->exit_code = code;
+			job_run(k)->req_uid = j->run->req_uid;
 			job_reason(c, k, reason, desc);
 		}
 		job_end(c, k, state, out);
@@ -174,6 +175,7 @@ void het_pending_ended(struct core *c, struct job *j, uint32_t state, struct eff
 	for (struct job *k = l; k; k = k->ties->het_next)
 		if (k != j && job_is_pending(k)) {
 			job_run(k)->exit_code = j->run->exit_code;
+			job_run(k)->req_uid = j->run->req_uid;
 			job_reason(c, k, j->reason, job_str(j, JS_STATE_DESC));
 			job_end(c, k, state, out);
 		}

@@ -149,6 +149,9 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 	job_str_set(j, JS_NODES, nodes);
 	free(nodes);
 	job_tres_note(c, j);
+	nodes = mem_strdup(job_str(j, JS_TRES_ALLOC));  /* from now on it has asked for no more */
+	job_str_set(j, JS_TRES_REQ, nodes);
+	free(nodes);
 	job_run(j)->resize_time = record_new_time(c, j);
 	record_job_resized(c, j);
 	job_dirty(c, j);
@@ -226,6 +229,8 @@ enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct 
 		bitset_clear(gone, i);
 	job_shrink(c, j, gone, false, out);
 	bitset_free(gone);
+	if (j->cpus_per_task && j->num_tasks > j->alloc->total_cpus / j->cpus_per_task)
+		j->num_tasks = j->alloc->total_cpus / j->cpus_per_task;
 	effect_log(out, 3, "update_job: set nodes to %s for JobId=%u", job_str(j, JS_NODES), j->id);
 	return E_OK;
 }

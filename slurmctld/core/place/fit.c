@@ -927,7 +927,7 @@ static enum err fit_limits(struct core *c, struct requirements *r, const struct 
 	r->limit = powered_enough(c, nodes) ? WAIT_MAX_POWERED_NODES : 0;
 	if (r->limit)
 		return E_MAX_POWERED_NODES;
-	if (!c->accounts || !c->conf->accountingstorageenforce)
+	if (!c->accounts || !c->conf->accountingstorageenforce || c->placer->limits_aside)
 		return E_OK;
 	v = arena_zalloc(&c->placer->mem, c->tres_count * sizeof(*v));
 	if (licenses) {
@@ -970,6 +970,17 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 		return E_NODES_BUSY;
 	e = fit_sized(c, r, view, mem, out);
 	return e == E_OK && view == FIT_NOW ? fit_limits(c, r, out) : e;
+}
+
+bool fit_alone(struct core *c, const struct requirements *r)
+{
+	struct requirements alone = *r;
+	struct placement pl;
+
+	alone.closed = NULL;
+	alone.blocked_cores = NULL;
+	alone.blocked_gres = NULL;
+	return fit_request(c, &alone, FIT_EMPTY, &c->placer->mem, &pl) == E_OK;
 }
 
 void placement_copy(struct core *c, struct arena *mem, const struct placement *p,

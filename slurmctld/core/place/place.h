@@ -145,6 +145,7 @@ struct placer {
 	struct load *load;              /* per node: view FIT_LOAD */
 	struct load *extra;             /* per node: reserved for others (backfill) */
 	bool extra_counts;              /* ... and this question respects it */
+	bool limits_aside;              /* those of accounts and QOS do not count: it only asks when */
 	bool preferred_only;            /* FIT_NOW: nodes with the features of --prefer or none */
 	const struct bitset *blocked;   /* nodes of partitions closed in this pass */
 	bool devices_stay_away;         /* also where the question is an idle machine */
@@ -256,6 +257,8 @@ const struct bitset *alone_shut(struct core *c);
 /* Nodes that a request may not have because of that, or NULL. */
 const struct bitset *alone_closed(struct core *c, const struct requirements *r, enum fit_view view);
 
+/* Would it fit were nothing running, down or reserved? */
+bool fit_alone(struct core *c, const struct requirements *r);
 /* Were it alone, without these nodes: would it fit? */
 bool fit_up_possible(struct core *c, struct requirements *r, const struct bitset *without);
 /* What a node alone has too little of for a job, in stock's words; NULL: nothing. */

@@ -68,12 +68,9 @@ static enum err nodes_of_list(struct step_req *q, const char *expr, bool strict,
 	v = arena_alloc(q->mem, (n + 1) * sizeof(*v));
 	for (uint32_t i = 0; i < n; i++) {
 		const struct node *node = node_find(q->c, names[i]);
-		uint32_t k;
+		uint32_t k = node ? alloc_find(q->alloc, node->index) : UINT32_MAX;
 
-		for (k = 0; node && k < q->n; k++)
-			if (q->alloc->share[k].node == node->index)
-				break;
-		if (node && k < q->n)
+		if (k < q->n)
 			v[got++] = k;
 		else if (strict)
 			return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
@@ -224,10 +221,12 @@ static void mark_idle(struct step_req *q)
 	for (const struct step *s = q->job->steps; s; s = s->next) {
 		if (s->id >= STEP_MAX_NORMAL || s->external)
 			continue;
-		for (uint32_t i = 0; i < s->node_count; i++)
-			for (uint32_t k = 0; k < q->n; k++)
-				if (q->alloc->share[k].node == s->node[i])
-					q->idle[k] = false;
+		for (uint32_t i = 0; i < s->node_count; i++) {
+			uint32_t k = alloc_find(q->alloc, s->node[i]);
+
+			if (k < q->n)
+				q->idle[k] = false;
+		}
 	}
 }
 
@@ -256,7 +255,7 @@ static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cp
 			}
 		rem = 0;
 	}
-	for (uint32_t i = 0; i < q->n && got < nodes && rem > 0; i++) {
+	for (uint32_t i = 0; i < q->n && got < nodes; i++) {
 		uint32_t k = (q->from + i) % q->n;
 
 		if (!set[k] || q->usable[k] < target)

@@ -3,9 +3,11 @@
  * Who may use a reservation: lists of users, groups, accounts and partitions,
  * set anew or changed by "+name" and "-name". */
 #include <stdlib.h>
+#include <strings.h>
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/resv/resv_i.h"
+#include "wire/proto/assoc.h"
 #include "wire/proto/resv.h"
 
 struct name_list {
@@ -243,6 +245,44 @@ static enum err change_known(struct change *k, char **text, const char *change,
 	return E_OK;
 }
 
+/* account NULL: any of his; uid NO_VAL: whoever's. */
+static bool has_assoc(const struct core *c, uint32_t uid, const char *account)
+{
+	uint32_t count = 0;
+	struct assoc *const *his = uid == NO_VAL ? NULL : assoc_all_of_user(c, uid, &count);
+
+	for (uint32_t i = 0; i < (uid == NO_VAL ? c->accounts->assoc_count : count); i++) {
+		const struct assoc *a = his ? his[i] : &c->accounts->assoc[i];
+
+		if (!account || (a->rec->acct && !strcasecmp(a->rec->acct, account)))
+			return true;
+	}
+	return false;
+}
+
+/* Where nobody submits without an association, a reservation is not for those who have none. */
+static enum err people_known(struct change *k)
+{
+	const struct resv *r = k->r;
+	const bool pairs = r->users && !r->user_not && !r->account_not;
+	struct name_list accounts;
+
+	if (!k->c->accounts || !(k->c->conf->accountingstorageenforce & ENFORCE_ASSOCS))
+		return E_OK;
+	list_read(&k->out->mem, r->accounts, &accounts);
+	for (uint32_t u = 0; r->users && u < r->uid_count; u++) {
+		if (!has_assoc(k->c, r->uids[u], NULL))
+			return E_INVALID_ACCOUNT;
+		for (uint32_t i = 0; pairs && i < accounts.n; i++)
+			if (!has_assoc(k->c, r->uids[u], accounts.name[i]))
+				return E_INVALID_ACCOUNT;
+	}
+	for (uint32_t i = 0; i < accounts.n; i++)
+		if (!has_assoc(k->c, NO_VAL, accounts.name[i] + r->account_not))
+			return E_INVALID_ACCOUNT;
+	return E_OK;
+}
+
 enum err resv_change_people(struct change *k)
 {
 	const struct update_resv_msg *m = k->m;
@@ -260,6 +300,8 @@ enum err resv_change_people(struct change *k)
 		rc = change_groups(k);
 	if (rc == E_OK && m->users)
 		rc = change_users(k);
+	if (rc == E_OK && (m->users || m->accounts))
+		rc = people_known(k);
 	if (rc != E_OK)
 		return rc;
 	if (r->users && r->groups)

@@ -5,8 +5,9 @@
  * waiting though nodes are free is decided here and nowhere else, in this order,
  * and the first refusal is the reason that squeue shows:
  *
- *   partition     its state, who may use it, the nodes, time and memory it allows
+ *   partition     its state, the nodes, time and memory it allows
  *   account       jobs, minutes and nodes that the association and QOS allow
+ *   people        the groups, accounts and QOS that the partition allows
  *   array         tasks at a time
  *   licenses      free now, where what it asks for is within the limits
  *   reservation   the job's own has begun, others leave nodes for it
@@ -55,11 +56,11 @@ static uint32_t part_nodes_refuse(const struct core *c, const struct job *j, con
 	return 0;
 }
 
-uint32_t part_refuses(const struct core *c, const struct job *j, const struct part *p)
+static uint32_t part_shape_refuses(const struct core *c, const struct job *j, const struct part *p,
+				   enum err access)
 {
 	uint32_t limit = j->rare->time_min_min && j->rare->time_min_min != NO_VAL ?
 		j->rare->time_min_min : request_limit_min(c, j, p), wait;
-	enum err access = part_job_may_use(c, p, j);
 
 	if (j->rare->deadline && j->rare->deadline < c->now + least_sec(j))
 		return FAIL_DEADLINE;   /* its timer ends it */
@@ -75,18 +76,34 @@ uint32_t part_refuses(const struct core *c, const struct job *j, const struct pa
 	if (p->max_time_min != INFINITE && p->max_time_min != NO_VAL && limit > p->max_time_min &&
 	    !(j->bitflags & JOB_LIFT_TIME) && !assoc_lifts(c, j, QOS_PART_TIME))
 		return WAIT_PART_TIME_LIMIT;
-	if (!mem_limit_job(c, p, j))
-		return WAIT_PN_MEM_LIMIT;
-	wait = assoc_part_refuses(c, j, p);
+	return mem_limit_job(c, p, j) ? 0 : WAIT_PN_MEM_LIMIT;
+}
+
+static uint32_t part_people_refuse(const struct core *c, const struct job *j, const struct part *p,
+				   enum err access)
+{
+	uint32_t wait = assoc_part_refuses(c, j, p);
+
 	return wait || access == E_OK ? wait : WAIT_ACCOUNT;
+}
+
+uint32_t part_refuses(const struct core *c, const struct job *j, const struct part *p)
+{
+	enum err access = part_job_may_use(c, p, j);
+	uint32_t wait = part_shape_refuses(c, j, p, access);
+
+	return wait ? wait : part_people_refuse(c, j, p, access);
 }
 
 uint32_t job_may_start(const struct core *c, const struct job *j, const struct part *p)
 {
-	uint32_t wait = part_refuses(c, j, p);
+	enum err access = part_job_may_use(c, p, j);
+	uint32_t wait = part_shape_refuses(c, j, p, access);
 
-	if (!wait)
+	if (!wait && !c->placer->limits_aside)
 		wait = assoc_may_try(c, j, p);
+	if (!wait)
+		wait = part_people_refuse(c, j, p, access);
 	if (!wait && array_is_full(c, j))
 		wait = WAIT_ARRAY_TASK_LIMIT;
 	if (!wait && !licenses_free(c, j)) {
@@ -122,6 +139,17 @@ static bool required_are_kept(const struct core *c, const struct requirements *r
 	return r->must && c->placer->blocked && bitset_overlap(r->must, c->placer->blocked);
 }
 
+/* Its CPUs or devices may need more nodes than it says, and than its account or QOS allow: the
+ * reason for that, or 0. */
+static uint32_t nodes_beyond_limit(struct core *c, const struct requirements *r)
+{
+	uint32_t reason;
+
+	if (assoc_most_nodes(c, r->job, r->part, &reason) != r->max_nodes || !reason)
+		return 0;
+	return fit_alone(c, r) ? 0 : reason;
+}
+
 /* Nothing that is free will do: is it a limit, a reservation, nodes that are away, or others
  * who have them? */
 static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate_ask *t)
@@ -130,6 +158,9 @@ static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate
 
 	/* Who may not have that much keeps no place for it. */
 	t->reason = assoc_may_ask(c, r->job, r->part);
+	if (t->reason)
+		return E_ACCOUNTING_POLICY;
+	t->reason = nodes_beyond_limit(c, r);
 	if (t->reason)
 		return E_ACCOUNTING_POLICY;
 	if (window_too_small(c, r)) {

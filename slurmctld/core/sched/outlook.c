@@ -329,7 +329,10 @@ enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 	plan_renew(c, &own);
 	if (with_queue)
 		plan_copy_ahead(c, &own, &outlook_get(c->sched)->plan, j);
+	/* When a limit lets it through nobody knows, and it is no reason to refuse the job. */
+	c->placer->limits_aside = true;
 	result = plan_job(c, &own, j, part, parts, true, true, &a);
+	c->placer->limits_aside = false;
 	if (result == E_OK) {
 		*start = a.start;
 		placement_copy(c, mem, &a.place, out);

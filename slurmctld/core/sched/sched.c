@@ -234,8 +234,8 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		struct requirements r;
 
 		if (wait) {
-			t->reason = wait;
-			if (wait == WAIT_QOS || wait == WAIT_ACCOUNT)
+			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : wait;
+			if (t->reason == WAIT_QOS || t->reason == WAIT_ACCOUNT)
 				assoc_part_words(c, j, part[i], t->desc);
 			if (e == E_REQUESTED_PART_CONFIG_UNAVAILABLE && assoc_is_limit(wait))
 				e = E_ACCOUNTING_POLICY;
@@ -246,8 +246,8 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		if (request_build(c, j, part[i], &r, &own)) {
 			if (looked)
 				continue;
-			t->reason = FAIL_BAD_CONSTRAINTS;
-			if (t->desc)
+			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : FAIL_BAD_CONSTRAINTS;
+			if (t->desc && t->reason != WAIT_RESERVATION)
 				*t->desc = own;
 			e = E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 			continue;

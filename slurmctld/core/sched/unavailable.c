@@ -202,17 +202,12 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
  * it was submitted may. */
 static bool never_fits(struct core *c, const struct requirements *r)
 {
-	struct requirements alone = *r;
-	struct placement pl;
 	uint32_t reason;
 
 	if (job_str(r->job, JS_RESERVATION) || r->job->rare->het_job_id || possible_known(c, r->job, r->part) ||
 	    assoc_most_nodes(c, r->job, r->part, &reason) != UINT32_MAX)
 		return false;
-	alone.closed = NULL;
-	alone.blocked_cores = NULL;
-	alone.blocked_gres = NULL;
-	if (fit_request(c, &alone, FIT_EMPTY, &c->placer->mem, &pl) != E_OK)
+	if (!fit_alone(c, r))
 		return true;
 	possible_note(c, r->job, r->part);
 	return false;

@@ -249,10 +249,10 @@ uint16_t job_exclusive(const struct job *j)
 
 uint16_t job_oversubscribe(const struct job *j)
 {
-	if (j->shared == JOB_SHARED_OK)
+	uint16_t most = j->part ? j->part->max_share : 1;
+
+	if (j->shared == JOB_SHARED_OK ||
+	    (most & SHARED_FORCE && (most & ~SHARED_FORCE) > 1 && j->run->total_nodes))
 		return OVER_YES;
-	if (job_shared(j) == NO_VAL16 && j->part &&
-	    (j->part->max_share > 1 || j->part->max_share & SHARED_FORCE))
-		return OVER_OK;
-	return OVER_NO;
+	return most > 1 && job_shared(j) != JOB_SHARED_NONE ? OVER_OK : OVER_NO;
 }

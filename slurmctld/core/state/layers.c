@@ -76,15 +76,21 @@ char *layers_words(const struct core *c, const char *text)
 		return text ? mem_strdup(text) : NULL;
 	while (license_next(&text, &t)) {
 		const struct layer *l = layer_of(c, &t);
+		size_t len = t.word ? strcspn(t.word, ",;|") : 0;
 
 		for (uint32_t i = 0; l && t.word && i < l->of->amount_count; i++)
-			if (same_text(l->of->amount[i].name, t.word, strcspn(t.word, ",;|")))
+			if (same_text(l->of->amount[i].name, t.word, len)) {
 				t.count = l->of->amount[i].value;
+				t.word = NULL;
+			}
 		strbuf_printf(&b, "%.*s", (int)t.len, t.name);
 		if (t.nodes)
 			strbuf_printf(&b, "(%.*s)", (int)t.nodes_len, t.nodes);
-		strbuf_printf(&b, ":%llu%s", (unsigned long long)t.count,
-			      !*text ? "" : text[-1] == '|' ? "|" : text[-1] == ';' ? ";" : ",");
+		if (t.word)             /* a number, or a word that licenses_valid() refuses */
+			strbuf_printf(&b, ":%.*s", (int)len, t.word);
+		else
+			strbuf_printf(&b, ":%llu", (unsigned long long)t.count);
+		strbuf_add(&b, !*text ? "" : text[-1] == '|' ? "|" : text[-1] == ';' ? ";" : ",");
 	}
 	return strbuf_take(&b);
 }

@@ -219,7 +219,7 @@ const char *licenses_taken(const struct job *j)
 	const char *taken = job_str(j, JS_LICENSES_ALLOC), *asked = job_str(j, JS_LICENSES);
 	struct license_text t;
 
-	if (taken)
+	if (taken || !j->run->total_nodes)
 		return taken;
 	for (const char *p = asked; license_next(&p, &t);)
 		if (t.count)

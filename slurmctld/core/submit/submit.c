@@ -132,6 +132,21 @@ static void derive_size(struct draft *t)
 		t->max_cpus = t->min_cpus;
 }
 
+static enum err check_features(struct core *c, const struct job_desc_msg *d)
+{
+	enum err rc = E_OK;
+	struct feat_expr f;
+
+	if (d->features && *d->features)
+		rc = feature_parse(c, d->features, &f, NULL);
+	if (rc == E_OK && d->prefer && *d->prefer)
+		rc = feature_prefer_valid(c, d->prefer);
+	if (rc == E_OK && d->batch_features && *d->batch_features)
+		rc = feature_batch_valid(c, d->batch_features, d->features);
+	arena_reset(&c->placer->mem);
+	return rc;
+}
+
 static enum err check_request(struct core *c, struct draft *t)
 {
 	const struct job_desc_msg *d = t->d;
@@ -148,8 +163,12 @@ static enum err check_request(struct core *c, struct draft *t)
 	rc = ports_check(c, d);
 	if (rc == E_OK)
 		rc = submit_lengths(c, d);
+	if (rc == E_OK)
+		rc = check_features(c, d);
 	if (rc != E_OK)
 		return rc;
+	if (d->wckey && *d->wckey == '*')       /* that marks a default */
+		return E_INVALID_WCKEY;
 	if (d->mail_user && !mail_address_valid(d->mail_user))
 		return err_set(t->why, (enum err)EINVAL, "--mail-user: not a mail address");
 	rc = wishes_read(c, d, &t->wishes, t->why);

@@ -104,19 +104,6 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	}
 }
 
-static enum err features_valid(struct core *c, const struct job_desc_msg *d)
-{
-	const char *expr = d->prefer, *batch = d->batch_features;
-	enum err rc = E_OK;
-
-	if (batch && *batch)
-		rc = feature_batch_valid(c, batch, d->features);
-	if (rc == E_OK && expr && *expr)
-		rc = feature_prefer_valid(c, expr);
-	arena_reset(&c->placer->mem);
-	return rc;
-}
-
 enum err submit_room(const struct core *c, const struct core_event *ev, uint32_t more)
 {
 	uint64_t jobs = (uint64_t)c->job_count + more;
@@ -137,9 +124,7 @@ enum err submit_prepare(struct core *c, const struct core_event *ev, const struc
 	rc = submit_build(c, ev, d, batch, &j, why);
 	if (rc != E_OK)
 		return rc;
-	rc = features_valid(c, d);
-	if (rc == E_OK)
-		rc = submit_room(c, ev, record_count(j));
+	rc = submit_room(c, ev, record_count(j));
 	if (rc == E_OK)
 		rc = ever_possible(c, j, ev->caller.version, later, why);
 	if (rc != E_OK) {

@@ -430,7 +430,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (rc != E_OK)
 		return rc;
 	if (job_is_finished(j))
-		return k.d->array_inx ? E_OK : E_JOB_FINISHED;
+		return k.d->array_inx && j->id == j->array_job_id ? E_OK : E_JOB_FINISHED;
 	if (k.d->admin_comment && !ev->caller.super)
 		return E_ACCESS_DENIED;
 	rc = change_label(c, j, &k);

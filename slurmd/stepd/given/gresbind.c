@@ -165,7 +165,7 @@ uint64_t gres_bind(const char *bind, uint32_t ltid, const uint32_t *v, uint32_t 
 	} else {
 		return all;
 	}
-	return mask ? mask : 1;         /* as stock: the first one rather than none */
+	return mask;
 }
 
 uint64_t gres_bind_parts(const char *bind, uint32_t ltid, uint64_t *parts, uint32_t n,
@@ -198,5 +198,5 @@ uint64_t gres_bind_parts(const char *bind, uint32_t ltid, uint64_t *parts, uint3
 				mask |= UINT64_C(1) << i;
 			}
 	}
-	return mask ? mask : 1;
+	return mask;
 }

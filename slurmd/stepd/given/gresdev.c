@@ -207,6 +207,8 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h)
 	free(near);
 	free(parts);
 	free(at);
+	h->missed = all && !mask;
+	mask |= h->missed;              /* as stock: the first one rather than none */
 	for (uint32_t i = 0; i < all; i++)
 		if (i < 64 && mask >> i & 1)
 			h->v[n++] = h->v[i];

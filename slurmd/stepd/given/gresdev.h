@@ -12,6 +12,7 @@ struct task;
 struct gres_have {
 	uint32_t *v, count;             /* numbers, ascending; of GPUs those with parts given too */
 	uint64_t shards;
+	bool missed;                    /* gres_part(): the binding names none of them */
 	bool numbered;                  /* false: it has more than its credential has numbers of */
 };
 
@@ -34,8 +35,8 @@ struct gres_near {
 	uint64_t whole;                 /* all of them are */
 	uint64_t open;                  /* near every CPU, as far as gres.conf says */
 };
-/* The part of the devices v[n] that --tres-bind text gives a task: bits over v.  near: of
- * the tasks 0 to ltid, or NULL.  Pure. */
+/* The part of the devices v[n] that --tres-bind text gives a task: bits over v, maybe none.
+ * near: of the tasks 0 to ltid, or NULL.  Pure. */
 uint64_t gres_bind(const char *bind, uint32_t ltid, const uint32_t *v, uint32_t n,
 		   const struct gres_near *near);
 /* The same for a step that has parts[n] of its n devices, which are used up. */

@@ -12,6 +12,7 @@
 #include "slurmd/stepd/given/gresdev.h"
 #include "slurmd/stepd/task/gresenv.h"
 #include "slurmd/stepd/step.h"
+#include "wire/base/log.h"
 #include "wire/proto/step.h"
 
 static bool node_has_gpus(const struct step *s)
@@ -182,11 +183,21 @@ void gres_bind_say(const struct step *s, const struct task *t)
 	struct strbuf global = {0}, local = {0};
 	uint64_t usable = 0, given = 0, unused = 0;
 
-	if (!bind_is_told(s))
+	if (!s->launch || !s->launch->tres_bind)
 		return;
-	all = gres_have(s, "gpu");
 	h = gres_have(s, "gpu");
 	(void)gres_part(s, t, &h);
+	if (h.missed && strcasestr(s->launch->tres_bind, "per_task:"))
+		log_error("Not enough gres to bind %d per task",
+			  atoi(strcasestr(s->launch->tres_bind, "per_task:") + strlen("per_task:")));
+	if (h.missed)
+		log_error("Bind request %s does not specify any devices within the allocation for task %u. "
+			  "Binding to the first device in the allocation instead.", s->launch->tres_bind, t->ltid);
+	if (!bind_is_told(s)) {
+		free(h.v);
+		return;
+	}
+	all = gres_have(s, "gpu");
 	for (uint32_t i = 0, k = 0; i < all.count; i++) {
 		uint32_t n = within ? i : all.v[i];
 

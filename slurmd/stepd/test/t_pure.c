@@ -195,7 +195,7 @@ static void test_gres(void)
 	ok(bound("gpu:per_task:2", 1, NULL) == 0xc, "two devices a task");
 	ok(bound("gres/gpu:verbose,per_task:2", 1, NULL) == 0xc, "and words about it");
 	ok(bound("gres/gpu:single:2", 3, NULL) == 0x2, "two tasks a device");
-	ok(bound("gpu:per_task:3", 1, NULL) == 0x8 && bound("gpu:per_task:3", 2, NULL) == 0x1,
+	ok(bound("gpu:per_task:3", 1, NULL) == 0x8 && !bound("gpu:per_task:3", 2, NULL),
 	   "too few devices");
 	ok(bound("gpu:closest", 1, NULL) == 0xf && bound("gres/gpu:none", 1, NULL) == 0xf &&
 	   bound("gres/nic:closest", 1, near) == 0xf, "all for everybody");
@@ -217,12 +217,12 @@ static void test_gres(void)
 	ok(bound("gpu:map_gpu:4,1", 0, NULL) == 0x4 && bound("gpu:map_gpu:4,1", 3, NULL) == 0x2 &&
 	   bound("gpu:map_gpu:0*2,5", 1, NULL) == 0x1 && bound("gpu:map_gpu:0*2,5", 2, NULL) == 0x8,
 	   "a device by its number");
-	ok(bound("gpu:map_gpu:7", 0, NULL) == 0x1, "the first, when it has none of that number");
+	ok(!bound("gpu:map_gpu:7", 0, NULL), "none, when it has none of that number");
 	ok(bound("gpu:map_gpu:0,1*18446744073709551615", 5, NULL) == 0x2,
 	   "a number of tasks that no list can have");
 	ok(bound("gpu:verbose,mask_gpu:0x3,0x30", 1, NULL) == 0xc, "devices by a mask");
-	ok(bound("gpu:single:0", 1, NULL) == 0x2 && bound("gpu:per_task:0", 1, NULL) == 0x1 &&
-	   bound("gpu:map_gpu:", 1, NULL) == 0x1 && bound("gpu:mask_gpu:x", 1, NULL) == 0x1,
+	ok(bound("gpu:single:0", 1, NULL) == 0x2 && !bound("gpu:per_task:0", 1, NULL) &&
+	   bound("gpu:map_gpu:", 1, NULL) == 0x1 && !bound("gpu:mask_gpu:x", 1, NULL),
 	   "nonsense is harmless");
 }
 
