@@ -220,6 +220,7 @@ static bool goes_on(struct engine *e, struct room *room, uint64_t number, int fu
 static void etcd_full(const char *path)
 {
 	int64_t now = clock_mono_usec() / 1000000;
+	enum engine_result led = ENGINE_FULL;
 	struct room room = { 0 };
 	const struct engine_entry *v;
 	struct engine_term t;
@@ -234,8 +235,13 @@ static void etcd_full(const char *path)
 	   "a follower has nine entries on its disk");
 	last = fill(e, &one, 0, 1000000, 0);
 	ok(engine_term_take(e, &one, &two, &t, MSEC, &why) == ENGINE_FULL, "nobody can lead: %s", why.text);
-	room_make(&room, e, &one, "two");
-	ok(!engine_term_take(e, &one, &two, &t, MSEC, &why) && goes_on(e, &room, ++last, 0),
+	/* etcd may raise its alarm for the last refusal after room was made: a follower tries again */
+	for (int i = 0; i < 10 && led == ENGINE_FULL; i++) {
+		room.at = 0;
+		room_make(&room, e, &one, "two");
+		led = engine_term_take(e, &one, &two, &t, MSEC, &why);
+	}
+	ok(!led && goes_on(e, &room, ++last, 0),
 	   "the follower makes room, and leads %s", why.text);
 
 	last = fill(e, &two, last, 1, 1000000);

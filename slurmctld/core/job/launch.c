@@ -483,7 +483,7 @@ static void op_start(struct core *c, struct job *j, const struct placement *p, b
 		job_notify_alloc(c, j, out);
 }
 
-/* No node of its partition will ever do: it is held until somebody has changed it and releases
+/* No node of its partition will ever do: it is held until somebody changes or releases
  * it.  One of several partitions may yet have others. */
 static void hold_impossible(struct core *c, struct job *j)
 {

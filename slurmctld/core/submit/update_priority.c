@@ -59,6 +59,9 @@ enum err update_priority(struct core *c, struct job *j, const struct change *k)
 {
 	uint32_t want = k->d->priority;
 
+	/* held as impossible: it may be possible now */
+	if (want == NO_VAL && job_is_pending(j) && !j->priority && j->reason == FAIL_BAD_CONSTRAINTS)
+		update_release(c, j);
 	if (want == NO_VAL)
 		return E_OK;
 	if (want == j->priority) {

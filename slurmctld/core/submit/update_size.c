@@ -212,10 +212,11 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	return E_OK;
 }
 
-/* Held jobs keep their words. */
+/* Jobs that are not eligible keep their words. */
 static bool reason_stays(const struct job *j)
 {
-	return j->reason == WAIT_HELD || j->reason == WAIT_HELD_USER || j->reason == WAIT_RESV_DELETED;
+	return j->reason == WAIT_HELD || j->reason == WAIT_HELD_USER || j->reason == WAIT_RESV_DELETED ||
+	       j->reason == WAIT_TIME || j->reason == WAIT_DEPENDENCY || j->reason == WAIT_DEP_INVALID;
 }
 
 /* A job that runs shows why its partition would not have it now, until an update finds it good. */
