@@ -148,6 +148,10 @@ DBDLOAD := $(B)/compat-tests/bench/dbdload
 $(DBDLOAD): $(DBDLOAD).o $(L_CTLD)
 	$(CC) $(LDFLAGS) -o $@ $< -Wl,--start-group $(L_CTLD) -Wl,--end-group $(LIBS_CTLD)
 
+# The least that a submission can cost: compat-tests/bench/run builds and starts it.
+$(B)/compat-tests/bench/floor: $(B)/compat-tests/bench/floor.o $(L_DAEMON) $(L_CONF)
+	$(CC) $(LDFLAGS) -o $@ $< -Wl,--start-group $(L_DAEMON) $(L_CONF) -Wl,--end-group $(LIBS_CTLD)
+
 unit-programs: $(TESTS)
 check-unit: $(TESTS)
 	@compat-tests/run-tap $(TESTS)

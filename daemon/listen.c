@@ -22,6 +22,7 @@ int listen_open(uint16_t port, bool ipv6)
 	if (fd < 0)
 		return -1;
 	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);        /* connections inherit it */
 	if (ipv6)
 		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
 	if (!bind(fd, ipv6 ? (struct sockaddr *)&any6 : (struct sockaddr *)&any4,
@@ -56,7 +57,7 @@ static void addr_from(struct wire_addr *a, const struct sockaddr_storage *from)
 int listen_accept(int listening, struct wire_addr *peer)
 {
 	struct sockaddr_storage from;
-	int on = 1, fd;
+	int fd;
 
 	do {
 		socklen_t len = sizeof from;
@@ -67,6 +68,5 @@ int listen_accept(int listening, struct wire_addr *peer)
 	if (fd < 0)
 		return -1;
 	addr_from(peer, &from);
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
 	return fd;
 }

@@ -10,6 +10,8 @@
 
 #define PAUSE_USEC 100000       /* without descriptors: wait for some, without spinning */
 #define ROUND 64                /* accepted before others in the loop have their turn */
+/* Asking for a connection that is not there costs the kernel a socket, and the loop tells of one that is. */
+#define CALM 8
 
 static void on_resume(void *arg, short what)
 {
@@ -28,8 +30,12 @@ static void on_connection(void *arg, short what)
 
 		if (fd >= 0) {
 			l->accepted(l->arg, fd, &peer);
-			continue;
+			if (!l->calm)
+				continue;
+			l->calm--;
+			return;
 		}
+		l->calm = i == 1 ? CALM : 0;
 		if (errno != EAGAIN) {
 			log_error("accept: %m");
 			listener_pause(l);

@@ -13,6 +13,7 @@ struct listener {
 	void *arg;
 	struct watch watch, resume;
 	bool open, paused;
+	unsigned calm;          /* so many more times one connection is accepted without asking for a second */
 };
 
 /* Call accepted for every connection that comes to fd, which is l's now. */

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <sched.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdint.h>
@@ -142,29 +143,43 @@ void mailbox_free(struct mailbox *m)
 
 /* ---- pool -------------------------------------------------------------- */
 
+struct worker {
+	struct pool *pool;
+	pthread_t thread;
+	sem_t wake;
+	struct worker *below;
+};
+
 struct pool {
 	pthread_mutex_t lock;
-	pthread_cond_t wake;
+	struct worker *idle;            /* who has worked last is woken first: his memory is in the cache */
 	struct work *first, **last;
 	bool ending;
 	atomic_uint pending, posting;
 	atomic_bool abandoned;
 	struct mailbox *home;
 	unsigned threads;
-	pthread_t thread[];
+	struct worker worker[];
 };
 
 static void *pool_worker(void *arg)
 {
-	struct pool *p = arg;
+	struct worker *me = arg;
+	struct pool *p = me->pool;
 
 	for (;;) {
 		struct work *w;
 		bool back;
 
 		pthread_mutex_lock(&p->lock);
-		while (!p->first && !p->ending)
-			pthread_cond_wait(&p->wake, &p->lock);
+		while (!p->first && !p->ending) {
+			me->below = p->idle;
+			p->idle = me;
+			pthread_mutex_unlock(&p->lock);
+			while (sem_wait(&me->wake))
+				;
+			pthread_mutex_lock(&p->lock);
+		}
 		w = p->first;
 		if (!w) {
 			pthread_mutex_unlock(&p->lock);
@@ -188,15 +203,18 @@ static void *pool_worker(void *arg)
 
 struct pool *pool_new(struct mailbox *home, unsigned threads, const char *name)
 {
-	struct pool *p = mem_zalloc(sizeof *p + threads * sizeof p->thread[0]);
+	struct pool *p = mem_zalloc(sizeof *p + threads * sizeof p->worker[0]);
 
 	pthread_mutex_init(&p->lock, NULL);
-	pthread_cond_init(&p->wake, NULL);
 	p->last = &p->first;
 	p->home = home;
 	for (p->threads = 0; p->threads < threads; p->threads++) {
-		int e = thread_start(&p->thread[p->threads], name, pool_worker, p);
+		struct worker *k = &p->worker[p->threads];
+		int e;
 
+		k->pool = p;
+		sem_init(&k->wake, 0, 0);
+		e = thread_start(&k->thread, name, pool_worker, k);
 		if (e) {
 			errno = e;
 			log_fatal("cannot start a thread: %m");
@@ -207,13 +225,27 @@ struct pool *pool_new(struct mailbox *home, unsigned threads, const char *name)
 
 void pool_submit(struct pool *p, struct work *w)
 {
+	struct worker *k;
+
 	w->next = NULL;
 	atomic_fetch_add(&p->pending, 1);
 	pthread_mutex_lock(&p->lock);
 	*p->last = w;
 	p->last = &w->next;
+	k = p->idle;
+	if (k)
+		p->idle = k->below;
 	pthread_mutex_unlock(&p->lock);
-	pthread_cond_signal(&p->wake);  /* unlocked: it would only wait for the lock */
+	if (k)
+		sem_post(&k->wake);     /* unlocked: it would only wait for the lock */
+}
+
+/* Under the lock. */
+static void pool_end(struct pool *p)
+{
+	p->ending = true;
+	for (; p->idle; p->idle = p->idle->below)
+		sem_post(&p->idle->wake);
 }
 
 unsigned pool_pending(const struct pool *p)
@@ -224,10 +256,9 @@ unsigned pool_pending(const struct pool *p)
 void pool_abandon(struct pool *p)
 {
 	pthread_mutex_lock(&p->lock);
-	p->ending = true;
 	p->first = NULL;
 	p->last = &p->first;
-	pthread_cond_broadcast(&p->wake);
+	pool_end(p);
 	pthread_mutex_unlock(&p->lock);
 	atomic_store(&p->abandoned, true);
 	while (atomic_load(&p->posting))
@@ -239,12 +270,12 @@ void pool_free(struct pool *p)
 	if (!p)
 		return;
 	pthread_mutex_lock(&p->lock);
-	p->ending = true;
-	pthread_cond_broadcast(&p->wake);
+	pool_end(p);
 	pthread_mutex_unlock(&p->lock);
-	for (unsigned i = 0; i < p->threads; i++)
-		pthread_join(p->thread[i], NULL);
-	pthread_cond_destroy(&p->wake);
+	for (unsigned i = 0; i < p->threads; i++) {
+		pthread_join(p->worker[i].thread, NULL);
+		sem_destroy(&p->worker[i].wake);
+	}
 	pthread_mutex_destroy(&p->lock);
 	free(p);
 }

@@ -82,7 +82,8 @@ class Sut:
                                 start_new_session=True)
 
     def start(self, wait="ping", timeout=120):
-        self.ctld = self.popen(shlex.split(self.a.ctld) + ["-D", "-f", self.cf], "ctld")
+        self.ctld = self.popen(shlex.split(self.a.ctld) + ["-D", "-f", self.cf], "ctld",
+                               [] if self.a.ctld == self.a.floor else None)
         if not os.path.exists(f"{self.a.bin}/sbench"):
             return self.wait_ping(timeout)
         r = self.sb("wait-up", "--what", wait, "--timeout", timeout, "--port", self.a.port)
@@ -227,6 +228,20 @@ def b_submit(s, a):
                 s.emit(s.sb("submit", "--clients", c, "--count", n, *ex),
                        mode=mode, rep=rep)
                 s.stop()
+
+
+def b_floor(s, a):
+    """(a) a held submission beside the least that it can cost (floor.c), in turn"""
+    cpu = {a.ctld: [], a.floor: []}
+    ctld = a.ctld
+    for program in [*cpu] * 3:
+        a.ctld = program
+        s.conf(nodes=a.nodes)
+        s.start()
+        cpu[program].append(s.sb("submit", "--clients", 1, "--count", a.count // 3, "--hold")["cpu_s_per_1k_rpc"])
+        s.stop()
+    own, floor = statistics.median(cpu[ctld]), statistics.median(cpu[a.floor])
+    s.emit({"bench": "floor", "cpu_us": own * 1e3, "floor_us": floor * 1e3, "times": own / floor})
 
 
 def b_query(s, a):
@@ -621,6 +636,7 @@ def arguments():
     p.add_argument("--daemon-wrap", help="as --wrap, for the daemons (default: the same)")
     p.add_argument("--fleet", default="fleet")
     p.add_argument("--fence", help="the program fence.c")
+    p.add_argument("--floor", help="the program floor.c")
     p.add_argument("--ctld", default="slurmctld")
     p.add_argument("--slurmd", default="slurmd")
     p.add_argument("--bin", required=True)

@@ -25,6 +25,10 @@
 /* Messages that users cause at will, to their clients and steps, are minor: they take at
  * most half of the slots, so that a launch always finds one. */
 #define MINOR_MAX 128
+/* Nodes of which no release is known are asked one by one, after all other messages.  While they
+ * register unasked, as when a whole machine is switched on, this roll call rests. */
+#define ROLL_MAX 64
+#define ROLL_REST_USEC 100000
 #define CLIENT_MAX 32           /* messages under way to one client; more are dropped */
 #define TREE_OFF 0xfffd         /* TreeWidth that means no tree */
 
@@ -206,15 +210,17 @@ static void begin_known(struct send *s)
 	}
 }
 
-static bool slot_free(const struct agent *a, bool minor)
+static bool slot_free(const struct agent *a, enum send_rank rank)
 {
-	return a->active < ACTIVE_MAX && (!minor || a->active_minor < MINOR_MAX);
+	static const unsigned most[RANK_COUNT] = { ACTIVE_MAX, MINOR_MAX, ROLL_MAX };
+
+	return a->active < ACTIVE_MAX && a->active_of[rank] < most[rank];
 }
 
 static void slot_give(struct send *s)
 {
 	s->agent->active -= s->slot;
-	s->agent->active_minor -= s->slot && s->minor;
+	s->agent->active_of[s->rank] -= s->slot;
 	s->slot = false;
 }
 
@@ -222,7 +228,7 @@ static void agent_begin(struct send *s)
 {
 	s->slot = true;
 	s->agent->active++;
-	s->agent->active_minor += s->minor;
+	s->agent->active_of[s->rank]++;
 	if (s->alias_count)
 		send_addrs_find(s, begin_known);
 	else
@@ -250,7 +256,7 @@ static bool is_needless(const struct send *s)
 
 static void start_waiting(struct agent *a)
 {
-	for (int q = 0; q < 2; q++)
+	for (enum send_rank q = 0; q < (a->roll.armed ? RANK_ROLL : RANK_COUNT); q++)
 		while (a->waiting[q] && slot_free(a, q)) {
 			struct send *s = a->waiting[q];
 
@@ -267,8 +273,27 @@ static void start_waiting(struct agent *a)
 		}
 }
 
+static void on_rested(void *arg, short what)
+{
+	struct agent *a = arg;
+
+	(void)what;
+	watch_stop(&a->roll);
+	start_waiting(a);
+	commit_flush(a->ctld);
+}
+
+void agent_node_registers(struct agent *a)
+{
+	if (a->called)
+		a->called--;
+	else if (a->waiting[RANK_ROLL])
+		watch_wait(&a->roll, 0, ROLL_REST_USEC);
+}
+
 void send_written(struct send *s)
 {
+	s->agent->called += s->rank == RANK_ROLL;
 	if (s->count)
 		return;
 	slot_give(s);
@@ -296,13 +321,13 @@ static void agent_launch(struct send *s)
 {
 	struct agent *a = s->agent;
 
-	if (slot_free(a, s->minor)) {
+	if (slot_free(a, s->rank)) {
 		agent_begin(s);
 		return;
 	}
 	s->state = SEND_QUEUED;
-	*a->waiting_last[s->minor] = s;
-	a->waiting_last[s->minor] = &s->queue_next;
+	*a->waiting_last[s->rank] = s;
+	a->waiting_last[s->rank] = &s->queue_next;
 	a->queued++;
 }
 
@@ -560,8 +585,8 @@ static struct send *send_new(struct agent *a, const struct effect *e, struct com
 		a->all->prev = s;
 	a->all = s;
 	s->count = count;
-	s->minor = !count || e->type == REQUEST_JOB_NOTIFY || e->type == REQUEST_SIGNAL_TASKS ||
-		   e->type == REQUEST_JOB_STEP_STAT;
+	s->rank = !count || e->type == REQUEST_JOB_NOTIFY || e->type == REQUEST_SIGNAL_TASKS ||
+		  e->type == REQUEST_JOB_STEP_STAT ? RANK_MINOR : RANK_MAJOR;
 	s->tree_width = conf->treewidth ? conf->treewidth : 16;
 	s->timeout_sec = timeout;
 	s->only_uid = e->kind == EFF_NODES && !for_anyone(e->type) ? conf->slurmd_uid
@@ -636,6 +661,8 @@ static void send_group(struct agent *a, const struct effect *e, struct commit *o
 		struct send *s = send_new(a, e, o, v, node + start[i], start[i + 1] - start[i]);
 
 		s->guessed = guessed;
+		if (guessed && e->type == REQUEST_NODE_REGISTRATION_STATUS)
+			s->rank = RANK_ROLL;
 		agent_launch(s);
 	}
 	free(start);
@@ -752,8 +779,9 @@ struct agent *agent_new(struct ctld *c)
 	struct agent *a = mem_zalloc(sizeof *a);
 
 	a->ctld = c;
-	for (int q = 0; q < 2; q++)
+	for (int q = 0; q < RANK_COUNT; q++)
 		a->waiting_last[q] = &a->waiting[q];
+	watch_init(&a->roll, c->loop, -1, on_rested, a);
 	a->names = names_new(c);
 	a->uses = uses_new(c);
 	return a;
@@ -764,6 +792,7 @@ void agent_free(struct agent *a)
 	if (!a)
 		return;
 	a->ending = true;
+	watch_stop(&a->roll);
 	for (struct send *s = a->all; s; s = s->next)
 		send_hang_up(s);        /* workers may still hold some */
 	names_free(a->names);

@@ -15,7 +15,9 @@ void agent_free(struct agent *a);
 /* Carry out EFF_NODES or EFF_CLIENT.  The effect's memory is o's, which is
  * kept (steps_hold) until nothing needs it. */
 void agent_send(struct agent *a, const struct effect *e, struct commit *o);
-/* The script of a batch launch arrived from the store. */
+/* A node does, asked or not. */
+void agent_node_registers(struct agent *a);
+/* Messages that wait for their turn, and that are under way. */
 unsigned agent_queued(const struct agent *a);
 unsigned agent_active(const struct agent *a);
 /* There is another configuration: forget resolved names, look at GPUs or no longer. */

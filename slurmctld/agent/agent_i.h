@@ -12,15 +12,19 @@ struct names;
 struct send;
 struct uses;
 
+/* Who gets a free slot first, and how many slots each may have: see agent.c. */
+enum send_rank { RANK_MAJOR, RANK_MINOR, RANK_ROLL, RANK_COUNT };
+
 struct agent {
 	struct ctld *ctld;
 	struct names *names;
 	struct uses *uses;              /* what running jobs use; use.h */
-	/* for a free slot; [1]: minor messages, see agent.c */
-	struct send *waiting[2], **waiting_last[2];
+	struct send *waiting[RANK_COUNT], **waiting_last[RANK_COUNT];   /* for a free slot */
 	struct send *all;                       /* every live send */
 	unsigned active, queued;        /* active: slots taken */
-	unsigned active_minor;          /* ... of them by minor messages */
+	unsigned active_of[RANK_COUNT];
+	unsigned called;                /* nodes that the roll call has reached, and that will register */
+	struct watch roll;              /* armed: it rests */
 	struct send *last_client;               /* most recent one to a client, if not ended */
 	uint8_t *guess;                 /* per node: place in the list of releases tried */
 	uint32_t guess_count;
@@ -48,7 +52,8 @@ struct send {
 	enum send_state state;
 	enum wire_version version;
 	bool guessed;                   /* the release is a guess */
-	bool minor, slot;               /* slot: has one */
+	enum send_rank rank;
+	bool slot;                      /* has one */
 	struct send *next, *prev;       /* all */
 	struct send *queue_next;
 	struct send *behind;            /* to the same client, after this */

@@ -25,10 +25,15 @@
 #define ROWS_SHORT 65536
 #define ROWS_PER_USEC 64
 #define ROWS_PAUSE_MAX_USEC 50000
+/* Thousands of nodes register or report at once, and none of them waits for the answer to another:
+ * where so many did within so long, they share a batch for as long.  Anybody else ends that. */
+#define CROWD 16
+#define CROWD_USEC 20000
 
 struct commit_list {
 	struct commit *first, **last;
 	bool durable;
+	bool hurry;                     /* not only reports of nodes */
 };
 
 struct commit_queue {
@@ -41,6 +46,8 @@ struct commit_queue {
 	unsigned free_count;
 	struct watch tick, sched, rows;
 	int64_t rows_free_at;           /* monotonic: no rows are made before */
+	int64_t crowd_since, crowd_until;       /* monotonic: reports are counted; they are many */
+	unsigned crowd;
 	bool slice_left;
 	bool sched_armed;
 	int64_t sched_free_at;          /* monotonic: no pass before */
@@ -50,7 +57,7 @@ static void list_init(struct commit_list *l)
 {
 	l->first = NULL;
 	l->last = &l->first;
-	l->durable = false;
+	l->durable = l->hurry = false;
 }
 
 /* ---- records ----------------------------------------------------------- */
@@ -110,8 +117,32 @@ static void list_carry_out(struct ctld *c, struct commit_list *l)
 
 /* ---- running ----------------------------------------------------------- */
 
+static bool is_report(const struct commit *o)
+{
+	uint16_t type = o->req ? o->req->frame.header.type : 0;
+
+	return type == MESSAGE_NODE_REGISTRATION_STATUS || type == MESSAGE_EPILOG_COMPLETE ||
+	       type == REQUEST_COMPLETE_PROLOG;
+}
+
+static void crowd_count(struct commit_queue *s)
+{
+	int64_t now = clock_mono_usec();
+
+	if (now - s->crowd_since > CROWD_USEC) {
+		s->crowd_since = now;
+		s->crowd = 0;
+	}
+	if (++s->crowd >= CROWD)
+		s->crowd_until = now + CROWD_USEC;
+}
+
 static void commit_gather(struct commit_queue *s, struct commit *o)
 {
+	if (is_report(o))
+		crowd_count(s);
+	else
+		s->gathering.hurry = true;
 	for (uint32_t i = 0; i < o->eff.count; i++) {
 		const struct effect *e = &o->eff.v[i];
 
@@ -298,8 +329,11 @@ static void rows_gather(struct commit_queue *s)
 /* All that was gathered waits, for it has to be on disk in the order of events. */
 static bool rows_pause(struct commit_queue *s)
 {
-	int64_t wait = s->ctld->ending || !are_rows_due(s) ? 0 : s->rows_free_at - clock_mono_usec();
+	int64_t now = clock_mono_usec(), until = s->rows_free_at, wait;
 
+	if (!s->gathering.hurry && now < s->crowd_until && until < s->handed_usec + CROWD_USEC)
+		until = s->handed_usec + CROWD_USEC;
+	wait = s->ctld->ending || !are_rows_due(s) ? 0 : until - now;
 	if (wait > 0)
 		watch_wait(&s->rows, 0, wait);
 	return wait > 0;

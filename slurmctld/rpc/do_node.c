@@ -6,6 +6,7 @@
 #include "auth/cred.h"
 #include "auth/rpc.h"
 #include "conf/hostlist.h"
+#include "slurmctld/agent/agent.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/site/dynamic.h"
 #include "slurmctld/net/rpc.h"
@@ -68,6 +69,7 @@ void rpc_do_register(struct ctld *c, struct request *r)
 		else
 			log_info("node %s is new: %s", m->node_name, m->dynamic_conf);
 	}
+	agent_node_registers(c->agent);
 	rpc_core(c, r);
 }
 

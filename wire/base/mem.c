@@ -72,7 +72,7 @@ static void *arena_try(struct arena *a, size_t n)
 	n = (n + 15) & ~(size_t)15;
 	if (!a->base || a->cap - a->len < n) {
 		struct arena *old = NULL;
-		size_t cap = a->cap ? a->cap * 2 : ARENA_BLOCK;
+		size_t cap = a->base ? a->cap * 2 : a->cap ? a->cap : ARENA_BLOCK;
 		char *base;
 
 		if (cap > (size_t)1 << 20)

@@ -29,6 +29,8 @@ struct arena {
 	size_t len, cap;
 	struct arena *next;
 };
+/* An empty one that begins with little room: for what each of thousands of nodes has. */
+#define ARENA_SMALL ((struct arena){ .cap = 128 })
 
 void *arena_alloc(struct arena *a, size_t n);   /* 16-byte aligned, not zeroed */
 void *arena_zalloc(struct arena *a, size_t n);

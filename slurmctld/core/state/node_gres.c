@@ -71,6 +71,7 @@ bool node_gres_note(struct core *c, struct node *n, const struct gres_conf_rec *
 		n->devices = mem_zalloc(sizeof(*n->devices));
 	d = n->devices;
 	arena_fini(&d->mem);
+	d->mem = ARENA_SMALL;
 	d->rec = arena_zalloc(&d->mem, (count + 1) * sizeof(*d->rec));
 	d->rec_count = count;
 	for (uint32_t i = 0; i < count; i++) {
@@ -227,7 +228,7 @@ void node_gres_apply(struct core *c, struct node *n)
 	before = d->place;
 	before_count = d->place_count;
 	old = d->place_mem;
-	memset(&d->place_mem, 0, sizeof(d->place_mem));
+	d->place_mem = ARENA_SMALL;
 	d->place = arena_zalloc(&d->place_mem, (d->rec_count + 1) * sizeof(*d->place));
 	d->place_count = 0;
 	next = arena_zalloc(&d->place_mem, (c->gres_type_count + 1) * sizeof(*next));
