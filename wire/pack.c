@@ -281,6 +281,9 @@ static void pack_steps(struct wire_out *o, const struct plan *p, const char *msg
 			if (!pack_str_at(o, &at, *(const char *const *)m, p->fixed))
 				return;
 			continue;
+		case STEP_IF:
+			s += codec_present(p->row[s->n], m, v) ? 0 : s->size;
+			continue;
 		case STEP_ROW:
 			o->len = (size_t)(at - o->base);
 			pack_if_present(o, p->row[s->n], m, v);

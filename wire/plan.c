@@ -86,6 +86,56 @@ static void number_add(struct plan_draft *p, const struct wire_field *f, uint16_
 					.width = width, .off = (uint16_t)(base + f->off) });
 }
 
+static bool is_plain(const struct plan_draft *p, const struct wire_field *f)
+{
+	if (f->bare_off || f->codec == C_f64 || f->codec == C_f32)
+		return false;
+	if (f->gap)
+		return p->use == PLAN_PACK || !(f->refuse || f->codec == C_str);
+	return f->codec <= C_flag || f->codec == C_str;
+}
+
+static void plain_add(struct plan_draft *p, const struct wire_field *f, uint16_t base)
+{
+	if (f->gap) {
+		gap_add(p, f);
+	} else if (f->codec <= C_flag) {
+		number_add(p, f, base);
+	} else {
+		bytes_add(p, 4);
+		step_add(p, (struct plan_step){ .op = STEP_STR, .off = (uint16_t)(base + f->off) });
+		p->need = 0;
+	}
+}
+
+static bool has_condition(const struct wire_field *f)
+{
+	return f->cond[0].op != COND_NONE || f->cond[1].op != COND_NONE;
+}
+
+/* Rows from f on that have its conditions: these are asked once for all.  Returns the last of them. */
+static const struct wire_field *group_add(struct plan_draft *p, const struct wire_field *f,
+					  const struct wire_field *end, uint16_t base)
+{
+	const struct wire_field *first = f, *last = f;
+	uint16_t head = p->steps;
+
+	row_add(p, f, base);
+	for (; f < end && p->steps - head < UINT8_MAX - 2; f++) {
+		if (!wire_version_in(p->version, f->when))
+			continue;
+		if (!is_plain(p, f) || memcmp(f->cond, first->cond, sizeof(f->cond)))
+			break;
+		plain_add(p, last = f, base);
+		if (!f->gap && (f->off == f->cond[0].off || f->off == f->cond[1].off))
+			break;          /* they may hold no longer */
+	}
+	p->step[head].op = STEP_IF;
+	p->step[head].size = (uint8_t)(p->steps - head - 1);
+	p->need = 0;
+	return last;
+}
+
 static void rows_add(struct plan_draft *p, const struct wire_desc *d, uint16_t base)
 {
 	const struct wire_field *end;
@@ -93,24 +143,14 @@ static void rows_add(struct plan_draft *p, const struct wire_desc *d, uint16_t b
 	for (const struct wire_field *f = codec_rows(d, p->version, &end); f < end; f++) {
 		if (!wire_version_in(p->version, f->when))
 			continue;
-		if (f->cond[0].op != COND_NONE || f->cond[1].op != COND_NONE || f->bare_off ||
-		    f->codec == C_f64 || f->codec == C_f32 ||
-		    (f->gap && p->use == PLAN_UNPACK && (f->refuse || f->codec == C_str))) {
-			row_add(p, f, base);
-		} else if (f->gap) {
-			gap_add(p, f);
-		} else if (f->codec <= C_flag) {
-			number_add(p, f, base);
-		} else if (f->codec == C_str) {
-			bytes_add(p, 4);
-			step_add(p, (struct plan_step){ .op = STEP_STR,
-							.off = (uint16_t)(base + f->off) });
-			p->need = 0;
-		} else if (f->codec == C_nest && !f->at_off) {
+		if (is_plain(p, f) && has_condition(f))
+			f = group_add(p, f, end, base);
+		else if (is_plain(p, f))
+			plain_add(p, f, base);
+		else if (f->codec == C_nest && !f->at_off && !f->gap && !has_condition(f))
 			rows_add(p, wire_sub(f), (uint16_t)(base + f->off));
-		} else {
+		else
 			row_add(p, f, base);
-		}
 	}
 }
 

@@ -19,6 +19,7 @@ enum plan_op {
 	STEP_GAP,               /* width bytes that no member has; off: where they are in gap */
 	STEP_STR,
 	STEP_ROW,               /* row[n], of the structure at off */
+	STEP_IF,                /* unless the conditions of row[n] hold, size steps are left out */
 	STEP_NEED,              /* when unpacking: n bytes are read before the next of these */
 };
 struct plan_step {

@@ -355,6 +355,9 @@ static void unpack_steps(struct wire_in *i, const struct plan *p, char *msg, enu
 				i->p += 4;
 			}
 			continue;
+		case STEP_IF:
+			s += codec_present(p->row[s->n], m, v) ? 0 : s->size;
+			continue;
 		case STEP_ROW:
 			unpack_if_present(i, p->row[s->n], m, v);
 			continue;

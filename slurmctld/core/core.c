@@ -279,6 +279,7 @@ void core_free(struct core *c)
 	tres_free(c);
 	free(c->node);
 	free(c->node_hash);
+	bitset_free(c->node_follows);
 	free(c->part);
 	free(c->job_hash);
 	free(c->array_hash);

@@ -145,22 +145,6 @@ uint32_t bitset_count_below(const struct bitset *b, uint32_t i)
 	return n;
 }
 
-uint32_t bitset_next(const struct bitset *b, uint32_t i)
-{
-	uint32_t w = i / 64;
-	uint64_t v;
-
-	if (i >= b->bits)
-		return UINT32_MAX;
-	v = b->word[w] >> (i % 64) << (i % 64);
-	while (!v) {
-		if (++w >= bitset_words(b->bits))
-			return UINT32_MAX;
-		v = b->word[w];
-	}
-	return w * 64 + (uint32_t)__builtin_ctzll(v);
-}
-
 uint32_t bitset_last(const struct bitset *b)
 {
 	for (uint32_t w = bitset_words(b->bits); w-- > 0;)
@@ -223,4 +207,17 @@ bool bitset_from_ranges(struct bitset *b, const char *p)
 			return false;
 	}
 	return true;
+}
+
+uint32_t bitset_next_not(const struct bitset *b, uint32_t i, bool member, uint32_t end)
+{
+	for (; i < end; i = (i | 63) + 1) {
+		uint64_t v = (member ? ~b->word[i / 64] : b->word[i / 64]) >> (i % 64);
+
+		if (v) {
+			i += (uint32_t)__builtin_ctzll(v);
+			break;
+		}
+	}
+	return i < end ? i : end;
 }

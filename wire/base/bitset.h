@@ -49,7 +49,20 @@ uint32_t bitset_count(const struct bitset *b);
 uint32_t bitset_count_and(const struct bitset *a, const struct bitset *b);
 uint32_t bitset_count_below(const struct bitset *b, uint32_t i);
 /* Lowest member at or after i, or UINT32_MAX. */
-uint32_t bitset_next(const struct bitset *b, uint32_t i);
+static inline uint32_t bitset_next(const struct bitset *b, uint32_t i)
+{
+	for (; i < b->bits; i = (i | 63) + 1) {
+		uint64_t v = b->word[i / 64] >> (i % 64);
+
+		if (v)
+			return i + (uint32_t)__builtin_ctzll(v);
+		if (i / 64 == UINT32_MAX / 64)
+			break;
+	}
+	return UINT32_MAX;
+}
+/* The first from i on that is not such a member, or no member; end at the latest, which is within b. */
+uint32_t bitset_next_not(const struct bitset *b, uint32_t i, bool member, uint32_t end);
 uint32_t bitset_last(const struct bitset *b);           /* UINT32_MAX if empty */
 #define bitset_foreach(i, b) \
 	for (uint32_t i = bitset_next((b), 0); i != UINT32_MAX; i = bitset_next((b), i + 1))

@@ -409,6 +409,13 @@ char *hostlist_compress(const char *const *names, uint32_t count)
 	return s;
 }
 
+bool hostlist_follows(const char *a, const char *b)
+{
+	struct run ra = run_of(a), rb = run_of(b);
+
+	return same_prefix(&ra, &rb) && ra.width == rb.width && ra.lo + 1 == rb.lo;
+}
+
 /* Order of prefixes: digits inside them count as numbers, except that a run
  * of digits starting with zero is compared digit by digit. */
 static int natural_cmp(const char *a, size_t alen, const char *b, size_t blen)
@@ -500,5 +507,24 @@ char *hostlist_compress_sorted(const char *const *names, uint32_t count)
 	s = runs_print(runs, n);
 	free(runs);
 	free(in);
+	return s;
+}
+
+char *hostlist_compress_spans(const struct hostlist_span *v, uint32_t count, bool sorted)
+{
+	struct run *runs = mem_alloc((count + 1) * sizeof(*runs));
+	uint32_t n = 0;
+	char *s;
+
+	for (uint32_t i = 0; i < count; i++) {
+		runs[i] = run_of(v[i].first);
+		runs[i].hi += v[i].more;
+	}
+	if (sorted)
+		qsort(runs, count, sizeof(*runs), run_cmp);
+	for (uint32_t i = 0; i < count; i++)
+		run_push(runs, &n, runs[i]);
+	s = runs_print(runs, n);
+	free(runs);
 	return s;
 }

@@ -35,6 +35,15 @@ char *hostlist_compress(const char *const *names, uint32_t count);
  * node bitmaps are printed. */
 char *hostlist_compress_sorted(const char *const *names, uint32_t count);
 
+/* Either for names that differ, of which those that follow each other need not be looked at. */
+struct hostlist_span {
+	const char *first;
+	uint32_t more;
+};
+char *hostlist_compress_spans(const struct hostlist_span *v, uint32_t count, bool sorted);
+/* "n09" follows "n08", but "n10" does not follow "n9". */
+bool hostlist_follows(const char *a, const char *b);
+
 /* The order hostlist_compress_sorted uses: <0, 0, >0. */
 int hostlist_name_cmp(const char *a, const char *b);
 

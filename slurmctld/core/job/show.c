@@ -12,20 +12,10 @@
 static const char *nodes_shown(const struct core *c, const struct bitset *nodes, bool sorted,
 			       struct arena *mem)
 {
-	const char **names, *text;
-	uint32_t n = 0;
-	char *heap;
+	char *heap = nodes ? node_set_text(c, nodes, sorted) : NULL;
+	const char *text = heap && *heap ? arena_strdup(mem, heap) : NULL;
 
-	if (!nodes)
-		return NULL;
-	names = mem_alloc((bitset_count(nodes) + 1) * sizeof *names);
-	bitset_foreach(i, nodes)
-		if (i < c->node_count && c->node[i])
-			names[n++] = c->node[i]->name;
-	heap = (sorted ? hostlist_compress_sorted : hostlist_compress)(names, n);
-	text = n ? arena_strdup(mem, heap) : NULL;
 	free(heap);
-	free(names);
 	return text;
 }
 

@@ -431,9 +431,13 @@ void health_run(struct core *c, struct effects *out)
 /* A node that does not come back from a reboot. */
 static void reboot_overdue(struct core *c)
 {
+	if (c->reboots_over)
+		return;
+	c->reboots_over = true;
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 
+		c->reboots_over &= !(n->state & NODE_STATE_REBOOT_ISSUED);
 		if (!(n->state & NODE_STATE_REBOOT_ISSUED) || !n->reboot_time ||
 		    c->now < n->reboot_time + c->conf->resumetimeout)
 			continue;

@@ -420,6 +420,7 @@ void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_
 		effect_node_add(e, n);
 		node_reason_add(c, n, "reboot issued");
 		n->reboot_time = c->now;
+		c->reboots_over = false;
 		node_move(c, n, NODE_STATE_DOWN | NODE_STATE_REBOOT_ISSUED |
 			  (n->state & ~(uint32_t)(NODE_STATE_BASE | NODE_STATE_REBOOT_REQUESTED)));
 	}

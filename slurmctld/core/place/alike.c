@@ -49,11 +49,14 @@ static void node_look(struct core *c, uint32_t i)
 
 	bitset_clear(s->usable, i);
 	bitset_clear(s->open, i);
+	bitset_clear(s->idle, i);
 	if (!n || !node_usable(n))
 		return;
 	bitset_set(s->usable, i);
 	if (n->cpus_alloc < n->cpus)
 		bitset_set(s->open, i);
+	if (n->cpus && !n->cpus_alloc)
+		bitset_set(s->idle, i);
 }
 
 static void look_again(struct core *c, uint32_t i)
@@ -89,11 +92,6 @@ void fit_prepare(struct core *c)
 	bitset_foreach(i, c->touched)
 		look_again(c, i);
 	s->usable_valid = s->alike_valid = true;
-}
-
-bool fit_is_idle(const struct core *c, uint32_t i)
-{
-	return bitset_test(c->placer->open, i) && !c->node[i]->cpus_alloc;
 }
 
 const struct bitset *fit_open_nodes(struct core *c, const struct requirements *r)

@@ -26,6 +26,8 @@ void fit_scratch(struct core *c)
 	s->usable = bitset_new(c->node_count);
 	bitset_free(s->open);
 	s->open = bitset_new(c->node_count);
+	bitset_free(s->idle);
+	s->idle = bitset_new(c->node_count);
 	bitset_free(s->twins);
 	s->twins = bitset_new(c->node_count);
 	bitset_free(s->alike);
@@ -326,15 +328,23 @@ static bool loads_alike(const struct load *a, const struct load *b, uint32_t typ
 		(!types || !a->gres || !memcmp(a->gres, b->gres, types * sizeof(*a->gres)));
 }
 
-/* Would the request see of node i what it saw of the one before? */
+/* The first node behind i that sets alone tell from it. */
+static uint32_t alike_until(const struct core *c, const struct differences *d, const struct bitset *nodes,
+			    uint32_t i)
+{
+	uint32_t end = d->alike ? bitset_next_not(d->alike, i + 1, true, c->node_count) : i + 1;
+
+	end = bitset_next_not(nodes, i + 1, true, end);
+	return d->idle ? bitset_next_not(c->placer->idle, i + 1, fit_is_idle(c, i), end) : end;
+}
+
+/* Would the request see of such a node what it saw of the one before? */
 static bool sees_alike(const struct core *c, const struct differences *d, uint32_t i)
 {
-	return d->alike && bitset_test(d->alike, i) &&
-		(!d->load || loads_alike(&d->load[i - 1], &d->load[i], d->types)) &&
+	return (!d->load || loads_alike(&d->load[i - 1], &d->load[i], d->types)) &&
 		(!d->cores || (!d->cores[i - 1] && !d->cores[i])) &&
 		(!d->gres || (!d->gres[i - 1] && !d->gres[i])) &&
-		(!d->jobs || !(c->node[i]->run_jobs + c->node[i]->comp_jobs)) &&
-		(!d->idle || fit_is_idle(c, i - 1) == fit_is_idle(c, i));
+		(!d->jobs || !(c->node[i]->run_jobs + c->node[i]->comp_jobs));
 }
 
 /* CPUs usable by this request, of all its nodes.  Number of nodes with any. */
@@ -345,7 +355,7 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 	const struct differences d = differences_of(c, r, view);
 	struct bitset *looked = c->placer->looked;
 	struct cand *cand = c->placer->cand;
-	uint32_t found = 0;
+	uint32_t found = 0, end = 0;
 
 	bitset_and_not(looked, nodes);
 	bitset_foreach(i, looked)
@@ -357,7 +367,8 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 		bool open = node_see(c, r, view, i, &k, of);
 
 		last = i;
-		while (bitset_test(nodes, last + 1) && sees_alike(c, &d, last + 1))
+		end = i < end ? end : alike_until(c, &d, nodes, i);
+		while (last + 1 < end && sees_alike(c, &d, last + 1))
 			last++;
 		k.last = last;
 		for (uint32_t n = i; n <= last; n++)
@@ -763,6 +774,47 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	return share_cores(s, out->cores) * node_tpc(n) >= s->cpus;
 }
 
+/* Of the many nodes of a wide job most are like the one before, and are to give the same.  cpus: what
+ * the tasks of that one wanted. */
+static bool share_repeats(const struct cand *cand, const struct job_share *s, uint16_t cpus)
+{
+	const struct cand *a = &cand[s[-1].node], *b = &cand[s->node];
+
+	return a->last == b->last && a->cap == b->cap && s->cpus == cpus && s->tasks == s[-1].tasks;
+}
+
+static void share_repeat(struct job_share *s, struct bitset *cores)
+{
+	s->cpus = s[-1].cpus;
+	for (uint32_t k = 0; k < s->cores; k++)
+		if (bitset_test(cores, s[-1].core_off + k))
+			bitset_set(cores, s->core_off + k);
+}
+
+/* Cores and gres of all nodes. */
+static bool shares_fill(struct core *c, struct requirements *r, enum fit_view view,
+			const struct offers *of, struct job_share *share, uint32_t count, uint64_t *left,
+			struct arena *mem, struct placement *out)
+{
+	uint32_t charged = 0;
+	uint16_t wanted = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		uint32_t before = out->total_cpus;
+
+		if (i && !of && !r->whole && share_repeats(c->placer->cand, &share[i], wanted)) {
+			share_repeat(&share[i], out->cores);
+			out->total_cpus += charged;
+			continue;
+		}
+		wanted = share[i].cpus;
+		if (!share_fill(c, r, view, of, &share[i], left, count - 1 - i, mem, out))
+			return false;
+		charged = out->total_cpus - before;
+	}
+	return true;
+}
+
 /* The rest, when all nodes have their parts. */
 static bool share_finish(struct core *c, struct requirements *r, enum fit_view view,
 			 const struct offers *of, struct job_share *s, struct placement *out)
@@ -813,9 +865,8 @@ static enum err place_on(struct core *c, struct requirements *r, enum fit_view v
 	memset(out, 0, sizeof(*out));
 	out->cores = arena_zalloc(mem, bitset_sizeof(off));
 	bitset_init(out->cores, off);
-	for (uint32_t i = 0; i < count; i++)
-		if (!share_fill(c, r, view, of, &share[i], left, count - 1 - i, mem, out))
-			return E_NODES_BUSY;
+	if (!shares_fill(c, r, view, of, share, count, left, mem, out))
+		return E_NODES_BUSY;
 	share_rest(c, r, of, view, out->cores, share, count, left);
 	for (uint32_t k = 0; of && k < of->count; k++)
 		if (left[k])

@@ -30,6 +30,7 @@ void placer_free(struct placer *p)
 	bitset_free(p->share_used);
 	bitset_free(p->usable);
 	bitset_free(p->open);
+	bitset_free(p->idle);
 	bitset_free(p->looked);
 	bitset_free(p->twins);
 	bitset_free(p->alike);

@@ -157,6 +157,7 @@ struct placer {
 	const struct bitset *taken;     /* chosen for other components of the same job */
 	struct bitset *usable;          /* node_usable() of all nodes */
 	struct bitset *open;            /* of those, with CPUs that nobody has */
+	struct bitset *idle;            /* and of those, all of them */
 	struct bitset *looked;          /* nodes whose cand was written for the last request */
 	struct bitset *twins;           /* made like the node before (alike.c) */
 	struct bitset *alike;           /* and used like it */
@@ -219,7 +220,18 @@ void fit_prepare(struct core *c);
 /* The same for the nodes of a job that has just started there. */
 void fit_started(struct core *c, const struct placement *p);
 /* Nobody has CPUs of the node now, and it takes work. */
-bool fit_is_idle(const struct core *c, uint32_t i);
+static inline bool fit_is_idle(const struct core *c, uint32_t i)
+{
+	return bitset_test(c->placer->idle, i);
+}
+/* Is it known to be made and used like the node before it? */
+static inline bool fit_is_as_before(const struct core *c, uint32_t i)
+{
+	const struct placer *s = c->placer;
+
+	return s->alike_valid && bitset_test(s->alike, i) && !bitset_test(c->touched, i) &&
+	       !bitset_test(c->touched, i - 1);
+}
 /* Nodes that the request may have and that have CPUs for it now.  In scratch space. */
 const struct bitset *fit_open_nodes(struct core *c, const struct requirements *r);
 void placement_copy(struct core *c, struct arena *mem, const struct placement *p,

@@ -172,12 +172,10 @@ static uint32_t first_chance(const struct core *c, const struct plan *p, const s
 		if (c->node[i]->cpus > f->base[i].cpus)
 			cpus += c->node[i]->cpus - f->base[i].cpus;
 	more = arena_zalloc(&c->placer->mem, f->time_count * sizeof(*more));
-	for (i = 1; i <= f->ev_count; i++) {
-		const struct profile_event *e = &f->ev[i];
+	for (i = 0; i < f->end_count; i++) {
+		const struct profile_end *e = &f->end[i];
 		uint32_t lo = 0, hi = f->time_count - 1;
 
-		if (e->promised || e->cpus >= 0)
-			continue;
 		while (lo < hi) {
 			uint32_t mid = lo + (hi - lo) / 2;
 
@@ -186,7 +184,7 @@ static uint32_t first_chance(const struct core *c, const struct plan *p, const s
 			else
 				hi = mid;
 		}
-		more[lo] += (uint64_t)-(int64_t)e->cpus;
+		more[lo] += e->cpus;
 	}
 	for (i = 0; i < f->time_count; i++) {
 		cpus += more[i];
@@ -206,10 +204,15 @@ enum err plan_earliest(struct core *c, struct plan *p, const struct ask *k, int6
 	int64_t t = c->now, horizon = c->now + (k->must ? FAR_SEC : p->window_sec), stride = 60;
 
 	lo = first_chance(c, p, k);
-	if (lo < hi && ask_at(c, p, k, f->time[lo], false))     /* nearly always it is that one */
+	if (lo < hi && ask_at(c, p, k, f->time[lo], false)) {   /* nearly always it is that one */
+		*start = f->time[lo];
+		/* where nothing is promised or reserved, to ask beside all that is to ask again */
+		if (!p->promises && !c->resv_first && !k->het && *start <= horizon)
+			return E_OK;
 		hi = lo;
-	else if (lo < hi)
+	} else if (lo < hi) {
 		lo++;
+	}
 	while (lo < hi) {
 		uint32_t mid = lo + (hi - lo) / 2;
 
@@ -395,9 +398,5 @@ struct promise *plan_promise(struct core *c, struct plan *p, const struct job *j
 
 char *placement_nodes(struct core *c, const struct placement *pl)
 {
-	const char **names = arena_alloc(&c->placer->mem, (pl->node_count + 1) * sizeof(*names));
-
-	for (uint32_t i = 0; i < pl->node_count; i++)
-		names[i] = c->node[pl->share[i].node]->name;
-	return hostlist_compress_sorted(names, pl->node_count);
+	return node_shares_text(c, pl->share, pl->node_count, true);
 }

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * The time profile.  Each node has a short list of events; its load at a time
- * is what is in use now plus the events until then. */
+ * is what is in use now plus the events until then.  Nodes of the same jobs share their list. */
 #include <stdlib.h>
 
 #include "slurmctld/core/sched/foresee.h"
 #include "slurmctld/core/sched/profile.h"
 
 #define FAR INT64_MAX
+#define SHARED_MOST 6           /* events: a longer list would be copied too often */
 
 static int64_t round_up(int64_t t, int64_t now, int64_t step)
 {
@@ -20,20 +21,67 @@ static int64_t round_up(int64_t t, int64_t now, int64_t step)
 	return now + (d + step - 1) / step * step;
 }
 
-static void event_add(struct profile *p, uint32_t node, const struct profile_event *e)
+static uint32_t event_new(struct profile *p, struct profile_event e)
 {
-	uint32_t *at = &p->head[node], i;
-
 	if (p->ev_count + 1 >= p->ev_cap) {
 		p->ev_cap = p->ev_cap ? p->ev_cap * 2 : 256;
 		p->ev = mem_realloc(p->ev, p->ev_cap * sizeof(*p->ev));
 	}
-	i = ++p->ev_count;
-	p->ev[i] = *e;
-	while (*at && p->ev[*at].at <= e->at)
+	e.shared = false;
+	p->ev[++p->ev_count] = e;
+	return p->ev_count;
+}
+
+/* The node has a list that no other has. */
+static void events_own(struct profile *p, uint32_t node)
+{
+	uint32_t last = 0;
+
+	if (!p->head[node] || !p->ev[p->head[node]].shared)
+		return;
+	for (uint32_t i = p->head[node]; i; i = p->ev[i].next) {
+		uint32_t copy = event_new(p, p->ev[i]);
+
+		*(last ? &p->ev[last].next : &p->head[node]) = copy;
+		last = copy;
+	}
+}
+
+static void event_add(struct profile *p, uint32_t node, const struct profile_event *e)
+{
+	uint32_t *at, i;
+
+	events_own(p, node);
+	i = event_new(p, *e);
+	for (at = &p->head[node]; *at && p->ev[*at].at <= e->at;)
 		at = &p->ev[*at].next;
 	p->ev[i].next = *at;
 	*at = i;
+}
+
+/* The nodes of a job, one after the other: most had the list of the one before, and get the same. */
+struct repeat {
+	uint32_t node, was;             /* the last that got its events, and its list before */
+	uint32_t cpus;
+	uint64_t mem;
+	bool good;
+};
+
+/* True: the node has the list of that one now.  Else it is the one from now on. */
+static bool events_repeat(struct profile *p, struct repeat *r, uint32_t node, uint32_t cpus, uint64_t mem,
+			  const uint64_t *gres)
+{
+	uint32_t length = 0;
+
+	if (r->good && p->head[node] == r->was && cpus == r->cpus && mem == r->mem && !gres) {
+		p->head[node] = p->head[r->node];
+		p->ev[p->head[node]].shared = true;
+		return true;
+	}
+	for (uint32_t i = p->head[node]; i && length < SHARED_MOST; i = p->ev[i].next)
+		length++;
+	*r = (struct repeat){ node, p->head[node], cpus, mem, !gres && length < SHARED_MOST };
+	return false;
 }
 
 static void time_note(struct profile *p, int64_t t)
@@ -140,6 +188,8 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 {
 	const struct bitset *alone = alone_nodes(c, j, j->part, j->alloc->nodes);
 	int64_t end = round_up(p->expected ? foresee_end(c, j) : j->run->end_time, c->now, step);
+	struct repeat last = { 0 };
+	uint64_t sum = 0;
 
 	alone_weigh(c, p, j, true);
 	if (job_base(j) == JOB_SUSPENDED && j->alloc->shares && j->priority)
@@ -152,13 +202,17 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 		return;
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
 		const struct job_share *s = &j->alloc->share[i];
+		uint32_t cpus;
 
 		if (job_is_completing(j) && j->alloc->completing &&
 		    !bitset_test(j->alloc->completing, s->node))
 			continue;
-		event_add(p, s->node, &(struct profile_event){
-			.at = end, .cpus = -(int32_t)share_cpus(c, j->alloc, s), .jobs = -1,
-			.mem = -(int64_t)s->mem_mb, .gres = s->gres, .sign = -1});
+		cpus = share_cpus(c, j->alloc, s);
+		sum += cpus;
+		if (!events_repeat(p, &last, s->node, cpus, s->mem_mb, s->gres))
+			event_add(p, s->node, &(struct profile_event){
+				.at = end, .cpus = -(int32_t)cpus, .jobs = -1,
+				.mem = -(int64_t)s->mem_mb, .gres = s->gres, .sign = -1});
 	}
 	for (uint32_t i = alone ? bitset_next(alone, 0) : UINT32_MAX; i != UINT32_MAX;
 	     i = bitset_next(alone, i + 1))
@@ -166,6 +220,11 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 			.at = end, .cpus = c->node[i] ? -(int32_t)c->node[i]->cpus : 0, .jobs = -1,
 			.sign = -1});
 	time_note(p, end);
+	if (p->end_count == p->end_cap) {
+		p->end_cap = p->end_cap ? p->end_cap * 2 : 64;
+		p->end = mem_realloc(p->end, p->end_cap * sizeof(*p->end));
+	}
+	p->end[p->end_count++] = (struct profile_end){ end, sum };
 }
 
 static void base_read(const struct core *c, struct profile *p, uint32_t node)
@@ -226,6 +285,7 @@ bool profile_started(struct core *c, struct profile *p, int64_t resolution_sec)
 void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 {
 	uint32_t types = c->gres_type_count + 1;
+	uint64_t *gres;
 
 	arena_reset(&p->mem);
 	if (p->node_count != c->node_count) {
@@ -235,10 +295,16 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 		p->head = mem_realloc(p->head, (c->node_count + 1) * sizeof(*p->head));
 	}
 	memset(p->head, 0, (c->node_count + 1) * sizeof(*p->head));
-	p->ev_count = p->time_count = 0;
-	for (uint32_t i = 0; i < c->node_count; i++) {
-		p->base[i].gres = arena_alloc(&p->mem, types * sizeof(uint64_t));
-		base_read(c, p, i);
+	p->ev_count = p->time_count = p->end_count = 0;
+	gres = arena_alloc(&p->mem, (size_t)c->node_count * types * sizeof(*gres) + 1);
+	for (uint32_t i = 0; i < c->node_count; i++, gres += types) {
+		bool same = types == 1 && fit_is_as_before(c, i);
+
+		if (same)
+			p->base[i] = p->base[i - 1];
+		p->base[i].gres = gres;
+		if (!same)
+			base_read(c, p, i);
 	}
 	for (const struct holder *e = c->placer->holders; e; e = e->next)
 		if (e->job->alloc)
@@ -251,7 +317,7 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 void profile_forget_ends(struct profile *p)
 {
 	memset(p->head, 0, (p->node_count + 1) * sizeof(*p->head));
-	p->ev_count = p->time_count = 0;
+	p->ev_count = p->time_count = p->end_count = 0;
 }
 
 void profile_fini(struct profile *p)
@@ -262,11 +328,14 @@ void profile_fini(struct profile *p)
 	free(p->head);
 	free(p->ev);
 	free(p->time);
+	free(p->end);
 	memset(p, 0, sizeof(*p));
 }
 
 void profile_add(struct core *c, struct profile *p, const struct promise *pr)
 {
+	struct repeat last = { 0 };
+
 	(void)c;
 	for (uint32_t i = 0; i < pr->node_count; i++) {
 		const struct promise_node *n = &pr->node[i];
@@ -274,7 +343,7 @@ void profile_add(struct core *c, struct profile *p, const struct promise *pr)
 					  .mem = (int64_t)n->mem, .gres = n->gres, .sign = 1,
 					  .promised = true};
 
-		if (n->node >= p->node_count)
+		if (n->node >= p->node_count || events_repeat(p, &last, n->node, n->cpus, n->mem, n->gres))
 			continue;
 		event_add(p, n->node, &e);
 		if (pr->end == FAR)
@@ -330,11 +399,22 @@ static void load_gres(struct core *c, struct profile *p, uint32_t node, int64_t 
 void profile_loads(struct core *c, struct profile *p, const struct bitset *set, int64_t from,
 		   int64_t to, unsigned what)
 {
+	const struct load *known = NULL, *base = NULL;  /* of the last node that was summed up */
+	uint32_t head = 0;
+
 	bitset_foreach(n, set) {
 		struct load *l = &p->load[n];
 		const struct load *b = &p->base[n];
 		struct sums s = {b->cpus, b->jobs, (int64_t)b->mem};
 
+		if (known && p->head[n] == head && b->cpus == base->cpus && b->jobs == base->jobs &&
+		    b->mem == base->mem) {
+			*l = *known;
+			continue;
+		}
+		known = what & PL_GRES ? NULL : l;
+		base = b;
+		head = p->head[n];
 		memset(l, 0, sizeof(*l));
 		for (uint32_t i = p->head[n]; i && p->ev[i].at < to; i = p->ev[i].next) {
 			const struct profile_event *e = &p->ev[i];

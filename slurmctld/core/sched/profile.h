@@ -16,6 +16,13 @@ struct profile_event {
 	const uint64_t *gres;           /* times sign, per type; or NULL */
 	int32_t sign;
 	bool promised;
+	bool shared;                    /* of a first one: other nodes have this list, too */
+};
+
+/* What a running job gives back, on all its nodes. */
+struct profile_end {
+	int64_t at;
+	uint64_t cpus;
 };
 
 struct profile {
@@ -28,6 +35,8 @@ struct profile {
 	uint32_t ev_count, ev_cap;
 	int64_t *time;                  /* when running jobs end, ascending, distinct */
 	uint32_t time_count, time_cap;
+	struct profile_end *end;        /* in no order */
+	uint32_t end_count, end_cap;
 	struct load *load;              /* answer of profile_loads */
 	uint32_t holder_count, holders_gen;     /* of the placer, as they were */
 };

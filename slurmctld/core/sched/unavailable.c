@@ -6,19 +6,7 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
-#include "wire/base/hostlist.h"
 #include "wire/base/strbuf.h"
-
-static char *node_names(struct core *c, const struct bitset *set)
-{
-	const char **names = arena_alloc(&c->placer->mem,
-					 (bitset_count(set) + 1) * sizeof(*names));
-	uint32_t n = 0;
-
-	bitset_foreach(i, set)
-		names[n++] = c->node[i]->name;
-	return hostlist_compress_sorted(names, n);
-}
 
 static bool node_down(const struct node *n)
 {
@@ -89,7 +77,7 @@ static void away_text(struct core *c, struct bitset *set, enum gres_away why, ui
 			if (streq(reason, node_devices_word(c, c->node[i], type, "reason",
 							    &c->placer->mem)))
 				bitset_set(same, i);
-		names = node_names(c, same);
+		names = node_set_text(c, same, true);
 		strbuf_printf(text, ", gres/%s %s on %s%s%s", c->gres_name[type], gres_away_word(why),
 			      names, reason ? ": " : "", reason ? reason : "");
 		free(names);
@@ -126,7 +114,7 @@ static uint32_t devices_away(struct core *c, struct requirements *r, const struc
 
 static uint32_t not_available(struct core *c, const struct bitset *down, struct err_text *desc)
 {
-	char *text = node_names(c, down);
+	char *text = node_set_text(c, down, true);
 
 	err_set(desc, E_OK, "ReqNodeNotAvail, UnavailableNodes:%s", text);
 	free(text);

@@ -134,14 +134,8 @@ void effect_node_add(struct effect *e, const struct node *n)
 
 char *effects_hostlist(struct core *c, struct effects *out, const struct bitset *nodes)
 {
-	uint32_t count = bitset_count(nodes), k = 0;
-	const char **names = arena_alloc(&out->mem, (count + 1) * sizeof(*names));
-	char *text, *copy;
+	char *text = node_set_text(c, nodes, true), *copy = arena_strdup(&out->mem, text);
 
-	bitset_foreach(i, nodes)
-		names[k++] = c->node[i]->name;
-	text = hostlist_compress_sorted(names, k);
-	copy = arena_strdup(&out->mem, text);
 	free(text);
 	return copy;
 }

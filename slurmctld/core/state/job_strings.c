@@ -20,6 +20,7 @@ struct job_alike {
 
 struct job_strings {
 	struct job_alike *alike;        /* or NULL */
+	uint64_t maybe;                 /* most that is asked for is not there: see text_bit() */
 	char text[];
 };
 
@@ -31,6 +32,11 @@ static const char *own_text(const struct job *j)
 static const char *alike_text(const struct job *j)
 {
 	return j->strings && j->strings->alike ? j->strings->alike->text : NULL;
+}
+
+static uint64_t text_bit(uint8_t id)
+{
+	return UINT64_C(1) << id % 64;
 }
 
 static bool is_alike(uint8_t id)
@@ -125,8 +131,15 @@ static struct job_alike **known_place(struct core *c, const char *text, size_t n
 {
 	uint64_t h = 0;
 
-	for (size_t i = 0; i < n; i++)
-		h = (h ^ (uint8_t)text[i]) * UINT64_C(0x100000001b3);
+	for (size_t i = 0; i < n; i += sizeof h) {
+		uint64_t word = 0;
+
+		if (n - i >= sizeof word)
+			memcpy(&word, text + i, sizeof word);
+		else
+			memcpy(&word, text + i, n - i);
+		h = (h ^ h >> 29 ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+	}
 	return &c->alike_known[(h ^ h >> 32) % JOBS_KNOWN];
 }
 
@@ -161,8 +174,11 @@ void job_texts_forget(struct core *c)
 
 const char *job_str(const struct job *j, enum job_string s)
 {
-	const char *p = str_find(is_alike((uint8_t)s) ? alike_text(j) : own_text(j), (uint8_t)s);
+	const char *p;
 
+	if (!j->strings || !(j->strings->maybe & text_bit((uint8_t)s)))
+		return NULL;
+	p = str_find(is_alike((uint8_t)s) ? alike_text(j) : own_text(j), (uint8_t)s);
 	return p && (uint8_t)*p == s ? p + 1 : NULL;
 }
 
@@ -178,6 +194,7 @@ void job_str_set(struct job *j, enum job_string s, const char *value)
 		j->strings = mem_zalloc(OWN_HEAD + 1);
 		j->strings->text[0] = (char)STR_END;
 	}
+	j->strings->maybe |= text_bit((uint8_t)s);
 	if (is_alike((uint8_t)s))
 		alike_set(&j->strings->alike, (uint8_t)s, value);
 	else
@@ -249,33 +266,32 @@ bool job_strings_valid(const uint8_t *p, size_t n)
 	return p + 1 == end;
 }
 
-/* Texts of one kind, taken out of packed ones, behind so many bytes of 0. */
-static void *texts_of(const char *from, bool alike, size_t head)
+void job_texts_unpack(struct job *j, const uint8_t *packed)
 {
-	char *mem = NULL, *to = NULL;
-	size_t n = 0;
+	size_t size[2] = { 0 };         /* its own, and alike */
+	uint64_t maybe = 0;
+	const char *p;
+	char *to[2];
 
-	for (int pass = 0; pass < 2; pass++) {
-		for (const char *p = from; (uint8_t)*p != STR_END;) {
-			size_t len = strlen(p + 1) + 2;
+	for (p = (const char *)packed; (uint8_t)*p != STR_END;) {
+		size_t len = strlen(p + 1) + 2;
 
-			if (is_alike((uint8_t)*p) == alike) {
-				if (to)
-					to = (char *)memcpy(to, p, len) + len;
-				n += len;
-			}
-			p += len;
-		}
-		if (!pass)
-			to = (mem = mem_zalloc(head + n + 1)) + head;
+		maybe |= text_bit((uint8_t)*p);
+		size[is_alike((uint8_t)*p)] += len;
+		p += len;
 	}
-	*to = (char)STR_END;
-	return mem;
-}
-
-void job_texts_unpack(struct job *j, const uint8_t *p)
-{
-	j->strings = texts_of((const char *)p, false, OWN_HEAD);
-	j->strings->alike = texts_of((const char *)p, true, ALIKE_HEAD);
+	j->strings = mem_alloc(OWN_HEAD + size[0] + 1);
+	j->strings->maybe = maybe;
+	j->strings->alike = mem_alloc(ALIKE_HEAD + size[1] + 1);
 	j->strings->alike->jobs = 1;
+	to[0] = j->strings->text;
+	to[1] = j->strings->alike->text;
+	for (p = (const char *)packed; (uint8_t)*p != STR_END;) {
+		char **at = &to[is_alike((uint8_t)*p)], *from = *at;
+
+		*from = *p;
+		*at = stpcpy(from + 1, p + 1) + 1;
+		p += *at - from;
+	}
+	*to[0] = *to[1] = (char)STR_END;
 }

@@ -21,17 +21,9 @@ void step_id_fill(const struct job *j, uint32_t step, struct step_id_members *id
 
 char *job_nodes_text(struct core *c, const struct job *j)
 {
-	const char **names;
-	char *text;
-
 	if (!j->alloc || !j->alloc->node_count)
 		return NULL;
-	names = mem_alloc(j->alloc->node_count * sizeof(*names));
-	for (uint32_t i = 0; i < j->alloc->node_count; i++)
-		names[i] = c->node[j->alloc->share[i].node]->name;
-	text = hostlist_compress(names, j->alloc->node_count);
-	free(names);
-	return text;
+	return node_shares_text(c, j->alloc->share, j->alloc->node_count, false);
 }
 
 const char *job_share_text(const struct job *j)

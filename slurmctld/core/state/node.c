@@ -187,12 +187,16 @@ void node_hash_build(struct core *c)
 	c->node_hash = mem_alloc(size * sizeof(*c->node_hash));
 	memset(c->node_hash, 0xff, size * sizeof(*c->node_hash));
 	c->node_hash_size = size;
+	bitset_free(c->node_follows);
+	c->node_follows = bitset_new(c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		uint32_t h = (uint32_t)name_key(c->node[i]->name) & (size - 1);
 
 		while (c->node_hash[h] != UINT32_MAX)
 			h = (h + 1) & (size - 1);
 		c->node_hash[h] = i;
+		if (i && hostlist_follows(c->node[i - 1]->name, c->node[i]->name))
+			bitset_set(c->node_follows, i);
 	}
 }
 
@@ -413,9 +417,3 @@ void power_wanted(struct core *c)
 
 /* CPUs that make up a core: a node configured with as many CPUs as cores has
  * one, whatever its threads. */
-uint32_t node_tpc(const struct node *n)
-{
-	uint32_t t = n->cores ? n->cpus / n->cores : 1;
-
-	return t ? t : 1;
-}

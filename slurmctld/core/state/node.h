@@ -162,6 +162,11 @@ bool node_is_ours(const struct node *n);
 /* Can a client of that release speak to the node's daemon? */
 bool node_meets_client(const struct node *n, enum wire_version client);
 
+/* CPUs that one core stands for: its threads, or 1. */
+static inline uint32_t node_tpc(const struct node *n)
+{
+	return n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;
+}
 /* CPUs that nobody else can have: a core is held as a whole. */
 uint16_t node_cpus_held(const struct node *n);
 

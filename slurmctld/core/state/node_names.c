@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Nodes by name, and by the names of node sets. */
+ * Nodes by name, and by the names of node sets; and the names of nodes. */
 #include "slurmctld/core/state/node_names.h"
+
+#include <stdlib.h>
 
 #include "slurmctld/core/state/records.h"
 #include "wire/base/hostlist.h"
@@ -101,4 +103,52 @@ enum err node_names_parse(const struct core *c, const char *text, struct bitset 
 		bitset_set(out, node_find(c, names[i])->index);
 	arena_fini(&mem);
 	return rc;
+}
+
+/* ---- the other way ------------------------------------------------------- */
+
+struct spans {
+	struct hostlist_span *v;
+	uint32_t count, cap, next;      /* next: the node that would make the last one longer */
+};
+
+static void span_add(const struct core *c, struct spans *s, uint32_t node)
+{
+	if (s->count && node == s->next++ && c->node_follows && bitset_test(c->node_follows, node)) {
+		s->v[s->count - 1].more++;
+		return;
+	}
+	if (s->count == s->cap) {
+		s->cap = s->cap ? 2 * s->cap : 16;
+		s->v = mem_realloc(s->v, s->cap * sizeof(*s->v));
+	}
+	s->v[s->count++] = (struct hostlist_span){ c->node[node]->name, 0 };
+	s->next = node + 1;
+}
+
+static char *spans_text(struct spans *s, bool sorted)
+{
+	char *text = hostlist_compress_spans(s->v, s->count, sorted);
+
+	free(s->v);
+	return text;
+}
+
+char *node_set_text(const struct core *c, const struct bitset *nodes, bool sorted)
+{
+	struct spans s = { 0 };
+
+	bitset_foreach(i, nodes)
+		if (i < c->node_count)
+			span_add(c, &s, i);
+	return spans_text(&s, sorted);
+}
+
+char *node_shares_text(const struct core *c, const struct job_share *share, uint32_t count, bool sorted)
+{
+	struct spans s = { 0 };
+
+	for (uint32_t i = 0; i < count; i++)
+		span_add(c, &s, share[i].node);
+	return spans_text(&s, sorted);
 }

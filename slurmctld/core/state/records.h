@@ -239,14 +239,15 @@ void node_touch(struct core *c, struct node *n);
 void node_set_str(char **where, const char *value);
 /* No new work goes there; the reason is kept when it drains already. */
 void node_drain(struct core *c, struct node *n, const char *reason, uint32_t uid);
-/* CPUs that one core stands for: its threads, or 1. */
-uint32_t node_tpc(const struct node *n);
 /* Off, or on its way there or back: nobody answers. */
 #define NODE_POWER_AWAY (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN | \
 			 NODE_STATE_POWERING_UP)
 /* Nodes named by a host list; every one must exist (E_INVALID_NODE_NAME). */
 enum err nodes_parse(const struct core *c, const char *text, struct bitset *set,
 		     struct err_text *why);
+/* "n[1-4]", on the heap; not sorted: in the order in which they stand there. */
+char *node_set_text(const struct core *c, const struct bitset *nodes, bool sorted);
+char *node_shares_text(const struct core *c, const struct job_share *share, uint32_t count, bool sorted);
 /* Can that client, speaking v, use the node's daemon?  *why tells the user. */
 enum err client_may_meet(const struct core_event *ev, const struct node *n, enum wire_version v,
 			 struct err_text *why);

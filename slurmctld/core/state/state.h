@@ -94,6 +94,7 @@ struct core {
 	uint32_t node_count;
 	uint32_t *node_hash;            /* open addressing by name; node.c */
 	uint32_t node_hash_size;
+	struct bitset *node_follows;    /* whose name follows that of the node before; may be NULL */
 	struct part **part;             /* in configuration order; deleted ones stay as holes */
 	uint32_t part_count;
 	struct part *default_part;
@@ -191,6 +192,7 @@ struct core {
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */
+	bool reboots_over;              /* none was told to, when all were last looked at */
 	int64_t groups_at;              /* AllowGroups are resolved again */
 	bool started;                   /* core_start ran */
 	uint32_t control_index;         /* ours in the list of controllers; set before core_start */

@@ -48,13 +48,13 @@ static void no_node(void)
 	behind = submit(&W, desc(&W, true));
 	sched(&W);
 	ok(job_is_running(job_find(W.c, behind)), "nobody waits behind it");
+	ok(release(1000, id) == E_ACCESS_DENIED && j->reason == FAIL_BAD_CONSTRAINTS, "its owner cannot release it");
+	ok(release(0, id) == 0 && !j->priority, "an administrator can, until it is its turn again");
 	d = change(id);
 	d->pn_min_memory = 500;
 	rpc_as(&W, 1000, REQUEST_UPDATE_JOB, d);
 	sched(&W);
-	ok(!j->priority && release(1000, id) == E_ACCESS_DENIED && j->reason == FAIL_BAD_CONSTRAINTS,
-	   "its owner may change it, and not release it");
-	ok(release(0, id) == 0 && job_is_running(j), "an administrator may");
+	ok(job_is_running(j), "its owner mends it, and it runs");
 
 	d = desc(&W, true);
 	d->partition = "normal,quantum";

@@ -10,6 +10,7 @@
 
 #include <stdlib.h>
 
+#include "wire/base/bitset.h"
 #include "wire/base/strbuf.h"
 #include "wire/base/tap.h"
 
@@ -107,6 +108,59 @@ static void check_case(size_t i)
 	arena_fini(&mem);
 }
 
+/* Any choice of names in any order: spans give what the names give one by one. */
+static void spans(void)
+{
+	static const char *const all[] = { "n8", "n9", "n10", "n11", "n08", "n09", "n010", "m1", "m2", "x", "n12" };
+	enum { N = sizeof(all) / sizeof(*all) };
+	uint32_t wrong = 0, joined = 0;
+
+	for (uint32_t choice = 1; choice < 2u << N; choice++) {
+		bool sorted = choice >> N;
+		struct hostlist_span v[N];
+		const char *names[N];
+		uint32_t n = 0, count = 0;
+		char *want, *got;
+
+		for (uint32_t i = 0; i < N; i++) {
+			if (!(choice >> i & 1))
+				continue;
+			if (n && hostlist_follows(names[n - 1], all[i]))
+				v[count - 1].more++, joined++;
+			else
+				v[count++] = (struct hostlist_span){ all[i], 0 };
+			names[n++] = all[i];
+		}
+		want = sorted ? hostlist_compress_sorted(names, n) : hostlist_compress(names, n);
+		got = hostlist_compress_spans(v, count, sorted);
+		wrong += !streq(want, got);
+		free(want);
+		free(got);
+	}
+	ok(joined && !wrong, "lists from spans are those from names (%u differ)", wrong);
+}
+
+/* Spans are found a word at a time. */
+static void ends_of_runs(void)
+{
+	struct bitset *b = bitset_new(200);
+	uint32_t wrong = 0;
+
+	for (uint32_t i = 0; i < 200; i++)
+		if ((i >= 3 && i < 64) || (i >= 70 && i < 193))
+			bitset_set(b, i);
+	for (uint32_t i = 0; i < 200; i++)
+		for (uint32_t end = i; end <= 200; end++) {
+			uint32_t want = i;
+
+			while (want < end && bitset_test(b, want) == bitset_test(b, i))
+				want++;
+			wrong += bitset_next_not(b, i, bitset_test(b, i), end) != want;
+		}
+	ok(!wrong, "where a run of members or of others ends");
+	bitset_free(b);
+}
+
 int main(void)
 {
 	struct arena mem = {0};
@@ -130,6 +184,8 @@ int main(void)
 	ok(hostlist_expand("n[1-65536],m[1-65536],o[1-65536],p[1-65536],q",
 			   &mem, &names, &count, NULL) != E_OK,
 	   "one more is too many");
+	spans();
+	ends_of_runs();
 	arena_fini(&mem);
 	return tap_done();
 }
