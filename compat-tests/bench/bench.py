@@ -343,6 +343,16 @@ def script_start(s, n, gap):
             "min_ms": v[0], "max_ms": v[-1]})
 
 
+def daemons_share(s, n):
+    """of srun inside an allocation: what it waits for daemons (waits.c)"""
+    path = f"{s.d}/waits"
+    s.client("salloc", "-N1", "sh", "-c", f"for i in $(seq {n}); do sleep .1; WAITS_PORT={s.a.port} "
+             f"WAITS_FILE={path} LD_PRELOAD={s.a.waits} srun --export=PATH -N1 -n1 hostname; done", timeout=300)
+    with open(path) as f:
+        v = [int(x) / 1e3 for x in f]
+    s.emit({"bench": "latency", "what": "srun-daemons-share", "n": len(v), "p50_ms": statistics.median(v)})
+
+
 def b_start(s, a):
     """(e) only the batch start latency, close together and far apart"""
     s.conf(real=6)
@@ -372,10 +382,11 @@ def b_real(s, a):
             "slurmd_cpu_ms_per_min": 60e3 * sum(cpu_of(p) - c for p, c in zip(pids, c0)) / len(pids) / dt,
             "ctld_cpu_ms_per_min": 60e3 * (cpu_of(s.ctld.pid) - d0) / dt})
 
-    def series(name, n, cmd):
+    def series(name, n, cmd, gap=0):
         v, bad = [], 0
         c, k = cpu_of(s.ctld.pid), sum(cpu_of(p) for p in pids)
         for _ in range(n):
+            time.sleep(gap)
             t, o, rc = s.client(*cmd)
             v.append(t * 1e3)
             bad += rc != 0
@@ -395,7 +406,10 @@ def b_real(s, a):
     series("srun-4node", n, ["srun", "-N4", "-n4", "hostname"])
     series("salloc-true", n, ["salloc", "-N1", "true"])
     series("sbatch-submit", n, ["sbatch", "-N1", "-o", "/dev/null", "--wrap", "true"])
+    series("salloc-apart", n, ["salloc", "-N1", "true"], .25)
+    series("sbatch-apart", n, ["sbatch", "-N1", "-o", "/dev/null", "--wrap", "true"], .25)
     time.sleep(5)
+    daemons_share(s, n)
     # step launch inside one allocation
     inner = ("s=$(date +%s%N); for i in $(seq 20); do srun -N1 -n1 true; done; "
              "e=$(date +%s%N); echo $(( (e-s)/20000 ))")
@@ -613,6 +627,18 @@ def b_grow(s, a):
     grow.grow(s, a)
 
 
+def b_users(s, a):
+    """(l) tens of thousands of users in the accounts"""
+    import alone
+    alone.users(s, a)
+
+
+def b_sim(s, a):
+    """(l) a long trace in sluice-sim"""
+    import alone
+    alone.sim(s, a)
+
+
 def b_lost(s, a):
     """(h) nodes that are gone when something is to be sent through them"""
     import tree
@@ -637,6 +663,8 @@ def arguments():
     p.add_argument("--fleet", default="fleet")
     p.add_argument("--fence", help="the program fence.c")
     p.add_argument("--floor", help="the program floor.c")
+    p.add_argument("--waits", help="the library waits.c")
+    p.add_argument("--trace", help="for sim, in the place of a workload")
     p.add_argument("--ctld", default="slurmctld")
     p.add_argument("--slurmd", default="slurmd")
     p.add_argument("--bin", required=True)

@@ -62,7 +62,8 @@ def quiet(s: bench.Sut, seconds: float) -> float:
 
 def one_size(s: bench.Sut, a: Any, nodes: int, jobs: int) -> dict[str, float]:
     r: dict[str, float] = {}
-    s.conf(nodes=nodes, tuning="fast", extra=["TreeWidth=16", "MaxJobCount=1000000"])
+    s.conf(nodes=nodes, tuning="fast", extra=["TreeWidth=16", "MaxJobCount=1000000", "PriorityType=priority/multifactor",
+                                             "PriorityWeightAge=1000"])
     s.start(timeout=300)
     pid = s.ctld.pid
     c0 = all_cpu(pid)

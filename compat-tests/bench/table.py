@@ -34,6 +34,9 @@ ROWS = [
     ("... quietest", dict(bench="submit", clients=1), "cpu_s_per_1k_rpc", "%.2f", min),
     ("... 8 clients", dict(bench="submit", clients=8), "cpu_s_per_1k_rpc", "%.2f"),
     ("... 32 clients", dict(bench="submit", clients=32), "cpu_s_per_1k_rpc", "%.2f"),
+    ("a submission beside its floor, CPU us", dict(bench="floor"), "cpu_us", "%.0f"),
+    ("... the floor", dict(bench="floor"), "floor_us", "%.0f"),
+    ("... times the floor", dict(bench="floor"), "times", "%.1f"),
     ("submits/s, 32 clients", dict(bench="submit", clients=32), "jobs_per_s", "%.0f"),
     ("submit p99 ms, 32 clients poll 10,000 jobs every 4 s",
      dict(bench="storm", pause=4.0), "submit_p99_ms", "%.0f"),
@@ -74,6 +77,7 @@ ROWS = [
     ("... the fastest", dict(what="srun-4node"), "min_ms", "%.0f"),
     ("srun step inside an allocation, mean ms", dict(what="srun-step-in-alloc"), "mean_ms",
      "%.0f"),
+    ("... of it waiting for daemons, p50 ms", dict(what="srun-daemons-share"), "p50_ms", "%.1f"),
     *[(f"step in an allocation, {t} task{'s'[:t > 1]} on {n} node{'s'[:n > 1]}"
        f"{', control groups' if g else ''}, ms",
        dict(what="launch", nodes=n, tasks=t, groups=g), "ms", "%.0f")
@@ -86,7 +90,9 @@ ROWS = [
     ("slurmstepd of a step, resident MB", dict(bench="stepd", groups=False), "rss_kb", "MB"),
     ("... with control groups", dict(bench="stepd", groups=True), "rss_kb", "MB"),
     ("salloc true, p50 ms", dict(what="salloc-true"), "p50_ms", "%.0f"),
+    ("... 0.25 s apart", dict(what="salloc-apart"), "p50_ms", "%.1f"),
     ("sbatch, p50 ms", dict(what="sbatch-submit"), "p50_ms", "%.0f"),
+    ("... 0.25 s apart", dict(what="sbatch-apart"), "p50_ms", "%.1f"),
     ("50,000 jobs on disk: files", dict(bench="recover", jobs=50000), "state_files", "%d"),
     ("... restart, CPU s to the first answer", dict(bench="recover", jobs=50000),
      "start_cpu_s", "%.2f"),
@@ -94,11 +100,17 @@ ROWS = [
     ("20,000 nodes register, controller CPU s", dict(bench="large"), "register_s", "%.1f"),
     ("a job over 20,000 nodes, start to end, CPU s", dict(bench="large"), "wide_s", "%.2f"),
     ("... memory on top, MB", dict(bench="large"), "wide_mb", "%.0f"),
+    ("a job over 10,000 nodes that each report prolog and epilog, CPU s", dict(bench="tree-batch", nodes=10000),
+     "ctld_cpu_ms", "s"),
     ("a submission on 20,000 nodes, CPU ms", dict(bench="large"), "submit_ms", "%.2f"),
     ("memory per job that waits there, kB", dict(bench="large"), "job_kb", "%.2f"),
     ("first whole queue of 50,000 jobs there, main thread s", dict(bench="large"), "queue_first_main_s", "%.2f"),
     *[(f"{w}, 20,000 nodes and 50,000 jobs, CPU ms", dict(bench="large-request", what=w), "cpu_ms", "%.0f")
       for w in REQUESTS],
+    ("50,000 users: from the start to the first job taken, s", dict(bench="users"), "first_s", "%.2f"),
+    ("... sacctmgr list users, s", dict(bench="users"), "list_s", "%.2f"),
+    ("232,568 jobs on 1,152 nodes in sluice-sim, CPU s", dict(bench="sim"), "cpu_s", "%.0f"),
+    ("... scheduler, ms a job", dict(bench="sim"), "job_ms", "%.2f"),
     ("backfill, 10,000 jobs on 1,000 full nodes: ms a pass", dict(bench="backfill"),
      "bf_mean_us", "ms"),
     ("... jobs tested in it", dict(bench="backfill"), "bf_last_depth_try", "%d"),
@@ -143,6 +155,8 @@ def show(v, fmt):
         return "-"
     if fmt == "MB":
         return "%.1f" % (v / 1024)
+    if fmt == "s":
+        return "%.2f" % (v / 1000)
     if fmt == "ms":
         return "%.0f" % (v / 1000) if v >= 10000 else "%.1f" % (v / 1000)
     return fmt % v
