@@ -79,6 +79,22 @@ TABLE: tuple[Known, ...] = (
           "a task wants more CPUs than the job has on any node: on stock the step waits for ever"),
     Known("24.11|26.05", r"nodename=.* state=(drain|fail)", r"^job \S+ Reason$", r"ReqNodeNotAvail,_UnavailableNodes:\S+", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "ours also names the nodes that are drained, as 22.05"),
+    Known(ANY, r"srun .*-c\d", "^command status$", "124", "1", "the same"),
+    Known(ANY, r"--gpus-per-task=\w+:\d.*--cpus-per-gpu", r"^job \S+ CPUs/Task$", "1", r"\d+",
+          "stock counts the CPUs that come with a task's GPUs only where these have no type; the job has them on both"),
+    Known(ANY, r"srun .*--gpus=0", "^command out$", r".*gpus=0:[1-9].*", r"((?!gpus=\d*:[1-9]).)*",
+          "where the job has memory by GPUs stock gives them to a step that wants none"),
+    Known(ANY, r"modify qos \w+ set Priority=", r"^job \S+ Priority$", r"\d+", r"\d+",
+          "stock reckons again the priority of a job that may not begin yet only in its next period", "PENDING"),
+    Known(ANY, r"scontrol (u?hold|release) ", "^command err$", r"Job has already finished.*", r"(Invalid job id.*)?",
+          "stock keeps a record of some submissions that it refused"),
+    Known(ANY, r"scontrol (u?hold|release) jobname=", "^command status$", "1", "0", "the same"),
+    Known(ANY, r"scontrol u?hold |StartTime=now", r"^sacct ", r"\S+\|\S+\|PENDING\|.*", "",
+          "stock does not always tell the accounts that a job is no longer eligible"),
+    Known(ANY, r"--reservation", r"^job \S+ Reason$", "Reservation", "PartitionTimeLimit", TWO),
+    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=", r"^job \S+ (NumTasks|ReqTRES)$", r"\S*4294967295\S*", r"\S+",
+          "where the first of several partitions is closed to the user, stock shows a number that means none"),
+    Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
     Known(ANY, r"TRES\w*=node=", r"^job \S+ Reason$", "Resources|Priority", r"(QOS|Assoc)\w+Node\w*Limit",
           "its GPUs need more nodes than it may have: stock finds that out only now and then"),
     Known(ANY, r"modify account .*TRES", "^command out$", r"C = \w+ A = \w+ of \w+\n[^\n]*", r".* U = .*",
@@ -237,6 +253,8 @@ BETTER: tuple[Better, ...] = (
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))", "JobState", "PENDING", "RUNNING",
           "stock takes several nodes and lays tasks on the first alone: it never has the GPUs of the others, and waits for ever"),
+    Apart(ANY, r"(?=.* -N1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "",
+          "no node has so many GPUs: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"--spread-job(?!.* -N)", "JobState", "PENDING", "RUNNING",
           "with more tasks than MaxNodes of the partition stock waits for ever"),
     Apart(ANY, r"--spread-job", "NodeList", ".+", ".+",
@@ -276,14 +294,15 @@ APART: tuple[Apart, ...] = (
 
 
 def kept(seen: Seen, job: str) -> set[str]:
-    """The nodes that stock's backfill keeps for those who wait and come before this job."""
+    """The nodes that stock's backfill keeps for those who wait and come before this job, or may: of several
+    partitions the priority in one is shown."""
     def rank(name: str) -> tuple[int, int]:
         parts = seen.get((name, "Partition"), "").split(",")
         return (max(int(seen.get((f"partition {p}", "PriorityTier"), "1")) for p in parts),
                 int(seen.get((name, "Priority"), "0")))
     several = "," in seen.get((job, "Partition"), "")       # planned in one, it is in its own way in the others
     return {node for (name, field), nodes in seen.items() if field == PLANNED and (name != job or several) and
-            rank(name) >= rank(job) for node in node_names(nodes)}
+            (rank(name) >= rank(job) or "," in seen.get((name, "Partition"), "")) for node in node_names(nodes)}
 
 
 def passes(seen: Seen, found: Differences, job: str) -> bool:

@@ -271,7 +271,7 @@ static char *tasks_expand(struct core *c, const char *text)
 		while (id > text && id[-1] >= '0' && id[-1] <= '9')
 			id--;
 		strbuf_addn(&out, text, (size_t)(id - text));
-		if (!list || id == p || array_parse(c, list, &a) != E_OK ||
+		if (!list || id == p || array_parse(list, array_room_of(c), &a) != E_OK ||
 		    (uint64_t)a->total * (size_t)(p - id + 10) + out.len > EXPANDED_MAX) {
 			array_free(a);
 			free(list);

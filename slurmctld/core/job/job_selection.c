@@ -77,7 +77,7 @@ static enum err add_tasks(struct core *c, uint32_t id, const char *text, struct 
 {
 	struct job_array *a = NULL;
 	const struct job *looked = NULL;
-	enum err rc = array_parse(c, text, &a);
+	enum err rc = array_parse(text, array_room_of(c), &a);
 	bool whole = false;
 	struct job **at;
 
@@ -220,7 +220,7 @@ struct job *job_target_alone(struct core *c, const struct job_target *t)
 
 static struct bitset *of_array(struct arena *mem, const struct core *c)
 {
-	uint32_t bits = c->conf->maxarraysize + 1;
+	uint32_t bits = array_room_of(c) + 1;
 	struct bitset *b = arena_alloc(mem, bitset_sizeof(bits));
 
 	bitset_init(b, bits);

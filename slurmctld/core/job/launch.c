@@ -52,7 +52,7 @@ void job_environment_add(struct core *c, struct effects *out, const struct job *
 	if (granted && job_is_managed(c, j))
 		v[(*count)++] = arena_printf(&out->mem, "SLURM_STEPMGR=%s",
 					     job_str(j, JS_BATCH_HOST));
-	if (!j->array_job_id || array_parse(c, inx, &a) != E_OK)
+	if (!j->array_job_id || array_parse(inx, ARRAY_ROOM_MAX, &a) != E_OK)
 		return;
 	n = bitset_count(a->pending);
 	min = bitset_next(a->pending, 0);

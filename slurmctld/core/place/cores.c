@@ -196,13 +196,24 @@ static uint32_t cpus_if_enough(const struct requirements *r, uint32_t cpus)
 	return cpus / r->cpt < least ? 0 : cpus;
 }
 
+/* Who shares cores can have a whole node beside others, unless they have some of its devices. */
+static bool whole_free(const struct requirements *r, const struct node *n, const struct core_view *v)
+{
+	if (v->used_cores || (v->jobs && !r->share))
+		return false;
+	for (uint32_t t = 0; v->jobs && t < r->gres_types; t++)
+		if (v->gres.used ? v->gres.used[t] : n->gres[t].used)
+			return false;
+	return true;
+}
+
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v)
 {
 	uint32_t tpc = core_cpus(r, n), cores, cpus, tasks, need;
 
 	if (!node_config_fits(r, n) || !n->cores)
 		return 0;
-	if (r->whole && (v->jobs || v->used_cores))
+	if (r->whole && !whole_free(r, n, v))
 		return 0;
 	if (!mem_fits(r, v))
 		return 0;

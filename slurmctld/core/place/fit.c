@@ -702,7 +702,7 @@ static bool share_enough(const struct core *c, const struct requirements *r, con
 		if (gres_asked_sum(c, of->type[k], s->gres) < want)
 			return false;
 	}
-	return !r->mem_counts || r->whole || v->mem_used + s->mem_mb <= v->mem_total;
+	return !r->mem_counts || (r->whole && !v->jobs) || v->mem_used + s->mem_mb <= v->mem_total;
 }
 
 /* Of the CPUs of its cores a job that wants fewer threads of each has so many. */

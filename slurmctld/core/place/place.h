@@ -29,6 +29,12 @@ struct feat_expr {
 	bool unknown;                   /* well written, but no node has one of them */
 };
 
+/* 0 for a number that was not given. */
+static inline uint32_t requirements_set16(uint16_t v)
+{
+	return v == NO_VAL16 || v == INFINITE16 ? 0 : v;
+}
+
 /* What reservations keep from a request, of one node, by gres type: units of what is only
  * counted, and devices by number. */
 struct gres_kept {

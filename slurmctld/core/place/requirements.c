@@ -16,11 +16,6 @@
 #include "wire/base/hostlist.h"
 #include "wire/base/words.h"
 
-static uint32_t requirements_set16(uint16_t v)
-{
-	return v == NO_VAL16 || v == INFINITE16 ? 0 : v;
-}
-
 static uint32_t requirements_set32(uint32_t v)
 {
 	return v == NO_VAL || v == INFINITE ? 0 : v;
@@ -371,7 +366,7 @@ static void request_cpus(struct core *c, struct requirements *r)
 
 /* How it may share: 0 and 1 on the wire's OverSubscribe of the partition mean
  * EXCLUSIVE and NO; a number above lets that many jobs use a core, of those
- * that ask for it, or of all with FORCE. */
+ * that ask for it, or of all with FORCE: --exclusive then means all cores, not alone. */
 static void request_share(struct core *c, struct requirements *r)
 {
 	const struct job *j = r->job;
@@ -383,12 +378,11 @@ static void request_share(struct core *c, struct requirements *r)
 	r->mixes = job_mixes(j, p);
 	if (c->conf->selecttype && strstr(c->conf->selecttype, "linear"))
 		r->whole = true;
-	if (max == 0 || (j->shared == JOB_SHARED_NONE && !force))
+	if (part_gives_whole_nodes(p, j))
 		r->whole = true;
 	if (force || (max > 1 && j->shared == JOB_SHARED_OK)) {
 		r->share = max > 1;
 		r->rows = max ? max : 1;
-		r->whole = max == 0;
 	}
 	if (j->shared == JOB_SHARED_USER || (p->flags & PART_FLAG_EXCLUSIVE_USER))
 		r->whole_user = true;

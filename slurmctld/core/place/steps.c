@@ -555,10 +555,24 @@ static enum err tasks_by_list(struct step_req *q, struct step *out, const uint32
 	return E_OK;
 }
 
+/* CPUs that a task takes of the job's node k: with so many tasks to a core, whole parts of one. */
+static uint32_t task_cpus(const struct step_req *q, uint32_t k, uint16_t tasks_per_core)
+{
+	uint32_t cpt = q->cpt ? q->cpt : 1;
+	uint32_t part = requirements_set16(tasks_per_core) ? step_core_cpus(q, k) / tasks_per_core : 0;
+
+	if (part < 2 || requirements_set16(q->msg->threads_per_core))
+		return cpt;
+	return (cpt + part - 1) / part * part;
+}
+
 static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t *share)
 {
 	uint32_t *slots = arena_zalloc(q->mem, (out->node_count + 1) * sizeof(*slots)), **tids;
 	uint32_t plane = q->msg->plane_size == NO_VAL16 ? 0 : q->msg->plane_size;
+	/* 22.05 does not say it again for a step */
+	uint16_t per_core = requirements_set16(q->msg->ntasks_per_core) ? q->msg->ntasks_per_core :
+		q->job->rare->ntasks_per_core;
 	bool is_plane = (out->task_dist & DIST_NODE_MASK) == DIST_PLANE;
 
 	out->tasks = mem_zalloc((out->node_count + 1) * sizeof(uint16_t));
@@ -566,7 +580,7 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	if ((out->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && q->list)
 		return tasks_by_list(q, out, share);
 	for (uint32_t i = 0; i < out->node_count; i++) {
-		slots[i] = q->usable[share[i]] / (q->cpt ? q->cpt : 1);
+		slots[i] = q->usable[share[i]] / task_cpus(q, share[i], per_core);
 		if (!slots[i])
 			slots[i] = 1;
 		/* with other distributions the plane is ntasks-per-node */
@@ -618,8 +632,11 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 	out->cpu_count = 0;
 	for (uint32_t i = 0; i < out->node_count && !e; i++) {
 		uint32_t k = share[i], cpus = out->tasks[i] * (q->cpt ? q->cpt : 1);
+		uint32_t rounded = out->tasks[i] * task_cpus(q, k, q->msg->ntasks_per_core);
 		const struct job_share *s = &q->alloc->share[k];
 
+		if (rounded <= q->usable[k])
+			cpus = rounded;
 		e = step_gres_give(q, out, i, k);
 		if (e)
 			break;

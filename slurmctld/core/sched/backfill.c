@@ -261,8 +261,13 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	struct plan *p = &b->plan;
 	struct het h;
 	struct ask k = {.het = &h};
+	uint32_t wait = job_may_start_in_any(c, e->job, q->part, q->part_count, false);
 	int64_t start;
 
+	if (wait && !job_wait_is_planned(wait)) {
+		group_note_wait(c, ops, e->group, wait);
+		return BF_SKIPPED;
+	}
 	if (start_now(c, b, ops, out, q, e->job))
 		return BF_STARTED;
 	if (!may_promise(c, b, q, e->job, &k.must))

@@ -97,9 +97,14 @@ static bool array_item(const char **p, uint32_t max, struct job_array *a)
 	return !**p || **p == ',';
 }
 
-enum err array_parse(const struct core *c, const char *text, struct job_array **out)
+uint32_t array_room_of(const struct core *c)
 {
-	uint32_t max = c->conf->maxarraysize, last;
+	return c->array_reach > c->conf->maxarraysize ? c->array_reach : c->conf->maxarraysize;
+}
+
+enum err array_parse(const char *text, uint32_t max, struct job_array **out)
+{
+	uint32_t last;
 	struct job_array *a;
 	struct bitset *set;
 	const char *p = text;

@@ -74,11 +74,14 @@ static void hash_link(struct core *c, struct job *j)
 
 void job_array_link(struct core *c, struct job *j)
 {
+	uint32_t reach = j->array ? j->array->pending->bits : j->array_task_id == NO_VAL ? 0 : j->array_task_id + 1;
 	struct job **b = array_bucket(c, j->array_job_id);
 	struct job_ties *t;
 
 	if (!j->array_job_id)
 		return;
+	if (reach > c->array_reach)
+		c->array_reach = reach;
 	t = job_ties(j);
 	t->array_next = *b;
 	t->array_back = b;

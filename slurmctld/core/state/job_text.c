@@ -207,11 +207,13 @@ void job_note_tres(struct core *c, struct job *j)
 enum { EXCL_NONE, EXCL_NODE, EXCL_USER, EXCL_MCS, EXCL_TOPO };
 enum { OVER_NO, OVER_YES, OVER_OK };
 
-/* One that began where whole nodes were given has them, whatever its partition says today. */
+/* One that began where cores were shared, or whole nodes given, stays so, whatever its partition says today. */
 uint16_t job_shared(const struct job *j)
 {
 	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
 
+	if (a && a->shares && !job_is_pending(j))
+		return JOB_SHARED_OK;
 	if (j->shared == NO_VAL16 && a && a->whole_node && !job_is_pending(j) &&
 	    !(j->part && j->part->flags & (PART_FLAG_EXCLUSIVE_TOPO | PART_FLAG_EXCLUSIVE_USER)))
 		return JOB_SHARED_NONE;
@@ -243,8 +245,7 @@ uint16_t job_oversubscribe(const struct job *j)
 {
 	uint16_t most = j->part ? j->part->max_share : 1;
 
-	if (j->shared == JOB_SHARED_OK ||
-	    (most & SHARED_FORCE && (most & ~SHARED_FORCE) > 1 && j->run->total_nodes))
+	if (job_shared(j) == JOB_SHARED_OK)
 		return OVER_YES;
 	return most > 1 && job_shared(j) != JOB_SHARED_NONE ? OVER_OK : OVER_NO;
 }

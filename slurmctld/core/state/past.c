@@ -168,7 +168,7 @@ void past_task_cancelled(struct core *c, const struct job *j, uint32_t task)
 	struct past *p;
 	size_t size;
 
-	if (task == NO_VAL || task > c->conf->maxarraysize)
+	if (task == NO_VAL || task > array_room_of(c))
 		return;
 	p = past_get(c, j->array_job_id);
 	size = past_size(p);

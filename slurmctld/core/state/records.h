@@ -139,8 +139,11 @@ struct job *job_array_next(const struct job *j);
 void job_array_link(struct core *c, struct job *j);
 /* A record that stands for one task can be found by it from now on. */
 void job_task_link(struct core *c, struct job *j);
-/* "1-7:2%3"; *out is the caller's.  E_INVALID_ARRAY. */
-enum err array_parse(const struct core *c, const char *text, struct job_array **out);
+/* "1-7:2%3", of indexes below max; *out is the caller's.  E_INVALID_ARRAY. */
+enum err array_parse(const char *text, uint32_t max, struct job_array **out);
+/* Indexes of tasks are below this: MaxArraySize, or what it was for arrays that are still here. */
+uint32_t array_room_of(const struct core *c);
+#define ARRAY_ROOM_MAX 4000001
 /* NULL is a no-op. */
 void array_free(struct job_array *a);
 /* The record of the next pending task (or of task) ready to be started: a new

@@ -110,6 +110,7 @@ struct core {
 	struct job_alike *alike_known[JOBS_KNOWN];      /* their texts */
 	uint32_t job_hash_size, job_count;
 	struct job *job_first, *job_last;       /* by id, ascending */
+	uint32_t array_reach;           /* above every index that a task here has had */
 	struct job **array_hash;        /* by array_job_id, same size */
 	struct job **task_hash;         /* by array_job_id and array_task_id, same size */
 	uint32_t next_job_id;           /* persistent, never goes back */

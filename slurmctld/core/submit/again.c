@@ -22,7 +22,7 @@ static bool is_his(const struct draft *t, uint32_t uid)
 
 static enum err failed_tasks(const struct core *c, const struct draft *t, uint32_t id, char **list)
 {
-	struct bitset *set = bitset_new(c->conf->maxarraysize + 1);
+	struct bitset *set = bitset_new(ARRAY_ROOM_MAX);
 	const struct job *any = job_array_first(c, id);
 	const struct past *gone = past_of_array(c, id);
 

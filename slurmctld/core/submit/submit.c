@@ -179,7 +179,7 @@ static enum err check_request(struct core *c, struct draft *t)
 	if (rc != E_OK)
 		return rc;
 	if (d->array_inx && *d->array_inx) {
-		rc = array_parse(c, d->array_inx, &t->array);
+		rc = array_parse(d->array_inx, c->conf->maxarraysize, &t->array);
 		if (rc != E_OK)
 			return rc;
 		if (t->array->total > (NUMBER(max_array_tasks) ? NUMBER(max_array_tasks) : c->conf->maxarraysize))

@@ -65,6 +65,8 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		rc = possible_in(c, j, part[i], &own);
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && kept_out(c, j, part[i]))
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
+		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN)
+			return E_OK;
 		/* a limit holds it: nodes are looked at when that does not */
 		if (rc != E_OK && rc != E_INVALID_FEATURE && assoc_may_try(c, j, part[i]))
 			return E_OK;
