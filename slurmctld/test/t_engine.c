@@ -220,7 +220,6 @@ static bool goes_on(struct engine *e, struct room *room, uint64_t number, int fu
 static void etcd_full(const char *path)
 {
 	int64_t now = clock_mono_usec() / 1000000;
-	enum engine_result led = ENGINE_FULL;
 	struct room room = { 0 };
 	const struct engine_entry *v;
 	struct engine_term t;
@@ -231,17 +230,13 @@ static void etcd_full(const char *path)
 	ok(!engine_open(path, "full", &e, &why) &&
 	   !engine_found(e, &(struct engine_origin){ "abc", 0 }, MSEC, &why) && !engine_term(e, &t, MSEC, &why) &&
 	   !engine_term_take(e, &t, &one, &t, MSEC, &why), "another history %s", why.text);
-	ok(!engine_member_put(e, "two", "entry=9 durable=9 format=1 layout=1 beat=1 version=1", MSEC, &why),
-	   "a follower has nine entries on its disk");
+	/* etcd looks at its size ten times a second: it takes 20 to 40 of these megabytes */
+	ok(!engine_member_put(e, "two", "entry=30 durable=30 format=1 layout=1 beat=1 version=1", MSEC, &why),
+	   "a follower has thirty entries on its disk");
 	last = fill(e, &one, 0, 1000000, 0);
 	ok(engine_term_take(e, &one, &two, &t, MSEC, &why) == ENGINE_FULL, "nobody can lead: %s", why.text);
-	/* etcd may raise its alarm for the last refusal after room was made: a follower tries again */
-	for (int i = 0; i < 10 && led == ENGINE_FULL; i++) {
-		room.at = 0;
-		room_make(&room, e, &one, "two");
-		led = engine_term_take(e, &one, &two, &t, MSEC, &why);
-	}
-	ok(!led && goes_on(e, &room, ++last, 0),
+	room_make(&room, e, &one, "two");
+	ok(!engine_term_take(e, &one, &two, &t, MSEC, &why) && goes_on(e, &room, ++last, 0),
 	   "the follower makes room, and leads %s", why.text);
 
 	last = fill(e, &two, last, 1, 1000000);

@@ -220,7 +220,7 @@ static void array_texts(void)
 	world_begin(&w, NULL);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct job_array *a = NULL;
-		enum err rc = array_parse(w.c, rows[i].text, &a);
+		enum err rc = array_parse(rows[i].text, w.c->conf->maxarraysize, &a);
 
 		ok(rows[i].tasks ? rc == E_OK && a->total == rows[i].tasks && a->max_running == rows[i].most :
 		   rc == E_INVALID_ARRAY, "--array=%s", rows[i].text);
