@@ -200,15 +200,15 @@ uint32_t step_gres_limit(const struct step_req *q, uint32_t k, uint32_t cpus, bo
 
 	for (uint32_t t = 0; q->gres && !q->external && t < q->c->gres_type_count; t++) {
 		const struct gres_need *g = &q->gres[t];
-		uint64_t have;
+		uint64_t have, cpt = q->cpt ? q->cpt : q->gpu_cpus && is_gpu(q, t) ? g->task * q->gpu_cpus : 1;
 
 		if (!counted(g) || q->c->node[s->node]->gres[t].no_consume)
 			continue;
 		have = units_left(q, k, t, idle, NULL);
 		if (have < least_on_node(q, g))
 			return 0;
-		if (g->task && have / g->task * (q->cpt ? q->cpt : 1) < cpus)
-			cpus = (uint32_t)(have / g->task * (q->cpt ? q->cpt : 1));
+		if (g->task && have / g->task * cpt < cpus)
+			cpus = (uint32_t)(have / g->task * cpt);
 		if (is_gpu(q, t)) {
 			gpus += have;
 			least += least_on_node(q, g);

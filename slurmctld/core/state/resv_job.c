@@ -172,6 +172,9 @@ const char *resv_name_at(const struct core *c, const struct job *j)
 	for (const struct resv *r = c->resv_first; r; r = r->next)
 		if (r->nodes && resv_listed(names, r->name) && bitset_overlap(r->nodes, j->alloc->nodes))
 			return r->name;
+	for (const struct resv *r = c->resv_first; r; r = r->next)      /* it may run beside these */
+		if (r->flags & (RESV_FLEX | RESV_ANY_NODES) && resv_listed(names, r->name))
+			return r->name;
 	return names;
 }
 

@@ -312,5 +312,8 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 	j->min_cpus = s.min_cpus;
 	if (s.cpus_per_task != NO_VAL16)
 		j->cpus_per_task = s.cpus_per_task;
+	if (s.cpus_per_task != NO_VAL16 && j->num_tasks && (uint64_t)j->num_tasks * j->cpus_per_task < NO_VAL &&
+	    j->min_cpus < j->num_tasks * j->cpus_per_task && j->rare->overcommit != 1)
+		j->min_cpus = j->num_tasks * j->cpus_per_task;
 	return E_OK;
 }
