@@ -202,11 +202,9 @@ static enum err look_at_nodes(struct step_req *q)
 		if (all_needed(q)) {
 			if (ever / cpt == 0 && q->gres && !step_gres_limit(q, k, before, true))
 				return E_INVALID_GRES;
-			/* who lacks memory waits, on stock for ever */
-			if (!q->gres && q->alloc->share[k].cpus < cpt &&
-			    cpus_by_mem(q, k, cpt, true) >= cpt)
+			if (!q->gres && q->alloc->share[k].cpus < cpt)
 				return E_TOO_MANY_REQUESTED_CPUS;
-			return E_NODES_BUSY;
+			return E_NODES_BUSY;    /* who lacks memory waits, on stock for ever */
 		}
 		q->avail[k] = false;
 		q->mem_blocked_nodes++;

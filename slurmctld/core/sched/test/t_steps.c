@@ -68,6 +68,8 @@ static const struct row rows[] = {
 	{"-n8 -O --overlap", "d1 d1 d1 d1 d1 d1 d1 d1"},
 	{NULL, "-p big -N1 -n2"},
 	{"-n1 +c3", "2005"},
+	{NULL, "-p big -N1 -n2 --mem-per-cpu=100"},
+	{"-n1 +c3 --mem-per-cpu=100", "2005"},
 	{NULL, "-p big -N1 -n4 --mem=1000"},
 	{"& -n1 --exact --mem=600", "d1"},
 	{"-n1 --exact --mem=600", "2016"},
@@ -120,6 +122,8 @@ static void req_words(struct job_step_create_request_msg *m, char *args, uint32_
 
 		if (flag(w, "--mem=", &v)) {
 			m->pn_min_memory = strtoull(v, NULL, 10);
+		} else if (flag(w, "--mem-per-cpu=", &v)) {
+			m->pn_min_memory = strtoull(v, NULL, 10) | MEM_PER_CPU;
 		} else if (flag(w, "--ntasks-per-node=", &v)) {
 			m->plane_size = (uint16_t)atoi(v);
 		} else if (strcmp(w, "--gres=none") == 0) {
