@@ -21,6 +21,8 @@ def qpus():
     ok(wait_for(lambda: reason(c) == "(Resources)", 15), "the third waits for resources", reason(c))
     d = sbatch("-p quantum --gres=qpu:1 -o none", wrap="sleep 500")
     ok(wait_for(lambda: reason(d) == "(Priority)", 15), "the fourth for its priority", reason(d))
+    ok(wait_for(lambda: re.search(r"(?s)Backfilling stats.*Max cycle:\s+[1-9]", run("sdiag").out), 45),
+       "sdiag tells how long backfill took, however short", run("sdiag").out)
     check(["sinfo", "-h", "-p", "quantum", "-o", "%t %D"], out="alloc 2\n")
     check(["sinfo", "-h", "-N", "-n", "q1", "-O", "GresUsed:30"], out=rx(r"^qpu(:\(null\))?:1\b|^qpu(:\(null\))?:0\b"))
     run(["scancel", a])

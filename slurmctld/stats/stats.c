@@ -77,7 +77,8 @@ void stats_cycle(struct stats *s, struct core *c, int64_t usec, bool slice)
 	uint32_t u = usec > UINT32_MAX ? UINT32_MAX : (uint32_t)usec;
 
 	histogram_add(slice ? &s->slice : &s->pass, usec);
-	if (slice) {
+	/* backfill begins inside a main pass, which then counts for both */
+	if (slice || s->bf_cycle != k->bf_cycles) {
 		if (s->bf_cycle != k->bf_cycles)
 			k->bf_last_us = 0;
 		s->bf_cycle = k->bf_cycles;
@@ -85,8 +86,9 @@ void stats_cycle(struct stats *s, struct core *c, int64_t usec, bool slice)
 		k->bf_sum_us += u;
 		if (k->bf_last_us > k->bf_max_us)
 			k->bf_max_us = k->bf_last_us;
-		return;
 	}
+	if (slice)
+		return;
 	k->cycle_last_us = u;
 	k->cycle_sum_us += u;
 	k->cycle_count++;
