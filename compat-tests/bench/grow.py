@@ -162,7 +162,9 @@ def one_size(s: bench.Sut, a: Any, nodes: int, jobs: int) -> dict[str, list[floa
     job = fill(s, jobs, max(nodes // 50, 4), a.seconds)
 
     def words(i: int) -> dict[str, Any]:
-        return {"i": i, "j": job + i, "n": f"n{nodes:05d}", "half": f"n[00001-{nodes // 2:05d}]", "u": "u0x1",
+        # not the half with the script: an emulated node that registers again knows of no job
+        half = f"n[{nodes // 2 + 1:05d}-{nodes:05d}]"
+        return {"i": i, "j": job + i, "n": f"n{nodes:05d}", "half": half, "u": "u0x1",
                 "many": ",".join(str(job + 10 + k) for k in range(100)), "tasks": jobs // 10}
     r = {name: one(s, command, words) for name, command in {**ASK, **CHANGE}.items()}
     s.stop()

@@ -30,6 +30,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -62,6 +63,16 @@ ssize_t read(int fd, void *buf, size_t n)
 /* ---- small helpers ------------------------------------------------------ */
 static const char *label = "unlabelled";
 static pid_t daemon_pid;
+
+/* Clients end with us: when we are out of time they must not load the next controller. */
+static pid_t client_fork(void)
+{
+	pid_t pid = fork();
+
+	if (!pid)
+		prctl(PR_SET_PDEATHSIG, SIGKILL);
+	return pid;
+}
 
 static double now(void)
 {
@@ -229,7 +240,7 @@ static void do_submit(int clients, long count, struct jobspec *js,
 
 	pid_t *kids = calloc((size_t) clients, sizeof(pid_t));
 	for (int c = 0; c < clients; c++) {
-		kids[c] = fork();
+		kids[c] = client_fork();
 		if (kids[c])
 			continue;
 		while (!*(volatile int *) go)
@@ -373,7 +384,7 @@ static void do_storm(int pollers, int submitters, double secs,
 	pid_t *kids = calloc((size_t) total, sizeof(pid_t));
 	double c0 = daemon_cpu(), t0 = now();
 	for (int k = 0; k < total; k++) {
-		kids[k] = fork();
+		kids[k] = client_fork();
 		if (kids[k])
 			continue;
 		double end = t0 + secs;
@@ -494,10 +505,10 @@ static void do_e2e(int clients, long count, struct jobspec *js, double maxs,
 	struct shm *s = shared(sizeof(*s));
 	double *tsub = shared(sizeof(double) * 2);
 	double c0 = daemon_cpu(), t0 = now();
-	pid_t boss = fork();
+	pid_t boss = client_fork();
 	if (!boss) {
 		for (int c = 0; c < clients; c++)
-			if (!fork()) {
+			if (!client_fork()) {
 				while (atomic_fetch_add(&s->next, 1) < count) {
 					uint32_t id;
 					if (submit_one(js, &id, 0))
@@ -633,7 +644,7 @@ static void do_waitup(double maxs, const char *what, int port)
 	int rc = -1;
 	while (now() - t0 < maxs) {
 		/* one process per try: the library keeps no stale state */
-		pid_t p = fork();
+		pid_t p = client_fork();
 		if (!p) {
 			freopen("/dev/null", "w", stderr);
 			slurm_init(NULL);

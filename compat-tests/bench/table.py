@@ -71,6 +71,8 @@ ROWS = [
      "kb_per_job", "%.2f"),
     ("resident MB: slurmctld, 6 nodes idle", dict(bench="slurmd-rss"), "ctld_rss_kb", "MB"),
     ("... slurmd", dict(bench="slurmd-rss"), "rss_kb", "MB"),
+    ("... slurmd right after jobs", dict(bench="slurmd-rss-after"), "rss_kb", "MB"),
+    ("... of it private", dict(bench="slurmd-rss-after"), "private_kb", "MB"),
     ("srun hostname, 1 node, p50 ms", dict(what="srun-1node"), "p50_ms", "%.0f"),
     ("... the fastest", dict(what="srun-1node"), "min_ms", "%.0f"),
     ("srun hostname, 4 nodes, p50 ms", dict(what="srun-4node"), "p50_ms", "%.0f"),
@@ -107,6 +109,8 @@ ROWS = [
     ("first whole queue of 50,000 jobs there, main thread s", dict(bench="large"), "queue_first_main_s", "%.2f"),
     *[(f"{w}, 20,000 nodes and 50,000 jobs, CPU ms", dict(bench="large-request", what=w), "cpu_ms", "%.0f")
       for w in REQUESTS],
+    ("a submission on 5,000 nodes, CPU ms", dict(bench="large-quarter"), "submit_ms", "%.2f"),
+    ("a job over 5,000 nodes, start to end, CPU s", dict(bench="large-quarter"), "wide_s", "%.2f"),
     ("50,000 users: from the start to the first job taken, s", dict(bench="users"), "first_s", "%.2f"),
     ("... sacctmgr list users, s", dict(bench="users"), "list_s", "%.2f"),
     ("232,568 jobs on 1,152 nodes in sluice-sim, CPU s", dict(bench="sim"), "cpu_s", "%.0f"),
@@ -220,6 +224,8 @@ def main():
                 x = values(d[who, r], match, fig)
                 v[who] = (how[0] if how else statistics.median)(x) if x else None
             ratio = "-"
+            if "main thread" in text:   # stock answers in others
+                v["stock"] = None
             if v["stock"] and v["ours"] is not None:
                 q = v["ours"] / v["stock"]
                 ratio = "%.0f" % q if q >= 10 else "%.2f" % q if q >= 0.01 else "%.4f" % q
