@@ -224,7 +224,7 @@ def main():
                 x = values(d[who, r], match, fig)
                 v[who] = (how[0] if how else statistics.median)(x) if x else None
             ratio = "-"
-            if "main thread" in text:   # stock answers in others
+            if "main thread" in text:   # stock answers in other threads: its first one is idle
                 v["stock"] = None
             if v["stock"] and v["ours"] is not None:
                 q = v["ours"] / v["stock"]

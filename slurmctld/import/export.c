@@ -33,7 +33,7 @@ static int export_fail(const char *what, const char *why)
 void export_head(struct export *x, enum saved_head_kind kind)
 {
 	const uint16_t release = wire_version_number(x->release);
-	const struct saved_head h = { "PROTOCOL_VERSION", release, x->core->now };
+	const struct saved_head h = { SAVED_MARK, release, x->core->now };
 	const struct saved_short_head s = { release, x->core->now };
 
 	x->file.len = 0;

@@ -11,7 +11,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define MARK "PROTOCOL_VERSION"
 #define FILE_MAX ((off_t)4 << 30)
 
 uint8_t *saved_read(const char *path, size_t *len)
@@ -69,7 +68,7 @@ static enum err head_read(struct saved_file *f, enum saved_head_kind kind, struc
 	} else {
 		wire_unpack(&f->in, &saved_head_desc, &h, WIRE_VERSION_NEWEST);
 	}
-	if (f->in.failed || (kind == SAVED_HEAD && !streq(h.mark, MARK)))
+	if (f->in.failed || (kind == SAVED_HEAD && !streq(h.mark, SAVED_MARK)))
 		return err_set(why, E_FAIL, "%s: not a file of slurmctld's, or cut", f->path);
 	f->written = h.written;
 	return release_find(f, h.release, why);

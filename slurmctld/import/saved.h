@@ -8,6 +8,9 @@
 #include "wire/base/err.h"
 #include "wire/types.h"
 
+/* The text with which a file of the kind SAVED_HEAD begins, in every release. */
+#define SAVED_MARK "PROTOCOL_VERSION"
+
 enum saved_head_kind { SAVED_HEAD, SAVED_SHORT_HEAD, SAVED_NO_HEAD };
 
 struct saved_file {

@@ -542,6 +542,7 @@ void rpc_create_resv(struct core *c, const struct core_event *ev, struct effects
 		return;
 	k.r = resv_copy(NULL);
 	rc = resv_rpc_create(&k);
+	/* the same command twice: its licenses are held by the first one, but the name says more */
 	if ((rc == E_OK || rc == E_INVALID_LICENSES) && m->name && resv_find(c, m->name))
 		rc = E_RESERVATION_NAME_DUP;
 	if (rc != E_OK) {
