@@ -188,8 +188,10 @@ static void register_registered(struct registration *r, const struct ctld_call *
 	r->accepted = true;
 	r->failures = 0;
 	r->refusal_told = false;
-	r->status = 0;
-	r->want_tres = false;
+	if (!r->again) {                /* else they may be newer than what was sent */
+		r->status = 0;
+		r->want_tres = false;
+	}
 	tres_take(r->d, c);
 	name_take(r->d, c);
 	device_checks_tell(r->d);

@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """A node that cannot start a job is drained, alone; the job is held or ended."""
 import os
+import signal
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
@@ -56,6 +58,28 @@ def plain():
 
 def alloc():
     one("Alloc")
+
+
+def registering():
+    """The Prolog fails while the node waits for the answer to a registration."""
+    if DAEMONS != "ours":
+        return skip("a Prolog fails during a registration", "stock's slurmd executes itself anew for that")
+    c = prolog("")
+    begun, gate = shared("begun", c), shared("gate", c)
+    with open(shared("prolog", c), "w") as f:
+        f.write(f"#!/bin/sh\ntouch {begun}\nfor i in $(seq 300); do test -e {gate} && break; sleep .1; done\nrm {begun}\nfalse\n")
+    sbatch("-p normal -w c1", wrap="true", c=c, user="alice")
+    ok(wait_for(lambda: os.path.exists(begun), 30), "a Prolog runs")
+    os.kill(c.pid("slurmctld"), signal.SIGSTOP)
+    try:
+        os.kill(c.pid("c1"), signal.SIGHUP)
+        time.sleep(1)
+        open(gate, "w").close()
+        wait_for(lambda: not os.path.exists(begun), 30)
+        time.sleep(1)
+    finally:
+        os.kill(c.pid("slurmctld"), signal.SIGCONT)
+    same(wait_nodes({"c1": "drained"}, 20, c), True, "it fails while its node registers, which is drained all the same")
 
 
 def nohold():
@@ -193,4 +217,4 @@ def stranger():
     same(wait_nodes({"c1": "idle"}, 30, c), True, "the node serves on", node_states(c))
 
 
-main(plain, alloc, nohold, full, read_only, output, login_shell, stranger)
+main(plain, alloc, registering, nohold, full, read_only, output, login_shell, stranger)
