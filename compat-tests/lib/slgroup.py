@@ -159,6 +159,13 @@ class Group:
     def wait_answer(self, timeout: float = 60) -> bool:
         return bool(wait_for(lambda: run("sinfo -h", c=self.c, timeout=20).rc == 0, timeout))
 
+    def wait_copies(self, timeout: float = 90) -> bool:
+        """Every controller has the state: one that has not fetched it yet cannot lead."""
+        def have() -> bool:
+            text = self.command(self.names[0], "--members")[1]
+            return len(re.findall(r"(?m)^slurmctld\d? +(?:leader|follower) +entry [1-9]", text)) == len(self.names)
+        return bool(wait_for(have, timeout, .5))
+
     def take_over(self, but: str) -> None:
         """scontrol takeover: the first after the primary that is not the leader."""
         place = next(i for i, n in enumerate(self.names) if i and n != but)
@@ -209,7 +216,7 @@ def start_three() -> Group:
     g.found("slurmctld")
     for n in g.names:
         g.start(n)
-    ok(g.wait_leader() and g.wait_answer(), "one leads", *(g.log(n) for n in g.names))
+    ok(g.wait_leader() and g.wait_answer() and g.wait_copies(), "one leads", *(g.log(n) for n in g.names))
     ok(wait_for(lambda: all("HTTP/1.1 204" in g.readyz(n) for n in g.names), 60), "/readyz of all is well",
        *(g.readyz(n) for n in g.names))
     good, text = g.command("slurmctld2", "--members")

@@ -91,7 +91,7 @@ check("scontrol create reservation reservationname=days start=now+2days duration
       "nodes=c1,c2 partition=normal flags=daily", "a reservation", out=None, c=c)
 wait_for(lambda: len(s.steps()) >= 8, 20, 1)
 
-used, at = shares(), time.monotonic()
+at, used = int(time.time()), shares()        # usage grows by whole seconds of the clock
 c.kill("slurmdbd")              # what ends now is told later
 early = next(j for j, w in want.items() if w[0] == "FAILED" and job(j, c).get("JobState") == "RUNNING")
 run(f"scancel {early}", c=c)
@@ -106,15 +106,15 @@ dbd.wait()
 s.start()
 s.compare(before, "are as they were")
 now = shares()
-ok(alike(used, now, time.monotonic() - at), "and what was used", used, now)
+ok(alike(used, now, int(time.time()) - at), "and what was used", used, now)
 add("ours", "-p normal -n1 --mem=20", ("FAILED", "99:0"), STEP, code="99")
-before, used, at = s.seen(), shares(), time.monotonic()
+before, at, used = s.seen(), int(time.time()), shares()
 s.stop()
 s.move_out(REL)
 s.start()
 s.compare(before, "are as they were, back again")
 now = shares()
-ok(alike(used, now, time.monotonic() - at), "and what was used, back again", used, now)
+ok(alike(used, now, int(time.time()) - at), "and what was used, back again", used, now)
 
 run("scontrol update nodename=q2 state=resume", c=c)
 for j in held:

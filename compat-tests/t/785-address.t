@@ -26,7 +26,7 @@ def moves() -> None:
         g.start(n)
     leader = g.wait_leader()
     host = slcluster.CTLDS[leader]
-    ok(wait_for(lambda: g.has_address(host), 30) and submits(g), "who leads has the address",
+    ok(wait_for(lambda: g.has_address(host), 30) and g.wait_copies() and submits(g), "who leads has the address",
        *(g.log(n) for n in g.names))
     other = next(h for h in "ab" if h != host)
     g.cut(host)

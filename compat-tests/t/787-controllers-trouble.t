@@ -87,7 +87,7 @@ def troubles() -> None:
     g.found("slurmctld")
     for n in g.names:
         g.start(n)
-    ok(g.wait_answer(90), "a controller answers", *(g.log(n) for n in g.names))
+    ok(g.wait_answer(90) and g.wait_copies(), "a controller answers, and all have the state", *(g.log(n) for n in g.names))
     kept = sbatch("-p normal -H", wrap="true", c=g.c)
     frozen(g, f)
     member_away(g, f)

@@ -30,7 +30,7 @@ def begin() -> Group:
         g.start(n)
     g.wait_leader()
     g.c.start_node("c1")
-    ok(g.wait_answer(), "a controller leads", *(g.log(n) for n in g.names))
+    ok(g.wait_answer() and g.wait_copies(), "a controller leads, and all have the state", *(g.log(n) for n in g.names))
     g.c.wait_idle(60, ("c1",))
     return g
 

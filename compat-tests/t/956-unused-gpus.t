@@ -80,8 +80,11 @@ def lives(jid: str) -> None:
         return used.get("gpu", 0) >= 40 and used.get("mem", 0) > 0 and "0" in [s["step"] for s in last["steps"]]
     ok(wait_for(told, 60, 1), "the page has memory, CPUs and GPUs of a job that runs, and its steps", last)
     same((last.get("gpus"), last.get("state")), (1, "RUNNING"), "beside what it asked for")
-    script = next((s for s in last["steps"] if s["step"] == "batch"), {})
-    ok(script.get("elapsed", 0) > 0 and script.get("tasks") == 1, "and how long its script runs", script)
+
+    def script() -> dict[str, Any]:
+        told()
+        return next((s for s in last["steps"] if s["step"] == "batch"), {})
+    ok(wait_for(lambda: script().get("elapsed", 0) > 0, 10, .5) and script().get("tasks") == 1, "and how long its script runs", last)
 
 
 def all_of_it() -> None:
