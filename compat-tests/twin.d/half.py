@@ -9,12 +9,13 @@ import subprocess
 import time
 from typing import NamedTuple
 
+import rarer
 import sight
 import site_of_both as site
 import slcluster
 import sldbd
 
-OLD_MAX = 300           # jobs of earlier rounds that slurmctld may know
+OLD_MAX = 80            # jobs of earlier rounds that slurmctld may know
 UNKNOWN = "799999"      # the id of a job that never was
 NO_COMMAND = re.compile(r"(end|in|restart|set) ")
 
@@ -24,6 +25,18 @@ class Said(NamedTuple):
     status: int = 0
     out: str = ""
     err: str = ""
+
+
+def with_options(lines: str, first: str, options: list[str]) -> str:
+    """Lines of slurm.conf, of which the one that begins with this word has these options."""
+    changed = []
+    for line in lines.splitlines():
+        if line.startswith(first + " "):
+            for option in options:
+                name = option.split("=")[0]
+                line = re.sub(rf" {name}=\S+", "", line) + " " + option
+        changed.append(line + "\n")
+    return "".join(changed)
 
 
 class Half(slcluster.Cluster):
@@ -181,14 +194,7 @@ class Half(slcluster.Cluster):
         first, *options = words.split()
         key, value = first.split("=", 1)
         for lines in ("part_lines", "node_lines"):
-            changed = []
-            for line in self.meta[lines].splitlines():
-                if line.startswith(first + " "):
-                    for option in options:
-                        name = option.split("=")[0]
-                        line = re.sub(rf" {name}=\S+", "", line) + " " + option
-                changed.append(line + "\n")
-            self.meta[lines] = "".join(changed)
+            self.meta[lines] = with_options(self.meta[lines], first, options)
         self.write_conf(**({} if key in ("PartitionName", "NodeName") else {key: value}))
         said = self.run(self.release, ["scontrol", "reconfigure"], timeout=30)
         return Said(said.returncode, said.stdout, said.stderr)
@@ -210,10 +216,10 @@ class Half(slcluster.Cluster):
 
     # ------------------------------------------------------------ between rounds
 
-    def clean(self, changed: bool, limited: bool, conf: dict | None) -> bool:
+    def clean(self, changed: bool, limited: bool, conf: dict | None, nodes_too: bool = False) -> bool:
         """Back to an empty cluster; after changes by the administrator slurmctld starts with an empty state."""
         if limited:
-            self.sacctmgr(site.UNLIMITED)
+            self.sacctmgr(rarer.UNLIMITED + site.UNLIMITED)
         for n in range(80):
             said = self.run(self.release, ["squeue", "-h", "-t", "all", "-o", "%A %T"]).stdout.split()
             live = [i for i, state in zip(said[::2], said[1::2]) if state not in sight.ENDED]
@@ -236,6 +242,9 @@ class Half(slcluster.Cluster):
             owner = os.stat(self.path("log"))
             os.chown(self.path("state"), owner.st_uid, owner.st_gid)
             self.start_ctld()
+            for name in site.NAMES if nodes_too else ():
+                self.kill(name, signal.SIGKILL)
+                self.start_node(name)
             self.sight.forget()
             for name in os.listdir(self.path("shared")):
                 if name.startswith(("j.", "slurm-")):

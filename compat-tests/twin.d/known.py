@@ -6,7 +6,7 @@ commands about that job, or about none.  Nothing stands here that a user would c
 import re
 from typing import NamedTuple
 
-from sight import PLANNED, SCHEDULER, Seen, node_names
+from sight import PLANNED, SCHEDULER, START, Seen, node_names
 
 Differences = dict[tuple[str, str], tuple[str, str]]    # (object, field): stock's value, ours
 
@@ -75,11 +75,28 @@ TWO = "it waits for two things: stock goes on telling the one that it found firs
 TABLE: tuple[Known, ...] = (
     Known(ANY, ANY, r"^job \S+ Reason$", f"Resources|Priority|None|{KEPT}", KEPT, TURN, "BEHIND"),
     Known(ANY, ANY, r"^job \S+ Reason$", KEPT, "Resources|Priority", TURN, "BEHIND"),
-    Known(ANY, r"srun .*-c\d", "^command err$", r"srun: Cancelled pending job step.*", r".*More processors requested than permitted.*",
-          "a task wants more CPUs than the job has on any node: on stock the step waits for ever"),
+    Known(ANY, "srun ", "^command err$", r"srun: Cancelled pending job step.*", r".*Unable to create step for job.*",
+          "the job has no other step, and not what this one wants: on stock it waits for ever"),
+    Known(ANY, "srun ", "^command status$", "124", "1", "the same"),
+    Known(ANY, r"-q \w+,|QOS=\w+,", r"^job \S+ Priority$", r"\d+", r"\d+", "stock shows the priority of a job's best QOS, ours of the one it is in"),
+    Known(ANY, "--time-min", r"^sacct ", r".*\|01:00:00\|.*", r".*\|00:\d\d:00\|.*", "as its TimeLimit"),
+    Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc)\w*(Cpu|Billing|Mem)\w+", "Resources|Priority",
+          "it will have more CPUs than it asked for, and too many: stock finds that out before nodes are free"),
+    Known(ANY, "--deadline=", r"^job \S+ TimeLimit$", "00:19:00", "00:20:00", "the minutes up to a deadline: a second has passed, or not"),
+    Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
+          "starts such a job for its least time, and gives it the most; ours what the limit leaves"),
+    Known(ANY, "OverSubscribe=FORCE", r"^job \S+ OverSubscribe$", "YES", "OK", "until stock has looked for nodes", "PENDING"),
+    Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "stock counts the memory of one type of GPU"),
+    Known(ANY, r"--gpus-per-task=\w+:\d.*--cpus-per-gpu", r"^job \S+ CPUs/Task$", "2", r"\d+",
+          "with a type stock shows the partition's CPUs of a GPU, and gives those that were asked for"),
+    Known(ANY, r"scontrol u?hold ", "^command err$", r"(j\d+)_\S+: Job has already finished\n.*", r"(j\d+)_\S+: Job has already finished\n.*",
+          "stock has forgotten which tasks were cancelled while they waited"),
+    Known(ANY, r"sbatch.* -a \S+%|ArrayTaskThrottle=", r"^job \S+ Reason$", "JobArrayTaskLimit", r"(QOS|Assoc)\w+", TWO),
+    Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc|Max)\w+", r"(QOS|Assoc|Max)\w+", TWO),
+    Known(ANY, "sacctmgr", r"^job \S+ Reason$", "Resources", "BadConstraints",
+          "a limit kept stock from looking for nodes when the job came: none will ever do"),
     Known("24.11|26.05", r"nodename=.* state=(drain|fail)", r"^job \S+ Reason$", r"ReqNodeNotAvail,_UnavailableNodes:\S+", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "ours also names the nodes that are drained, as 22.05"),
-    Known(ANY, r"srun .*-c\d", "^command status$", "124", "1", "the same"),
     Known(ANY, r"--gpus-per-task=\w+:\d.*--cpus-per-gpu", r"^job \S+ CPUs/Task$", "1", r"\d+",
           "stock counts the CPUs that come with a task's GPUs only where these have no type; the job has them on both"),
     Known(ANY, r"srun .*--gpus=0", "^command out$", r".*gpus=0:[1-9].*", r"((?!gpus=\d*:[1-9]).)*",
@@ -96,7 +113,7 @@ TABLE: tuple[Known, ...] = (
           "where the first of several partitions is closed to the user, stock shows a number that means none"),
     Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
     Known(ANY, r"scontrol top ", r"^job \S+_\d+ (Nice|Priority)$", r"\d+", r"\d+", "the order of tasks that came to the top together"),
-    Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a held job asked for when it is cancelled", "CANCELLED"),
+    Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a job asked for that ends without a start", "CANCELLED|FAILED"),
     Known(ANY, "requeue", r"^job \S+ Licenses$", r"\w+:1", r"\w+", "stock spells the count out for a job that has run"),
     Known(ANY, r"scontrol top ", "^queue order$", r"(j\d+)_\d+( \1_\d+)+( .*)?", r"(j\d+)_\d+( \1_\d+)+( .*)?",
           "the order of tasks that came to the top together"),
@@ -189,9 +206,9 @@ TABLE: tuple[Known, ...] = (
     Known("24.11|26.05", r"--prefer=", r"^job \S+ Features$", r"\S+", r"\S+", "ours shows what was asked for, not what was looked for last"),
     Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|Partition(TimeLimit|Config)|Nodes_required_for_job\S*",
           "stock says so of each such job, whoever comes before it, and also where it waits for what another component lacks"),
-    Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|PENDING\|.*", "", "stock tells the accounts of a leader that waits "
+    Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),
-    Known(ANY, r"sbatch.* :", r"^sacct \S+ \S+\+0$", "", r"\S+\|\S+\|PENDING\|.*", "the same"),
+    Known(ANY, r"sbatch.* :", r"^sacct \S+ \S+\+0$", "", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "the same"),
     Known(ANY, "release ", r"^sacct ", "", r"\S+_\[\S*%\d+\]\|\S+\|PENDING\|.*",
           "tasks that wait for their throttle are no longer eligible on stock when somebody releases them, and sacct leaves them out"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*(planned|plnd|mix(ed)?-).*", r".*", "for whom nodes are planned changes every moment"),
@@ -237,7 +254,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct \S+ \S+\+\d+$", r"\b(billing|mem)=\w+,?|(?<=\|)(\d+-)?\d\d:\d\d:\d\d(?=\|)",
          "the same as for the fields of these jobs: memory, bill, time"),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory there as it was until its scheduler looks at the job",
-         r"(?i)(numcpus|numtasks|cpuspertask|mincpusnode|partition|defmempercpu)="),
+         r"(?i)(numcpus|numtasks|numnodes|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts, of a task that begins before its scheduler has looked again",
          r"(?i)(numcpus|numtasks|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "26.05 reckons memory that comes with GPUs", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",
@@ -258,6 +275,8 @@ BETTER: tuple[Better, ...] = (
            "stock does not shrink a job with --ntasks-per-node, since the number of its tasks would change"),
     Better(ANY, r"sbatch -J (\w+) .*-d \w+:\{j\d+\}_\d", "Job dependency problem", r"\1",
            "stock has forgotten which tasks a cancelled array had; ours lets the job wait, and says that it is for ever"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*--ntasks-per-socket)(?=.*--exclusive)", "Requested node configuration is not available", r"\1",
+           "stock counts the sockets of too few nodes"),
     Better("26.05", r"sbatch -J (\w+) -p \w+,", "Task count specification invalid", r"\1",
            "where the first of several partitions is closed to the user, stock wants a task for each of 4294967295 nodes"),
     Better(ANY, r"sbatch -J (\w+) .*(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))",
@@ -271,14 +290,27 @@ BETTER: tuple[Better, ...] = (
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))", "JobState", "PENDING", "RUNNING",
           "stock takes several nodes and lays tasks on the first alone: it never has the GPUs of the others, and waits for ever"),
-    Apart(ANY, r"(?=.* -N1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "",
+    Apart(ANY, r"(?=.* -[Nn]1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "",
           "no node has so many GPUs: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r" -n1 .*--ntasks-per-node=[2-9]", "JobState", "PENDING", "RUNNING",
           "with fewer tasks than a node may have stock waits for ever"),
     Apart(ANY, r"-t 0:30", "JobState", "RUNNING", "TIMEOUT", "stock looks at time limits every 30 s"),
+    Apart(ANY, "sbatch", "JobState", "RUNNING", "TIMEOUT", "the same", r"TimeLimit=(0|-\d+)$"),
+    Apart(ANY, r"(?=.* -O ).*--mincpus=", "NumCPUs", "1", r"\d+", "with -O stock gives fewer CPUs than --mincpus"),
+    Apart(ANY, r" -d afterok:\{j\d+\}_\d", "JobState", "RUNNING", "PENDING",
+          "stock starts a job that waits for the success of a task which was cancelled with its array", "scancel"),
+    Apart(ANY, r" -p \w+,\w+(?!.*--mem)", r"on \w+ Mem", r"\d+", r"\d+", "stock gives it the default memory of the first partition, "
+          "where it does not run"),
+    Apart(ANY, "conf PartitionName=main MaxCPUsPerSocket", r"JobState|NodeList|on \w+ CPUs", ANY, ANY,
+          "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer"),
+    Apart(ANY, r" -N2 -c3 .*--mem-per-cpu=5G", "JobState", "PENDING", "RUNNING",
+          "stock's main scheduler takes nodes without the memory of one task, and waits; its backfill finds the others"),
+    Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
+          "that is above the job's own limit"),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue "),
     Apart(ANY, r"--spread-job(?!.* -N)", "JobState", "PENDING", "RUNNING",
           "with more tasks than MaxNodes of the partition stock waits for ever"),
+    Apart(ANY, r"--spread-job", r"on \w+ CPUs", r"\d+", r"\d+", "stock spreads CPUs, and counts threads as such; ours spreads tasks"),
     Apart(ANY, r"--spread-job", "NodeList", ".+", ".+",
           "stock takes a node of each weight, if need be more than were asked for, and without a CPU"),
     Apart(ANY, r"-p short.*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
@@ -335,6 +367,24 @@ def passes(seen: Seen, found: Differences, job: str) -> bool:
     return bool((node_names(ours) - node_names(stock)) & kept(seen, whole))
 
 
+def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job runs on one side, and on the other waits only for its turn.
+
+    Where it runs here, our backfill has started it, and those who wait begin here no later than stock expects them to.
+    Where it runs on stock, its main scheduler has passed a job whose nodes it keeps for those of another partition,
+    however long that delays it; ours has a plan for that one, too."""
+    if key[1] != "JobState" or not key[0].startswith("job "):
+        return False
+    whole = key[0].split("_")[0]
+    if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
+        starts = [(int(at), int(ours.get(k, "0"))) for k, at in stock.items() if k[1] == START and k[0].split("_")[0] != whole]
+        return "Priority" in (stock.get((key[0], "Reason")), stock.get((whole, "Reason"))) and \
+            ours.get((key[0], SCHEDULER)) == "Backfill" and all(here <= there + 120 for there, here in starts if there)
+    return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
+        "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
+        any(field == "Reason" and re.fullmatch(KEPT, why) for (_, field), why in stock.items())
+
+
 def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:
     """Stock's backfill has started it, and has left out the nodes that it had just planned for others, or for this
     job in another of its partitions."""
@@ -357,6 +407,13 @@ def taken_back(release: str, line: str, stock: str) -> str:
         if match and re.search(row.releases, release) and re.search(row.stock, stock):
             return match.expand(row.back)
     return ""
+
+
+def granted_nothing(line: str, seen: Seen, stock: str) -> str:
+    """With --immediate 26.05 grants a job that one of its partitions refuses, and gives it no nodes: its name."""
+    job = re.search(r" -I .*-J (j\d+) ", line)
+    return job[1] if job and re.search("has been revoked|Granted job", stock) and \
+        not node_names(seen.get((f"job {job[1]}", "NodeList"), "")) else ""
 
 
 def first_of_parts(typed: list[str], stock: str, ours: str) -> bool:
@@ -383,7 +440,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
             passes(seen, found, key[0]):
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
-    lines = [line for line in typed if f" -J {job} " in line]
+    lines = [line for line in typed if f" -J {job} " in line or line.startswith("conf ")]
     if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or cleaned(before, seen, stock, ours) and
                                                    re.match(r"end |.*(scancel|requeue)", typed[-1])):
         return True

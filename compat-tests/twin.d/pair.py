@@ -11,7 +11,7 @@ from typing import Self, TypeVar
 
 import known
 import sight
-from half import Half, Said
+from half import Half, Said, with_options
 from known import Differences
 
 T = TypeVar("T")
@@ -46,10 +46,12 @@ class Pair:
         self.typed: list[str] = []                      # since the clusters were empty
         self.before: sight.Seen = {}                    # what stock showed when the last line was typed
         self.seen: sight.Seen = {}                      # and at the last look
+        self.ours: sight.Seen = {}                      # what the other showed then
         self.changed = self.limited = False
         self.first = [{k: h.meta[k] for k in ("conf", "part_lines", "node_lines")} for h in self.halves]
         self.first = [{k: dict(v) if isinstance(v, dict) else v for k, v in m.items()} for m in self.first]
-        self.plain = [dict(first["conf"]) for first in self.first]
+        self.plain = [dict(first) for first in self.first]
+        self.conf: dict[str, str] = {}                  # what differs from that
 
     def both(self, function: Callable[[Half], T]) -> list[T]:
         """The same on both at once."""
@@ -73,7 +75,7 @@ class Pair:
         last: Differences = {}
         while True:
             stock, ours = self.both(Half.look)
-            self.seen = stock
+            self.seen, self.ours = stock, ours
             found, now = self.unknown(either(stock, ours)), time.monotonic()
             busy = sight.busy(stock) or sight.busy(ours)
             if not found and not busy and now - start >= least:
@@ -86,12 +88,20 @@ class Pair:
                 return stock, found if now - since > STEADY else {}
             time.sleep(min(.15 + (now - start) / 4, .6))
 
+    def site(self) -> list[str]:
+        """The lines that say what is otherwise in slurm.conf."""
+        return [f"conf {key}{' ' if '=' in key else '='}{value}" for key, value in self.conf.items()]
+
+    def told(self) -> list[str]:
+        """All that the clusters were told; for the table every submission is one of sbatch."""
+        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell) ", " sbatch ", line) for line in self.typed]
+
     def unknown(self, found: Differences) -> Differences:
         """Without what was told already and what the table explains."""
         refused = {name for (name, field), said in found.items() if field == "JobState" and said in (("FAILED", ""), ("CANCELLED", ""))}
         return {k: v for k, v in found.items()
                 if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[0] not in refused and
-                not known.reason(self.release, self.typed, self.seen, k, v)}
+                not known.reason(self.release, self.told(), self.seen, k, v)}
 
     def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
         """One line on both; returns what stock shows then, and all that differs."""
@@ -99,10 +109,14 @@ class Pair:
         self.changed |= bool(CHANGES.search(line))
         self.limited |= "sacctmgr" in line
         said: list[Said] = self.both(lambda half: half.type(line))
-        back = known.taken_back(self.release, line, said[0].err) if said[0].status and not said[1].status else ""
+        back = known.taken_back(self.release, self.told()[-1], said[0].err) if said[0].status and not said[1].status else ""
         if back:
             self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
+            said = [Said(), Said()]
+        void = known.granted_nothing(line, self.halves[0].look(), said[0].err) if " -I " in line else ""
+        if void:
+            self.give_up(void)
             said = [Said(), Said()]
         if known.first_of_parts(self.typed, said[0].err, said[1].err):
             said = [Said(), Said()]
@@ -123,7 +137,8 @@ class Pair:
 
     def part(self, seen: sight.Seen, found: Differences) -> tuple[sight.Seen, Differences]:
         """Without the jobs that may go their own way: they are cancelled."""
-        apart = {k: found[k] for k in found if known.apart(self.release, self.typed, self.before, seen, found, k)}
+        apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
+                 known.overtakes(seen, self.ours, found, k)}
         self.before = seen
         if not apart:
             return seen, found
@@ -152,14 +167,14 @@ class Pair:
                 return found
             time.sleep(.5)
 
-    def clean(self) -> None:
+    def clean(self, nodes_too: bool = False) -> None:
         """Both are empty, and as they were at first."""
         changed, limited = self.changed, self.limited
         first = dict(zip(self.halves, self.first))
 
         def one(half: Half) -> bool:
             meta = {k: dict(v) if isinstance(v, dict) else v for k, v in first[half].items()}
-            return half.clean(changed, limited, meta if changed else None)
+            return half.clean(changed, limited, meta if changed else None, nodes_too)
         if not all(self.both(one)):
             print("twin: a cluster did not become idle: it starts anew", file=sys.stderr)
             self.both(lambda half: half.clean(True, True, dict(first[half])))
@@ -168,12 +183,16 @@ class Pair:
         self.muted = {k for k in self.muted if not k[0].startswith(("job", "step", "queue", "sacct"))}
 
     def become(self, conf: dict[str, str]) -> None:
-        """Both have these lines in slurm.conf, and no others that differ from the site's."""
+        """Both are empty, and have these lines in slurm.conf, and no others that differ from the site's."""
+        other, self.conf = conf != self.conf, conf
         for first, plain in zip(self.first, self.plain):
-            self.changed |= first["conf"] != {**plain, **conf}
-            first["conf"] = {**plain, **conf}
-        if self.changed:
-            self.clean()
+            first["conf"] = plain["conf"] | {key: value for key, value in conf.items() if "=" not in key}
+            first["part_lines"] = plain["part_lines"]
+            for key, value in conf.items():
+                first["part_lines"] = with_options(first["part_lines"], key, value.split())
+        self.changed |= other
+        if self.changed or self.typed:
+            self.clean(other)
 
     def drop(self, found: Differences) -> Differences:
         """The jobs in question go, the others stay; returns what still differs."""

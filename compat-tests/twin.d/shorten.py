@@ -70,7 +70,7 @@ class Found(NamedTuple):
         for (name, field), (stock, ours) in sorted(self.differs.items()):
             if (name.split()[0], field, pattern(stock, ours)) in self.kind:
                 for who, said in (("stock", stock), ("ours ", ours)):
-                    out.append(f"#   {name} {field}: {who} " + said[:700].replace("\n", "\n#       "))
+                    out.append(f"#   {name} {field}: {who} " + said[:2000].replace("\n", "\n#       "))
         return "\n".join(out) + "\n"
 
 
@@ -160,7 +160,7 @@ class Shortener:
 
     def options(self, lines: list[str], at: int, differs: Differences, kind: Kind) -> tuple[Differences, list[str]]:
         """The same commands with fewer options in one of them."""
-        words = [w for w in OPTION.findall(lines[at]) if not w.startswith("-J")]
+        words = [w for w in OPTION.findall(lines[at]) if not w.startswith(("-J", "-I", "--no-shell", "--jobid"))]
         size = (len(words) + 1) // 2
         while size and words and time.monotonic() < self.end + self.seconds / 2:
             for i in range(0, len(words), size):

@@ -35,7 +35,7 @@ ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d|\[?\d\d:\d\d:\d\d\.\d+\]?")
 FORGOTTEN = "4294967294"    # which tasks the rest of an array were, when stock has cancelled them
-PLANNED, SCHEDULER = "~planned", "~scheduler"       # a field that begins with ~ is not compared
+PLANNED, SCHEDULER, START = "~planned", "~scheduler", "~start"      # a field that begins with ~ is not compared
 
 
 @functools.lru_cache(4096)
@@ -170,6 +170,7 @@ class Sight:
             if state == "PENDING":                  # backfill forgets its plan when it begins anew
                 self.planned[name] = job.get("SchedNodeList", [""])[0].replace("(null)", "") or self.planned.get(name, "")
                 seen[name, PLANNED] = self.planned[name]
+                seen[name, START] = str(int(stamp(job["StartTime"][0])))
             seen[name, SCHEDULER] = job.get("Scheduler", [""])[0].rstrip(":*")
             for (node, field), had in shares(job).items():
                 seen[name, f"on {node} {field}"] = had

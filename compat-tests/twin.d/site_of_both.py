@@ -59,6 +59,7 @@ CONF = {
     "MinJobAge": "7200", "KillWait": "2", "DebugFlags": None,
     "ReturnToService": "1",             # else a node that is set DOWN comes back when its daemon happens to be asked
     "JobCompType": None, "JobCompLoc": None,
+    "JobAcctGatherType": None,          # nothing of it is compared, and reading /proc is a fifth of the work
     "AccountingStorageTRES": "gres/gpu,license/lic",
     "AccountingStorageEnforce": "associations,limits,qos",
 }

@@ -5,9 +5,10 @@ A seed gives the same commands again as long as the stock cluster does the same.
 import random
 import re
 
+import rarer
 from sight import ENDED, Seen
 from site_of_both import NAMES
-from words import GPU, GPU_PARTS, GPU_SHAPE, OPTIONS, PARTS, POOLS, STEP, STEP_GPU, TYPED, area_of
+from words import GPU, GPU_PARTS, GPU_SHAPE, OPTIONS, PARTS, POOLS, STEP, STEP_GPU, SUBMIT, TYPED, area_of
 
 RUNNING_MAX = 9         # more jobs than that end before new ones come
 
@@ -17,12 +18,25 @@ def job_states(seen: Seen) -> dict[str, str]:
     return {name[4:]: state for (name, field), state in seen.items() if field == "JobState"}
 
 
+def setting(text: str) -> tuple[str, str]:
+    """Key and value of a line of slurm.conf."""
+    key, value = text.split(" " if text.startswith("PartitionName=") else "=", 1)
+    return key, value
+
+
 class Stream:
     """Commands of one area."""
 
     def __init__(self, seed: int, area: str) -> None:
         self.random, self.area, self.jobs = random.Random(f"{seed} {area}"), area_of(area), 0
         self.shapes = area.endswith("shapes")
+
+    def site(self) -> dict[str, str]:
+        """What slurm.conf has in the next round; a partition's options stand under PartitionName=NAME."""
+        conf = dict(self.area.conf)
+        for _ in range(self.area.sites and self.random.randint(1, self.area.sites)):
+            conf |= dict(map(setting, self.random.choice(rarer.SITES).split("; ")))
+        return conf
 
     def fill(self, text: str, seen: Seen, want: str = "") -> str:
         """A line of the pools with jobs, nodes and names in it; jobs in the wanted state are preferred."""
@@ -45,7 +59,7 @@ class Stream:
             text = text.replace(mark, draw.choice(pool))
         return re.sub(r"\{(\d+)-(\d+)\}", lambda m: str(draw.randint(int(m[1]), int(m[2]))), text)
 
-    def sbatch(self, seen: Seen) -> str:
+    def submit(self, kind: str, seen: Seen) -> str:
         """A submission."""
         draw, self.jobs = self.random, self.jobs + 1
         gpu = draw.random() < self.area.gpu
@@ -56,29 +70,37 @@ class Stream:
         words.sort(key=lambda w: w.startswith(":"))         # parts of heterogeneous jobs come last
         name = "" if any("-J " in w for w in words) else f"-J j{self.jobs} "
         who = draw.choice(["alice$"] * 6 + ["bob$", "root#"])
-        return " ".join(self.fill(f"{who} sbatch {name}{' '.join(words)} job.sh", seen).split())
+        program, last = SUBMIT[kind]
+        return " ".join(self.fill(f"{who} {program} {name}{' '.join(words)} {last}", seen).split())
 
     def next(self, seen: Seen) -> str:
         """The next line, when this is to be seen."""
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        if kind in ("end", "step") and not running or kind in ("update", "order", "cancel") and not job_states(seen):
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question")
+        if kind in ("end", "step", "rarestep", "join") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
             kind = "end"
-        if kind == "sbatch":
-            return self.sbatch(seen)
+        if kind in SUBMIT:
+            return self.submit(kind, seen)
+        if kind == "question":
+            text, fields = draw.choice(list(rarer.QUESTIONS.items()))
+            mark = "" if "sacct" in text else ":0/"       # whole, and something between them
+            return "alice$ " + self.fill(text.replace("{F}", ",".join(f + mark for f in draw.sample(fields, 8))), seen)
         if kind == "end":
             return f"end {{{draw.choice(running)}}} {draw.choice([0, 0, 0, 1])}"
-        if kind == "step":
+        if kind in ("step", "rarestep", "join"):
             job = draw.choice(running[-6:])
-            words = [draw.choice(STEP)]
+            words = [draw.choice(rarer.STEP if kind == "rarestep" else STEP)]
             if self.shapes:
                 words = [w for w in ("-n{1-4}", "-N{1-2}", "-c{1-3}", "--exact", "--ntasks-per-node={1-2}") if draw.random() < .35]
             if seen.get((f"job {job}", "env SLURM_JOB_GPUS")) and draw.random() < .75:
                 words.append(draw.choice(STEP_GPU))
+            if kind == "join":
+                return self.fill(" ".join(["alice$ timeout 12 srun", f"--jobid={{{job}}}", *words, "./task.sh"]), seen)
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
-        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if kind in ("update", "order", "cancel") else ""
+        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else ""
         text = draw.choice(POOLS[kind])
         if "-s " in text and kind == "cancel":      # scancel asks stock for minutes to signal one that waits
             text = text.replace("{J}", "{%s}" % draw.choice([j for j in running if "_" not in j] or ["j0"]))

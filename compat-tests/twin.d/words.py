@@ -5,11 +5,8 @@
 {2-6} for a number between these."""
 from typing import NamedTuple
 
-
-def rows(text: str) -> list[str]:
-    """A pool: one entry a word, or a line where entries have blanks."""
-    return [line.strip() for line in text.strip().split("\n" if "\n" in text.strip() else None)]
-
+import rarer
+from rarer import rows
 
 # -- options of submissions -------------------------------------------------------------------------------------
 CPU = rows("""
@@ -63,7 +60,8 @@ GPU_SHAPE = rows("-G{1-7} -G{1-7} --gpus=a100:{1-5} --gres=gpu:{1-4} --gres=gpu:
                  "--gpus-per-task={1-2} --gpus-per-task=a100:1")
 WITH_GPU = rows("--cpus-per-gpu={1-5} --cpus-per-gpu={1-5} --mem-per-gpu={1-12}G --ntasks-per-gpu={1-3}")
 OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gpumore": GPU_MORE, "time": TIME, "array": ARRAY, "depend": DEPEND,
-           "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET}
+           "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET,
+           "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -151,10 +149,13 @@ PREEMPT = rows("""
 qos high set Preempt=normal,small\nqos high set Preempt=small PreemptMode=cancel\nqos small set PreemptMode=requeue
 qos normal set PreemptMode=cancel\nqos high set GraceTime=0\nqos normal set Priority=5""")
 POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "partition": PARTITION, "reserve": RESERVE,
-         "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT}
+         "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
+TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"]}
+# How a job is asked for, and what follows its options.  Who would wait gives up at once.
+SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", "")}
 
 
 class Area(NamedTuple):
@@ -163,6 +164,7 @@ class Area(NamedTuple):
     options: dict[str, float]
     gpu: float = .1                 # how many jobs want GPUs
     conf: dict[str, str] = {}
+    sites: int = 0                  # so many lines of rarer.SITES at most are drawn for each round
 
 
 def area(kinds: str, options: str, gpu: float = .1, **conf: str) -> Area:
@@ -190,6 +192,12 @@ AREAS = {
     "administration": area("sbatch=40 end=10 partition=30 node=6 limit=3 update=5 order=3 cancel=3 ask=5",
                            "cpu=.6 mem=.2 time=.3 who=.3"),
     "restarts": area("sbatch=44 end=12 change=20 update=6 order=6 cancel=4 ask=4", "cpu=.6 mem=.3 array=.2 depend=.15 when=.2 license=.1"),
+    "options": area("sbatch=50 end=22 rarestep=14 rareupdate=14", "rare=1 rarer=.4 cpu=.3 mem=.1", .15),
+    "allocations": area("srun=45 salloc=20 sbatch=8 end=5 cancel=14 update=4 join=10", "cpu=.7 mem=.3 time=.2 place=.3 who=.2 rare=.2", .25),
+    "questions": area("sbatch=35 end=12 question=45 order=4 cancel=4 update=4", "cpu=.5 mem=.3 time=.2 rare=.5 array=.1 license=.1", .2),
+    "accounts": area("sbatch=55 end=16 rarelimit=20 limit=3 update=5 order=3 cancel=3", "cpu=.7 mem=.3 time=.4 who=.6 array=.1", .25),
+    "sites": area("sbatch=56 end=20 step=10 update=5 order=4 cancel=3 ask=3", "cpu=.8 mem=.4 time=.3 who=.2 place=.15 array=.05 depend=.05",
+                  .2)._replace(sites=2),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own
 
@@ -198,7 +206,7 @@ def area_of(name: str) -> Area:
     """An area by its name."""
     if name != MIXED:
         return AREAS[name]
-    plain = [a for a in AREAS.values() if not a.conf]
+    plain = [a for a in AREAS.values() if not a.conf and not a.sites]
     kinds = {k: sum(a.kinds.get(k, 0) for a in plain) for a in plain for k in a.kinds}
     options = {o: sum(a.options.get(o, 0) for a in plain) / len(plain) for a in plain for o in a.options}
     return Area(kinds, options, .25)
