@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "conf/names.h"
 #include "slurmctld/core/sched/explain.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/job_texts.h"
@@ -86,7 +87,7 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 	m->pre_sus_time = j->run->pre_sus_sec;
 	m->resize_time = j->run->resize_time;
 	m->last_sched_eval = j->last_sched_eval;
-	m->bitflags = j->bitflags & ~JOB_LIFTS;
+	m->bitflags = j->bitflags & ~JOB_NOTES;
 	if (in_queue(c, j)) {
 		m->last_sched_eval = c->stats.bf_when;
 		m->bitflags |= BACKFILL_SCHED;
@@ -300,6 +301,8 @@ static void fill_strings(const struct core *c, const struct job *j, struct job_i
 	job_texts_tell(j, m, NULL);
 	m->cpus_per_tres = arena_strdup(mem, shown_per_gpu(c, j, false, buf));
 	m->mem_per_tres = arena_strdup(mem, shown_per_gpu(c, j, true, buf));
+	if (job_is_pending(j) && job_str(j, JS_QOS_LIST))
+		m->qos = job_str(j, JS_QOS_LIST);
 	if (job_is_pending(j))
 		return;
 	m->licenses_allocated = licenses_taken(j);
@@ -312,18 +315,22 @@ static uint16_t or_infinite(uint16_t v)
 }
 
 /* Absent unless the request named one of these. */
-static void fill_shape(const struct job *j, struct multi_core_data *mc)
+static void fill_shape(const struct core *c, const struct job *j, struct multi_core_data *mc)
 {
+	uint16_t per_core = j->rare->ntasks_per_core;
+
+	if (per_core >= NO_VAL16 && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE)
+		per_core = 1;
 	if (j->rare->sockets_per_node == NO_VAL16 && j->rare->cores_per_socket == NO_VAL16 &&
 	    j->rare->threads_per_core == NO_VAL16 && j->rare->ntasks_per_socket == NO_VAL16 &&
-	    j->rare->ntasks_per_core == NO_VAL16 && j->rare->plane_size == NO_VAL16)
+	    per_core == NO_VAL16 && j->rare->plane_size == NO_VAL16)
 		return;
 	mc->present = 0xff;     /* stock refuses other values */
 	mc->sockets_per_node = j->rare->sockets_per_node;
 	mc->cores_per_socket = j->rare->cores_per_socket;
 	mc->threads_per_core = j->rare->threads_per_core;
 	mc->ntasks_per_socket = or_infinite(j->rare->ntasks_per_socket);
-	mc->ntasks_per_core = or_infinite(j->rare->ntasks_per_core);
+	mc->ntasks_per_core = or_infinite(per_core);
 	mc->plane_size = j->rare->plane_size == NO_VAL16 ? 0 : j->rare->plane_size;
 }
 
@@ -353,7 +360,7 @@ static void fill_requirements(const struct core *c, const struct job *j,
 	m->segment_size = j->rare->segment_size;
 	m->mem_update_delay = j->rare->mem_update_delay == NO_VAL16 ? 0 : j->rare->mem_update_delay;
 	m->mem_update_margin = j->rare->mem_update_margin == NO_VAL16 ? 0 : j->rare->mem_update_margin;
-	fill_shape(j, &m->mc_ptr);
+	fill_shape(c, j, &m->mc_ptr);
 	fill_cpu_counts(j, m);
 	fill_node_counts(c, j, m);
 }

@@ -219,7 +219,12 @@ uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct p
 /* The same for what it would get: v of c->tres_count; nodes over core->node. */
 uint32_t assoc_may_have(const struct core *c, const struct job *j, const struct part *p,
 			const uint64_t *v, const struct bitset *nodes);
-/* The same for what it asks for, before nodes are known: it may come to more. */
+/* The first QOS of "high,normal", or NULL; *names goes on to the next. */
+struct qos *qos_next_named(const struct core *c, const char **names);
+/* Of a job that has its nodes and is not counted yet: its time limit, or with --time-min as much of it as
+ * limits on minutes of resources leave. */
+uint32_t assoc_minutes_left(const struct core *c, const struct job *j);
+/* As assoc_may_have() for what it asks for, before nodes are known: it may come to more. */
 uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct part *p);
 /* Nodes that one such job can ever have at a time, UINT32_MAX any; and the reason of who wants
  * more. */

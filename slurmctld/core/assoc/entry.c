@@ -76,16 +76,22 @@ void assoc_part_words(const struct core *c, const struct job *j, const struct pa
 			j->uid, p->name, p->allow_groups);
 }
 
+struct qos *qos_next_named(const struct core *c, const char **names)
+{
+	size_t n = strcspn(*names, ",");
+	char name[256];
+
+	(void)snprintf(name, sizeof(name), "%.*s", (int)n, *names);
+	*names += n + ((*names)[n] == ',');
+	return qos_named(c, name);
+}
+
 /* The one of those asked for ("high,normal") that counts most. */
 static enum err qos_asked(const struct core *c, const char *names, struct qos **out)
 {
-	char name[256];
+	while (*names) {
+		struct qos *q = qos_next_named(c, &names);
 
-	for (const char *p = names; *p; p += strcspn(p, ","), p += *p == ',') {
-		struct qos *q;
-
-		(void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(p, ","), p);
-		q = qos_named(c, name);
 		if (!q)
 			return E_INVALID_QOS;
 		if (!*out || q->rec->priority > (*out)->rec->priority)
@@ -115,12 +121,24 @@ static struct qos *qos_default(const struct core *c, const struct assoc *a)
 	return qos_named(c, "normal");
 }
 
+/* *granted stays true where its association has it, and nobody's rights were needed. */
+static bool qos_is_open(const struct core *c, const struct core_event *ev, const struct job *j,
+			const struct assoc *a, const struct qos *q, bool *granted)
+{
+	*granted &= a && assoc_allows_qos(a, q->rec->id);
+	if (enforces(c, ENFORCE_QOS) && a && !*granted && !ev->caller.operator_ && !ev->caller.root_or_slurm)
+		return false;
+	if (q->rec->flags & QOS_REQ_RESV && !job_str(j, JS_RESERVATION))
+		return false;
+	return !(q->rec->flags & QOS_RELATIVE && qos_part(c, q));       /* it is relative to that partition */
+}
+
 static enum err enter_qos(const struct core *c, const struct core_event *ev, struct job *j,
 			  const struct assoc *a)
 {
-	bool may_all = ev->caller.operator_ || ev->caller.root_or_slurm;
-	const char *names = job_str(j, JS_QOS);
+	const char *names = job_str(j, JS_QOS_LIST) ? job_str(j, JS_QOS_LIST) : job_str(j, JS_QOS);
 	struct qos *q = NULL;
+	bool granted = true;
 
 	if (names && qos_asked(c, names, &q) != E_OK)
 		return enforces(c, ENFORCE_QOS) ? E_INVALID_QOS : E_OK;
@@ -130,12 +148,16 @@ static enum err enter_qos(const struct core *c, const struct core_event *ev, str
 	}
 	if (!q)
 		return enforces(c, ENFORCE_QOS) ? E_INVALID_QOS : E_OK;
-	if (enforces(c, ENFORCE_QOS) && a && !may_all && !assoc_allows_qos(a, q->rec->id))
+	if (!qos_is_open(c, ev, j, a, q, &granted))
 		return E_INVALID_QOS;
-	if (q->rec->flags & QOS_REQ_RESV && !job_str(j, JS_RESERVATION))
-		return E_INVALID_QOS;
-	if (q->rec->flags & QOS_RELATIVE && qos_part(c, q))     /* it is relative to that partition */
-		return E_INVALID_QOS;
+	if (names && strchr(names, ',')) {
+		for (const char *rest = names; *rest; )
+			if (!qos_is_open(c, ev, j, a, qos_next_named(c, &rest), &granted))
+				return E_INVALID_QOS;
+		if (!job_str(j, JS_QOS_LIST))
+			job_str_set(j, JS_QOS_LIST, names);
+	}
+	j->bitflags = granted ? j->bitflags | JOB_QOS_GRANTED : j->bitflags & ~JOB_QOS_GRANTED;
 	j->qos_id = q->rec->id;
 	job_str_set(j, JS_QOS, q->rec->name);
 	return E_OK;

@@ -94,9 +94,8 @@ static double limit_factor(const struct gate *g)
 	return 1;
 }
 
-static uint32_t gate_minutes(const struct gate *g)
+static uint32_t gate_minutes(const struct gate *g, uint32_t m)
 {
-	uint32_t m = g->j->time_limit_min;
 	double f = g->own ? g->own->rec->usage_factor : 1;
 
 	if (m == NO_VAL)
@@ -135,7 +134,7 @@ static bool gate_open(struct gate *g, const struct core *c, const struct job *j,
 	for (int i = 0; i < 2; i++)
 		if (g->qos[i])
 			qos_follow_nodes(c, g->qos[i]);
-	g->minutes = gate_minutes(g);
+	g->minutes = gate_minutes(g, j->time_limit_min);
 	g->factor = limit_factor(g);
 	g->no_wall = g->no_grp_wall = j->bitflags & JOB_LIFT_TIME;
 	return g->assoc != NULL;
@@ -225,6 +224,9 @@ uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct p
 	if (c->conf->accountingstorageenforce & ENFORCE_QOS && c->accounts && j->qos_id &&
 	    !qos_find(c, j->qos_id))
 		return FAIL_QOS;        /* deleted since it came */
+	if (c->conf->accountingstorageenforce & ENFORCE_QOS && j->bitflags & JOB_QOS_GRANTED &&
+	    assoc_find(c, j->assoc_id) && !assoc_allows_qos(assoc_find(c, j->assoc_id), j->qos_id))
+		return FAIL_QOS;        /* taken from its owner */
 	if (below_threshold(c, j))
 		return WAIT_QOS_THRES;
 	if (!gate_open(&g, c, j, p))
@@ -330,6 +332,9 @@ static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *li
 		/* who does not want any of it is not stopped by those who did */
 		if (kind != LIMIT_MIN && !w->tres[t])
 			continue;
+		if (t == TRES_NODE && (kind == LIMIT_GRP || kind == LIMIT_ACCT || kind == LIMIT_USER) &&
+		    !new_nodes(g->c, u, w))
+			continue;
 		use = would_use(g, kind, u, s, w, t);
 		if (kind == LIMIT_MIN ? use < limit[t] : factor == 1 ? use > limit[t] :
 		    (double)use > (double)limit[t] * factor) {
@@ -396,13 +401,50 @@ static uint32_t gate_have(struct gate *g, const struct want *w)
 	return reason;
 }
 
+static bool takes_less_time(const struct job *j)
+{
+	return j->rare->time_min_min && j->rare->time_min_min < j->time_limit_min && j->rare->time_min_min != NO_VAL;
+}
+
+/* --time-min: it is enough that minutes of resources are left for that. */
+static uint32_t gate_have_least(struct gate *g, const struct want *w)
+{
+	if (takes_less_time(g->j))
+		g->minutes = gate_minutes(g, g->j->rare->time_min_min);
+	return gate_have(g, w);
+}
+
+uint32_t assoc_minutes_left(const struct core *c, const struct job *j)
+{
+	uint32_t fits = j->rare->time_min_min, most = j->time_limit_min;
+	struct arena mem = { 0 };
+	struct gate g;
+	uint64_t *v;
+
+	if (!takes_less_time(j) || !gate_open(&g, c, j, j->part))
+		return most;
+	v = arena_zalloc(&mem, c->tres_count * sizeof(*v));
+	tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, v);
+	for (uint32_t m = most; fits < most; m = fits + (most - fits + 1) / 2) {
+		struct gate with = g;
+
+		with.minutes = gate_minutes(&g, m);
+		if (gate_have(&with, &(struct want){ .tres = v, .nodes = j->alloc->nodes }))
+			most = m == INFINITE ? NO_VAL - 1 : m - 1;
+		else
+			fits = m;
+	}
+	arena_fini(&mem);
+	return fits;
+}
+
 uint32_t assoc_may_have(const struct core *c, const struct job *j, const struct part *p,
 			const uint64_t *v, const struct bitset *nodes)
 {
 	struct gate g;
 
 	return gate_open(&g, c, j, p) ?
-		gate_have(&g, &(struct want){ .tres = v, .nodes = nodes }) : 0;
+		gate_have_least(&g, &(struct want){ .tres = v, .nodes = nodes }) : 0;
 }
 
 /* Has any of them a limit of that kind? */
@@ -434,7 +476,7 @@ uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct p
 	/* whole nodes are more than it may have asked for */
 	if (part_gives_whole_nodes(p, j) && v[TRES_CPU] < v[TRES_NODE] * p->least_cpus)
 		v[TRES_CPU] = v[TRES_NODE] * p->least_cpus;
-	reason = gate_have(&g, &(struct want){ .tres = v, .least = true });
+	reason = gate_have_least(&g, &(struct want){ .tres = v, .least = true });
 	arena_fini(&mem);
 	return reason;
 }

@@ -10,6 +10,7 @@
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
+#include "wire/frame.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
 
@@ -349,13 +350,17 @@ static bool requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct
 {
 	uint32_t flags = 0;
 
-	if (!j->batch || !code)
+	/* earlier releases do so in spite of --no-requeue */
+	if (!j->batch || !code || (!j->requeue && wire_version_in(wire_version_nearest(j->start_protocol), SINCE(24_11))))
 		return false;
-	if (number_listed(c->conf->requeueexithold, code))
+	if (!number_listed(c->conf->requeueexit, code)) {
+		if (!number_listed(c->conf->requeueexithold, code))
+			return false;
 		flags = JOB_REQUEUE_HOLD | JOB_SPECIAL_EXIT;
-	else if (!number_listed(c->conf->requeueexit, code))
-		return false;
+	}
 	het_requeue(c, j, flags, job_requeue_delay(c), out);
+	if (flags)
+		job_reason(c, j, WAIT_HELD_USER, NULL);
 	return true;
 }
 
@@ -374,9 +379,11 @@ void job_end_status(struct core *c, struct job *j, uint32_t status, struct effec
 		job_reason(c, j, FAIL_OOM, NULL);
 		job_end(c, j, JOB_OOM, out);
 	} else if (WIFEXITED((int)status) && WEXITSTATUS((int)status)) {
-		if (requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)status), out))
-			return;
 		job_run(j)->exit_code = status;
+		if (requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)status), out)) {
+			job_run(j)->exit_code = status;         /* it says why, until the next run */
+			return;
+		}
 		job_reason(c, j, FAIL_EXIT_CODE, NULL);
 		job_end(c, j, JOB_FAILED, out);
 	} else if (WIFSIGNALED((int)status)) {

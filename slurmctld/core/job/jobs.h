@@ -36,6 +36,12 @@ void job_move(struct core *c, struct job *j, uint32_t new_state);
 /* The job starts in j->part: the others it may run in are kept until it waits again. */
 void job_part_take(struct job *j);
 
+/* ---- qos_choice.c -------------------------------------------------------- */
+
+/* It goes to the QOS of the highest priority among those it named that lets it start now, and
+ * stays where none does.  True: that is another one. */
+bool job_qos_choose(struct core *c, struct job *j);
+
 /* ---- launch.c: the job gets its nodes ------------------------------------ */
 
 /* What the scheduler calls back. */

@@ -57,10 +57,7 @@ void job_environment_add(struct core *c, struct effects *out, const struct job *
 	n = bitset_count(a->pending);
 	min = bitset_next(a->pending, 0);
 	max = bitset_last(a->pending);
-	/* A step is only named when the whole array has it. */
-	step = n > 1 ? bitset_next(a->pending, min + 1) - min : 1;
-	if (step > 1 && (uint64_t)step * (n - 1) != max - min)
-		step = 1;
+	step = strchr(inx, ':') ? (uint32_t)strtoul(strchr(inx, ':') + 1, NULL, 10) : 1;    /* the first that was typed */
 	v += *count;
 	v[0] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_COUNT=%u", n);
 	v[1] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_MIN=%u", min);
@@ -349,6 +346,7 @@ static void start_times(struct core *c, struct job *j, uint32_t limit_min, bool 
 	if (j->part->max_time_min != NO_VAL && j->part->max_time_min < j->time_limit_min &&
 	    j->rare->time_min_min && j->rare->time_min_min != NO_VAL && !assoc_lifts(c, j, QOS_PART_TIME))
 		j->time_limit_min = j->part->max_time_min;
+	j->time_limit_min = assoc_minutes_left(c, j);
 	if (c->resv_first && j->rare->time_min_min && j->rare->time_min_min != NO_VAL)
 		resv_shorten(c, j);
 	if (j->rare->deadline > c->now && (uint64_t)(j->rare->deadline - c->now) / 60 < j->time_limit_min)
@@ -399,6 +397,7 @@ static void start_alloc(struct core *c, struct job *j, const struct placement *p
 		j->part = p->part;
 	}
 	job_part_take(j);
+	j->priority = sched_priority_there(c, j);
 	job_past(j, NULL);
 	j->alloc = alloc_from_placement(c, p);
 	job_run(j)->total_cpus = p->total_cpus;
@@ -507,6 +506,15 @@ static void op_reason(struct core *c, struct job *j, uint32_t reason, const char
 			job_reason(c, k, reason, desc);
 }
 
+static bool op_choose_qos(struct core *c, struct job *j)
+{
+	if (!job_qos_choose(c, j))
+		return false;
+	job_dirty(c, j);
+	sched_job_changed(c, j);
+	return true;
+}
+
 static void op_planned(struct core *c, struct job *j, int64_t start, const char *nodes)
 {
 	struct forecast f;
@@ -546,4 +554,4 @@ static void op_blocked_nodes(struct core *c, const struct bitset *nodes)
 }
 
 const struct sched_ops core_sched_ops = { op_start, op_reason, op_planned, op_planned_nodes,
-					  job_preempt, job_go_on, op_blocked_nodes };
+					  job_preempt, job_go_on, op_blocked_nodes, op_choose_qos };

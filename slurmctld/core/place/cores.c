@@ -2,6 +2,7 @@
  *
  * One node and one request: how many CPUs are there for it, and which cores.
  * Cores are numbered socket after socket. */
+#include "conf/names.h"
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/offer.h"
 
@@ -13,7 +14,7 @@ uint32_t core_cpus(const struct requirements *r, const struct node *n)
 		t = r->use_threads;
 	if (r->tpcore && r->tpcore * r->cpt < t)
 		t = r->tpcore * r->cpt;
-	if ((r->cr_type & 0x0100 /* ONE_TASK_PER_CORE */) && !r->tpcore && r->cpt < t)
+	if ((r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE) && !r->tpcore && r->cpt < t)
 		t = r->cpt;
 	return t ? t : 1;
 }
@@ -44,6 +45,8 @@ static bool node_config_fits(const struct requirements *r, const struct node *n)
 {
 	if (r->tmp_disk > n->tmp_disk_mb || r->cfg_sockets > n->sockets ||
 	    r->cfg_cores > n->cores_per_socket || r->use_threads > n->threads)
+		return false;
+	if (!r->mem_counts && !r->mem_by_gres && r->mem > n->real_memory_mb)    /* nobody counts it, but it is there */
 		return false;
 	if (r->tpcore && (r->tpcore * r->cpt + n->threads - 1) / n->threads > n->cores)
 		return false;
@@ -391,6 +394,66 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 	return used;
 }
 
+/* With MaxCPUsPerSocket the last free cores of each socket are as good as used, and all of one that has
+ * fewer than --cores-per-socket.  NULL: neither is there. */
+static struct bitset *cores_over_limit(const struct requirements *r, const struct node *n,
+				       const struct core_view *v)
+{
+	uint32_t cps = n->cores_per_socket, max = r->part->max_cpus_per_socket;
+	struct bitset *used;
+
+	if (((max == INFINITE || max == NO_VAL) && r->cfg_cores < 2) || !v->used || r->any_gres)
+		return NULL;
+	used = bitset_new(n->cores);
+	for (uint32_t s = 0; s < n->sockets; s++) {
+		uint32_t left = socket_limited(r, n, v, s, socket_free(v, n, s));
+
+		left = left < r->cfg_cores ? 0 : left;
+		for (uint32_t k = s * cps; k < (s + 1) * cps; k++) {
+			if (bitset_test(v->used, k) || !left)
+				bitset_set(used, k);
+			else
+				left--;
+		}
+	}
+	return used;
+}
+
+/* CR_Socket: tasks go to one socket after the other, and the job has all of each.  Not where it
+ * might have more then than memory or the partition allow. */
+static bool spreads_over_sockets(const struct requirements *r, const struct node *n,
+				 const struct core_view *v)
+{
+	uint32_t cps = n->cores_per_socket, cores = 0;
+
+	for (uint32_t s = 0; s < n->sockets; s++) {
+		uint32_t free = socket_free(v, n, s);
+
+		if (free && socket_limited(r, n, v, s, free) < cps)
+			return false;
+		cores += free;
+	}
+	return r->cyclic && v->used && !r->any_gres && r->max_cpus_node == INFINITE &&
+		!(r->mem_counts && r->mem_per_cpu && v->mem_used + r->mem * cores * node_tpc(n) > v->mem_total);
+}
+
+static uint32_t pick_sockets(const struct requirements *r, const struct core_view *v,
+			     const struct node *n, uint32_t cores, struct bitset *taken, uint32_t off)
+{
+	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, got = 0;
+
+	if (!spreads_over_sockets(r, n, v))
+		return pick_block(v, n, (cores + cps - 1) / cps * cps, taken, off);
+	pick_cyclic(r, v, n, cores, taken, off);
+	for (uint32_t first = off; first < off + n->cores; first += cps) {
+		if (bitset_next(taken, first) >= first + cps)
+			continue;
+		for (uint32_t k = first; k < first + cps; k++, got++)
+			bitset_set(taken, k);
+	}
+	return got;
+}
+
 uint32_t cores_pick(const struct requirements *r, const struct node *n, const struct core_view *v,
 		    uint32_t cpus, struct bitset *taken, uint32_t off)
 {
@@ -404,15 +467,13 @@ uint32_t cores_pick(const struct requirements *r, const struct node *n, const st
 				bitset_set(taken, off + k);
 		return n->cpus - v->spec_cores * node_tpc(n) - v->spec_threads;
 	}
-	if (r->cr_type & CR_SOCKET) {
-		uint32_t per = n->cores_per_socket ? n->cores_per_socket : 1;
-
-		cores = (cores + per - 1) / per * per;
-	}
-	beyond = cores_beyond(r, n, v);
+	beyond = r->cr_type & CR_SOCKET ? NULL : cores_over_limit(r, n, v);
+	beyond = beyond ? beyond : cores_beyond(r, n, v);
 	if (beyond)
 		first.used = beyond;
-	if (r->cyclic && !(r->cr_type & CR_SOCKET))
+	if (r->cr_type & CR_SOCKET)
+		cores = pick_sockets(r, v, n, cores, taken, off);
+	else if (r->cyclic)
 		cores = pick_cyclic(r, &first, n, cores, taken, off);
 	else
 		cores = pick_block(&first, n, cores, taken, off);

@@ -9,6 +9,8 @@
  * be placed like that any cores will do, unless --gres-flags=enforce-binding forbids it. */
 #include "slurmctld/core/place/offer.h"
 
+#include "conf/names.h"
+
 #define ANY_TASKS NO_VAL
 
 static uint32_t offer_ceil(uint64_t a, uint64_t b)
@@ -685,7 +687,7 @@ void offer_fit(const struct core *c, const struct offers *of, const struct requi
 		return;
 	}
 	f.least_cores = f.least_cores == UINT32_MAX ? 0 : f.least_cores;
-	if (!f.with_gres && (r->cpt > 1 || !(r->cr_type & 0x0100 /* ONE_TASK_PER_CORE */)))
+	if (!f.with_gres && (r->cpt > 1 || !(r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE)))
 		o->cpus = (uint32_t)least64(o->cpus, most64((uint64_t)f.most * r->cpt,
 							    f.least_cores * f.per_core));
 	o->tasks = f.most;

@@ -57,7 +57,7 @@ static uint64_t hash_request(const struct job *j, bool sized)
 		j->rare->resv_port_cnt, (uint64_t)j->rare->deadline,
 		j->bitflags & (SPREAD_SEGMENTS | CONSOLIDATE_SEGMENTS | SPREAD_JOB | USE_MIN_NODES | JOB_NTASKS_SET | JOB_CPUS_SET | JOB_MEM_SET |
 			       GRES_ENFORCE_BIND | GRES_DISABLE_BIND | GRES_ONE_TASK_PER_SHARING |
-			       JOB_LIFTS),
+			       JOB_NOTES),
 	};
 	uint64_t h = 0;
 

@@ -195,7 +195,7 @@ static double factor_size(const struct core *c, const struct job *j)
 	double nodes = (double)(c->node_count ? c->node_count : 1);
 	double cpus = (double)cluster_cpus(c), f;
 	uint32_t min_nodes = j->min_nodes ? j->min_nodes : 1;
-	uint32_t min_cpus = j->min_cpus ? j->min_cpus : 1;
+	uint32_t min_cpus = j->alloc ? j->alloc->total_cpus : j->min_cpus ? j->min_cpus : 1;
 
 	if (c->conf->priorityflags & SMALL_RELATIVE_TO_TIME)
 		return factor_size_in_time(c, j, min_nodes / nodes, min_cpus / cpus);
@@ -374,7 +374,17 @@ static uint32_t priority_most(const struct core *c, const struct job *j)
 
 uint32_t sched_priority(struct core *c, const struct job *j)
 {
-	return sched_is_multifactor(c) ? priority_most(c, j) : priority_basic(c, j);
+	if (!sched_is_multifactor(c))
+		return priority_basic(c, j);
+	return job_is_running(j) ? priority_multifactor(c, j) : priority_most(c, j);
+}
+
+uint32_t sched_priority_there(const struct core *c, const struct job *j)
+{
+	const char *list = job_str(j, JS_PARTITION);
+
+	return list && strchr(list, ',') && j->priority && !j->direct_prio && sched_is_multifactor(c) ?
+		priority_multifactor(c, j) : j->priority;
 }
 
 void sched_priority_seen(struct sched *s, uint32_t priority)

@@ -488,7 +488,7 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 	return false;
 }
 
-/* Try the best job of a group.  True: started. */
+/* Try the best job of a group.  True: it has left that, as a rule because it started. */
 static bool main_try(struct core *c, const struct sched_ops *ops, struct effects *out,
 		     struct sched_group *g)
 {
@@ -504,6 +504,12 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	q->cursor_set = true;
 	if (sched_is_het(j))
 		return main_try_het(c, ops, out, g);
+	if (job_str(j, JS_QOS_LIST) && ops->choose_qos && ops->choose_qos(c, j)) {
+		struct sched_key now = sched_job_key(c, j);
+
+		q->cursor_set = sched_key_compare(&now, &q->cursor) > 0;        /* else it comes before again */
+		return true;
+	}
 	err = place_job(c, j, q->part, q->part_count, &t);
 	if ((err == E_NODES_BUSY || t.reason == WAIT_LICENSES) &&
 	    preempt_make_room(c, ops, out, q, j)) {
@@ -569,7 +575,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		if (!main_try_open(c, ops, out, g))
 			continue;
 		/* an array's record stays while tasks are left: it is next again */
-		if (left > 1) {
+		if (left > 1 && q->cursor_set) {
 			q->cursor = before;
 			q->cursor_set = set;
 		}

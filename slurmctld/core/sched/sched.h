@@ -42,6 +42,8 @@ int sched_compare(const struct job *a, const struct job *b);
 /* Priority for a new job (priority/basic: falls from 4294901760; multifactor:
  * weights of the configuration). */
 uint32_t sched_priority(struct core *c, const struct job *j);
+/* Of a job that starts: what it has in that one of its partitions. */
+uint32_t sched_priority_there(const struct core *c, const struct job *j);
 /* What each factor adds under priority/multifactor now (sprio). */
 #define SCHED_TRES_MAX 32                /* PriorityWeightTRES counts no more kinds */
 
@@ -97,6 +99,8 @@ struct sched_ops {
 	void (*go_on)(struct core *c, struct job *j, struct effects *out);
 	/* all nodes in blocks of jobs that are alone there, or NULL; may be NULL */
 	void (*blocked_nodes)(struct core *c, const struct bitset *nodes);
+	/* it is the turn of a job with several QOS.  True: it has another place now.  May be NULL */
+	bool (*choose_qos)(struct core *c, struct job *j);
 };
 bool sched_pass(struct core *c, const struct sched_ops *ops, struct effects *out, bool slice);
 /* Work out when the jobs at the head of the queue will start, and tell through

@@ -127,7 +127,7 @@ const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, cha
 	v = words_value(j->part->job_defaults, mem ? "DefMemPerGPU" : "DefCpuPerGPU");
 	if (v)
 		n = strtoull(v, NULL, 10);
-	else if (all != NO_VAL64 && !(mem && j->part->def_mem && j->part->def_mem != NO_VAL64))
+	else if (all != NO_VAL64)
 		n = all;
 	if (!n)
 		return NULL;

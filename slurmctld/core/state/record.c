@@ -166,8 +166,9 @@ static const char *record_std_out(struct core *c, const struct job *j)
 
 	if (text || !j->batch)
 		return text;
-	return arena_printf(&c->record_mem, "%s/slurm-%s.out", dir ? dir : "",
-			    j->array_job_id ? "%A_%a" : "%j");
+	text = j->array_job_id ? "slurm-%A_%a.out" : "slurm-%j.out";
+	return wire_version_in(wire_version_nearest(j->start_protocol), SINCE(25_11)) ? text :
+		arena_printf(&c->record_mem, "%s/%s", dir ? dir : "", text);
 }
 
 static void start_sizes(struct core *c, const struct job *j, struct dbd_job_start *m)
@@ -203,7 +204,8 @@ static void start_names(struct core *c, const struct job *j, struct dbd_job_star
 	m->submit_line = job_str(j, JS_SUBMIT_LINE);
 	m->wckey = job_str(j, JS_WCKEY);
 	m->work_dir = job_str(j, JS_WORK_DIR);
-	m->qos_req = j->bitflags & USE_DEFAULT_QOS ? NULL : job_str(j, JS_QOS);
+	m->qos_req = j->bitflags & USE_DEFAULT_QOS ? NULL :
+		job_str(j, job_str(j, JS_QOS_LIST) ? JS_QOS_LIST : JS_QOS);
 	m->script_hash = job_str(j, JS_SCRIPT_HASH);
 	m->env_hash = job_str(j, JS_ENV_HASH);
 }

@@ -206,7 +206,7 @@ void job_to_record(const struct job *j, struct job_record *m, struct arena *mem)
 	m->job_state = j->state;
 	m->batch_flag = j->batch;
 	m->het_job_offset = j->rare->het_job_id ? j->rare->het_job_offset : 0;
-	m->bit_flags = j->bitflags & ~JOB_LIFTS;
+	m->bit_flags = j->bitflags & ~JOB_NOTES;
 	m->warn_flags = j->rare->warn_flags | (uint16_t)(j->run->warned ? WARN_SENT : 0);
 	m->state_reason_prev_db = j->reason;
 	m->time_min = j->rare->time_min_min == NO_VAL ? 0 : j->rare->time_min_min;

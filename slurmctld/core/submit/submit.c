@@ -9,12 +9,14 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/core/submit/submit_i.h"
+#include "wire/base/hostlist.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/job.h"
 
@@ -147,6 +149,23 @@ static enum err check_features(struct core *c, const struct job_desc_msg *d)
 	return rc;
 }
 
+/* -m arbitrary names a node for each task; since 25.11 that is checked at once. */
+static bool places_are_tasks(const struct draft *t)
+{
+	const struct job_desc_msg *d = t->d;
+	struct arena mem = { 0 };
+	char **names;
+	uint32_t n;
+	bool good;
+
+	if (d->task_dist == NO_VAL || (d->task_dist & DIST_NODE_MASK) != DIST_ARBITRARY || !d->req_nodes ||
+	    !wire_version_in(t->ev->caller.version, SINCE(25_11)))
+		return true;
+	good = hostlist_expand(d->req_nodes, &mem, &names, &n, NULL) || n == d->num_tasks;
+	arena_fini(&mem);
+	return good;
+}
+
 static enum err check_request(struct core *c, struct draft *t)
 {
 	const struct job_desc_msg *d = t->d;
@@ -160,6 +179,8 @@ static enum err check_request(struct core *c, struct draft *t)
 	    d->task_dist != NO_VAL)
 		return err_set(t->why, E_BAD_TASK_COUNT,
 			       "task count required for arbitrary distribution");
+	if (!places_are_tasks(t))
+		return E_BAD_TASK_COUNT;
 	rc = ports_check(c, d);
 	if (rc == E_OK)
 		rc = submit_lengths(c, d);
@@ -167,6 +188,8 @@ static enum err check_request(struct core *c, struct draft *t)
 		rc = check_features(c, d);
 	if (rc != E_OK)
 		return rc;
+	if (d->bitflags & EXPEDITED_REQUEUE)
+		return E_NOT_SUPPORTED;
 	if (d->wckey && *d->wckey == '*')       /* that marks a default */
 		return E_INVALID_WCKEY;
 	if (d->mail_user && !mail_address_valid(d->mail_user))
@@ -587,7 +610,7 @@ static void copy_scalars(struct core *c, struct job *j, const struct draft *t)
 	j->batch = t->batch && d->script;
 	j->bitflags = (t->bitflags | d->bitflags) & ~(BACKFILL_TEST | BF_WHOLE_NODE_TEST |
 		JOB_KILL_HURRY | TRES_STR_CALC | JOB_WAS_RUNNING | CRON_JOB | JOB_DEPENDENT |
-		BACKFILL_SCHED | JOB_LIFTS);
+		BACKFILL_SCHED | JOB_NOTES);
 	j->priority = t->priority;
 	j->nice = t->nice;
 	j->time_limit_min = t->time_limit;
@@ -706,6 +729,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 		rc = depend_set(c, j, d->dependency, NULL);
 	if (rc != E_OK)
 		goto out;
+	job_qos_choose(c, j);
 	job_str_set(j, JS_ORIG_DEPENDENCY, job_str(j, JS_DEPENDENCY));
 	if (j->priority && job_str(j, JS_DEPENDENCY) && depend_test(c, j) == DEPEND_MET)
 		job_str_set(j, JS_DEPENDENCY, NULL);

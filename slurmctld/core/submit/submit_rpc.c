@@ -272,6 +272,8 @@ static enum err not_now_code(const struct core *c, const struct job *j, enum err
 	case WAIT_MPI_PORTS_BUSY:
 		return E_PORTS_BUSY;
 	}
+	if (assoc_is_limit(j->reason))
+		return E_ACCOUNTING_POLICY;
 	return later ? later : E_CAN_NOT_START_IMMEDIATELY;
 }
 
@@ -298,8 +300,8 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 		rc = not_now_code(c, j, later);
 		job_reason(c, j, FAIL_BAD_CONSTRAINTS, NULL);
 		j->alloc_resp_port = j->other_port = 0;
-		job_end(c, j, JOB_FAILED, out);
 		job_run(j)->exit_code = 1;
+		job_end(c, j, JOB_FAILED, out);
 		effect_reply_rc(out, ev, rc);
 		return;
 	}

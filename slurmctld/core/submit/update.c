@@ -118,7 +118,7 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 	};
 	enum err rc;
 
-	if (!d.partition || streq(d.partition, job_str(j, JS_PARTITION)))
+	if (!d.partition || streq(d.partition, job_str(j, job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION)))
 		return E_OK;
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;
@@ -358,6 +358,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
 	char *account = mem_strdup(job_str(j, JS_ACCOUNT)), *qos = mem_strdup(job_str(j, JS_QOS));
+	char *list = mem_strdup(job_str(j, JS_QOS_LIST));
 	enum err rc = E_OK;
 
 	/* (the account of one that runs: change_strings says no) */
@@ -368,6 +369,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 			job_str_set(j, JS_ACCOUNT, d->account);
 		if (d->qos) {
 			job_str_set(j, JS_QOS, d->qos);
+			job_str_set(j, JS_QOS_LIST, NULL);
 			j->bitflags &= ~USE_DEFAULT_QOS;
 		}
 		rc = assoc_job_enter(c, k->ev, j, NULL);
@@ -375,7 +377,9 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 	if (rc != E_OK) {
 		job_str_set(j, JS_ACCOUNT, account);
 		job_str_set(j, JS_QOS, qos);
+		job_str_set(j, JS_QOS_LIST, list);
 	}
+	free(list);
 	free(account);
 	free(qos);
 	return rc;
@@ -419,7 +423,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	};
 	enum err rc;
 
-	if (k.d->burst_buffer)
+	if (k.d->burst_buffer || k.d->bitflags & EXPEDITED_REQUEUE)
 		return E_NOT_SUPPORTED;
 	rc = submit_lengths(c, k.d);
 	if (rc == E_OK && k.d->mail_user && !mail_address_valid(k.d->mail_user))

@@ -66,7 +66,7 @@ enum err update_priority(struct core *c, struct job *j, const struct change *k)
 		return E_OK;
 	if (want == j->priority) {
 		/* the words, such as those of a requeue, stay */
-		if (!want && k->admin && (!job_is_running(j) || j->reason == WAIT_HELD_USER))
+		if (!want && k->admin && (!job_is_running(j) || j->reason == WAIT_HELD_USER || j->reason == WAIT_HELD))
 			job_reason(c, j, k->d->alloc_sid == SID_USER_HOLD ? WAIT_HELD_USER :
 				   WAIT_HELD, job_str(j, JS_STATE_DESC));
 		return E_OK;

@@ -85,8 +85,6 @@ static enum err size_allowed(const struct core *c, const struct job *j, const st
 
 	if (d->core_spec != NO_VAL16 && !c->conf->allowspecresourcesusage)
 		return E_ACCESS_DENIED;
-	if (d->reboot != NO_VAL16 && !k->ev->caller.super)
-		return E_ACCESS_DENIED;
 	if (k->admin)
 		return E_OK;
 	/* Of what an operator decides a user may only give up neighbouring nodes. */
@@ -133,6 +131,8 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 
 	if (!sizes_given(d))
 		return E_OK;
+	if (d->reboot != NO_VAL16 && !k->ev->caller.super)
+		return E_ACCESS_DENIED;
 	if (update_holds_nodes(j) && d->min_nodes != NO_VAL) {
 		bool range = d->max_nodes != NO_VAL && d->max_nodes > d->min_nodes;
 		struct job_desc_msg rest = *d;

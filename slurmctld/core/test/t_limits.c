@@ -281,7 +281,7 @@ static void test_lifted(struct world *w, struct lists *l)
 	w->uid = 1000;
 	d = desc(w, true);
 	d->num_tasks = d->min_cpus = 4;
-	d->bitflags = JOB_LIFTS;
+	d->bitflags = JOB_NOTES;
 	a = submit(w, d);
 	sched(w);
 	ok(!a || job_is_pending(job_find(w->c, a)), "a client's flags lift no limit");

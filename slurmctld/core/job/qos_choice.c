@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * A job that names several QOS (--qos=high,normal) is in one of them at a time, and has its
+ * priority and limits. */
+#include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/sched/gate.h"
+#include "wire/proto/assoc.h"
+
+static bool lets_start(const struct core *c, const struct job *j, const struct qos *q)
+{
+	struct part *part[JOB_PARTS_MAX];
+	struct job there = *j;
+	uint32_t wait;
+
+	there.qos_id = q->rec->id;
+	wait = job_may_start_in_any(c, &there, part, job_parts(c, j, part, JOB_PARTS_MAX), true);
+	return !wait || job_wait_is_planned(wait);
+}
+
+bool job_qos_choose(struct core *c, struct job *j)
+{
+	const char *names = job_str(j, JS_QOS_LIST);
+	const struct qos *best = NULL;
+
+	for (const struct qos *q; names && *names; ) {
+		q = qos_next_named(c, &names);
+		if (q && (!best || q->rec->priority > best->rec->priority) && lets_start(c, j, q))
+			best = q;
+	}
+	if (!best || best->rec->id == j->qos_id)
+		return false;
+	j->qos_id = best->rec->id;
+	job_str_set(j, JS_QOS, best->rec->name);
+	if (j->priority && j->priority != NO_VAL && !j->direct_prio && sched_is_multifactor(c))
+		j->priority = sched_priority(c, j);
+	return true;
+}
