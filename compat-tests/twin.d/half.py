@@ -55,7 +55,7 @@ class Half(slcluster.Cluster):
         self.meta["nodes"] = dict.fromkeys(site.NAMES, daemons)
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
-        for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK)):
+        for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY)):
             with open(self.path("shared", name), "w") as f:
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)
@@ -63,6 +63,7 @@ class Half(slcluster.Cluster):
             self.libraries()
         self.sight = sight.Sight(self.dir, self.environment)
         self.refused: set[str] = set()
+        self.others = False             # the accounts may have other people than at first
 
     # ------------------------------------------------------------ daemons
 
@@ -147,6 +148,7 @@ class Half(slcluster.Cluster):
         """One line of the stream."""
         if not NO_COMMAND.match(line):
             who, command = line.split(None, 1)
+            self.others |= bool(re.match(r"sacctmgr -i (add|delete)|sacctmgr .*AdminLevel", command))
             said = self.run(self.release, ["sh", "-c", self.put(command)], timeout=30,
                             user=None if who == "root#" else who.rstrip("$"))
             name = re.search(r"-J (\w+)", command)
@@ -218,8 +220,6 @@ class Half(slcluster.Cluster):
 
     def clean(self, changed: bool, limited: bool, conf: dict | None, nodes_too: bool = False) -> bool:
         """Back to an empty cluster; after changes by the administrator slurmctld starts with an empty state."""
-        if limited:
-            self.sacctmgr(rarer.UNLIMITED + site.UNLIMITED)
         for n in range(80):
             said = self.run(self.release, ["squeue", "-h", "-t", "all", "-o", "%A %T"]).stdout.split()
             live = [i for i, state in zip(said[::2], said[1::2]) if state not in sight.ENDED]
@@ -229,6 +229,11 @@ class Half(slcluster.Cluster):
                 self.run(self.release, ["scancel", *dict.fromkeys(live)])
             changed = changed or n > 40
             time.sleep(.15)
+        if self.others:         # most of these have nothing to do
+            self.run(self.release, ["sh", "-c", "".join(f"sacctmgr -i {o}\n" for o in rarer.NOBODY.splitlines())])
+            self.others = False
+        if limited:
+            self.sacctmgr(rarer.UNLIMITED + site.UNLIMITED)
         self.sight.old |= set(said[::2])
         self.last_id = max(self.last_id, *map(int, said[::2]), 0)
         self.refused.clear()

@@ -82,6 +82,18 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--time-min", r"^sacct ", r".*\|01:00:00\|.*", r".*\|00:\d\d:00\|.*", "as its TimeLimit"),
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc)\w*(Cpu|Billing|Mem)\w+", "Resources|Priority",
           "it will have more CPUs than it asked for, and too many: stock finds that out before nodes are free"),
+    Known(ANY, "priority/basic", r"^job \S+ Priority$", r"4294\d{6}", r"4294\d{6}", "stock also counts jobs that it refused; the order is compared"),
+    Known(ANY, r"NodeList=\w", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "a job that gave nodes back has asked for no more than is left; "
+          "stock says so only where their number was named", "RUNNING"),
+    Known(ANY, "MaxMemPerCPU=", r"^job \S+ TresPerTask$", r"cpu=\d+", r"cpu=\d+", "ours also shows there the CPUs that come with memory"),
+    Known(ANY, r" -p \w+,", r"^sacct ", r".*\|FAILED\|.*\|\w+,\w+\|\w+\|\w+\|\w+", r".*\|FAILED\|.*", "the partition of a job that "
+          "could not start at once: all that it named, or the first"),
+    Known(ANY, "update jobid=", "^command err$", r"Job has already finished.*|.*Invalid job id specified", r"Job has already finished.*|"
+          r".*Invalid job id specified", "of a submission that was refused either keeps a record, or none"),
+    Known(ANY, r"--mincpus=\d+ .*--mem-per-cpu=", "^command err$", r".*Requested nodes are busy", r".*configuration is not available",
+          "no node has that much memory: stock hopes for one"),
+    Known(ANY, r"-p learn.*--mem=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", r"\S*",
+          "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING"),
     Known(ANY, "--deadline=", r"^job \S+ TimeLimit$", "00:19:00", "00:20:00", "the minutes up to a deadline: a second has passed, or not"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
           "starts such a job for its least time, and gives it the most; ours what the limit leaves"),
@@ -305,6 +317,9 @@ APART: tuple[Apart, ...] = (
           "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer"),
     Apart(ANY, r" -N2 -c3 .*--mem-per-cpu=5G", "JobState", "PENDING", "RUNNING",
           "stock's main scheduler takes nodes without the memory of one task, and waits; its backfill finds the others"),
+    Apart(ANY, r"(?=.* -C '\S*\*\d)(?=.* -n\d)", "JobState", "PENDING", "RUNNING",
+          "stock takes the first nodes that have counted features, and waits for ever where these lack the CPUs"),
+    Apart(ANY, "conf .*CR_Socket", "JobState", "RUNNING", "PENDING", "stock gives a job a socket of which another partition's has cores"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue "),

@@ -187,9 +187,10 @@ class Pair:
         other, self.conf = conf != self.conf, conf
         for first, plain in zip(self.first, self.plain):
             first["conf"] = plain["conf"] | {key: value for key, value in conf.items() if "=" not in key}
-            first["part_lines"] = plain["part_lines"]
-            for key, value in conf.items():
-                first["part_lines"] = with_options(first["part_lines"], key, value.split())
+            for lines in ("part_lines", "node_lines"):
+                first[lines] = plain[lines]
+                for key, value in conf.items():
+                    first[lines] = with_options(first[lines], key, value.split())
         self.changed |= other
         if self.changed or self.typed:
             self.clean(other)

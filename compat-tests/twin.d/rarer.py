@@ -51,6 +51,64 @@ account {A} set MaxTRESPerJob=node=1\naccount {A} set MaxTRESPerJob=mem=1500\nac
 account {A} set GrpTRES=cpu=0\nuser alice set MaxWall=10\nuser alice set GrpTRES=cpu=6\nuser bob set GrpJobs=1
 user alice set DefaultQOS=high\nuser alice set qos-=small\nuser alice set qos=normal\nuser alice set qos+=small
 user alice set DefaultAccount=chem\nuser alice set AdminLevel=Operator\nuser alice set Priority=5""")
+# Steps that stay, beside which others begin
+BESIDE = rows("""
+-n1\n-n1 --exact\n-n2 --exact\n-n1 -c2 --exact\n-N1 -n1 --exact --mem=200\n-n1 --exact --mem-per-cpu=100\n--overlap -n1\n-N1 -n1 --exclusive
+-N1 -n2 --exact --mem-per-cpu=200\n-N1 -n1 --exact --mem=0\n-N2 -n2 --exact --mem=100\n--whole -N1 -n1 --mem=100\n-n3 --exact --mem-per-cpu=50
+-N1 -n1 --exact --mem=100 --threads-per-core=1\n-n2 -c2 --exact --mem-per-cpu=100\n-r1 -N1 -n1 --exact --mem=100""")
+OF_STEPS = rows("""
+scancel {J}.0\nscancel {J}.1\nscancel -s KILL {J}.2\nscancel {J}.batch\nscontrol update stepid={J}.0 timelimit=5
+squeue -s -j {J} -o '%i %j %N %l'\nscontrol suspend {J}; scontrol resume {J}\nscancel -s CONT {J}.0\nscancel {J}.9""")
+PEOPLE = rows("""
+add account sub parent=phys\nadd user alice account=sub\nadd user bob account=phys\nadd user bob account=sub partition=main
+delete user alice account=chem\ndelete user bob account=phys\ndelete account sub\nmodify account sub set parent=chem
+add qos tmp priority=3 MaxJobsPerUser=1\nmodify user alice set qos+=tmp\nmodify account sub set qos=high defaultqos=high\ndelete qos tmp
+add coordinator account=phys names=bob\ndelete coordinator account=phys names=bob\nmodify account sub set GrpJobs=1
+modify account phys set GrpJobs=2\nmodify user bob where partition=main set MaxJobs=1\nmodify user alice set DefaultAccount=sub
+add user alice account=chem\nmodify account sub set fairshare=parent\nmodify user bob set AdminLevel=Operator
+show assoc format=account,user,partition,qos,grpjobs,maxjobs,parentname -P\nshow user withcoord format=user,defaultaccount,admin,coord -P""")
+OF_PEOPLE = rows("-A sub\n-A sub\n-A phys\n-A chem\n-q tmp\n-A sub -q high")
+OF_BOB = rows("""
+scancel {J}\nscontrol hold {J}\nscontrol release {J}\nscontrol requeue {J}\nscontrol update jobid={J} TimeLimit=100\nscontrol top {J}
+scontrol update jobid={J} Account=chem\nscontrol update jobid={J} Priority=9\nsacctmgr -i modify user alice set MaxJobs=3
+scontrol update nodename=a1 state=drain reason=x\nscontrol notify {J} hello\nscontrol write batch_script {J} - | wc -l""")
+NOBODY = """\
+modify user alice set DefaultAccount=phys
+modify user bob set AdminLevel=None
+delete coordinator account=phys names=bob
+delete user bob account=phys
+delete account sub
+delete qos tmp
+add user alice account=chem
+modify user alice set qos=normal,high,small
+"""
+RESERVE = rows("""
+create reservationname=res starttime=now duration=60 nodecnt=1 users=alice flags=magnetic
+create reservationname=res starttime=now duration=60 nodecnt=2 users=alice flags=replace partitionname=main
+create reservationname=res starttime=now duration=60 nodecnt=2 users=alice flags=static_alloc partitionname=main
+create reservationname=res starttime=now+20minutes duration=60 nodes=a1,a2 users=root flags=time_float
+create reservationname=res starttime=now duration=10 nodes={N} groups=alice flags=no_hold_jobs_after
+create reservationname=res starttime=now duration=infinite nodes=b1,b2 qos=high
+create reservationname=res starttime=now duration=60 licenses=lic:2 users=alice flags=any_nodes
+create reservationname=res starttime=now+15minutes duration=20 nodes=ALL users=root flags=maint
+create reservationname=res starttime=now duration=60 nodes=a1 corecnt=4 users=alice partitionname=main
+create reservationname=res starttime=now duration=60 nodes=a1,a2 users=alice flags=user_delete comment=x
+create reservationname=res2 starttime=now duration=60 nodecnt=1 users=alice flags=replace_down features=intel
+create reservationname=res2 starttime=now+25minutes duration=5 nodes=a1,a2,a3 users=bob flags=hourly
+create reservationname=res2 starttime=now duration=60 tres=node=2 users=alice,bob
+create reservationname=res2 starttime=now duration=60 nodes=g1 users=alice allowedpartitions=gpu
+update reservationname=res users-=alice\nupdate reservationname=res nodes+=a3\nupdate reservationname=res nodes-=a1
+update reservationname=res duration+=10\nupdate reservationname=res duration=1\nupdate reservationname=res flags-=magnetic
+update reservationname=res2 skip\ndelete reservationname=res\ndelete reservationname=res2\nupdate reservationname=res2 nodecnt=1""")
+GRES = rows("""
+--gres=disk:30\n--gres=disk:60 -N2\n--gres=disk:101\n--gres=disk\n--gres=net:5\n--gres=net:1,disk:10\n--tres-per-task=gres/disk=20 -n3
+-p gpu --gres=disk:10 -G1\n-p gpu --gres=disk:50,gpu:1\n-p gpu --gres=disk:10 -n2 --gpus-per-task=1\n--gres=disk:10 --exclusive\n--tmp=500
+-p gpu --gres=disk:10 -n4 --ntasks-per-gpu=2\n--core-spec=1\n--core-spec=3\n--thread-spec=2""")
+# Nodes that keep something for themselves, and have other resources than GPUs
+NODES = {"GresTypes": "gpu,disk,net", "AllowSpecResourcesUsage": "YES",
+         "NodeName=a1": "Gres=disk:100,net:no_consume:10 TmpDisk=1000", "NodeName=a2": "Gres=disk:100 CoreSpecCount=1",
+         "NodeName=a3": "MemSpecLimit=3000 Gres=net:no_consume:4", "NodeName=b1": "CpuSpecList=0-1 Gres=disk:40",
+         "NodeName=g1": "Gres=gpu:a100:4,disk:100"}
 UNLIMITED = """\
 modify qos small,normal,high set MaxTRESPerAccount=cpu=-1 MaxJobsPerAccount=-1 MaxSubmitJobsPerAccount=-1 \
 MaxTRESPerNode=cpu=-1,gres/gpu=-1 MaxTRESMinsPerJob=cpu=-1 GrpTRESRunMins=cpu=-1 GrpSubmitJobs=-1 MaxJobsAccruePerUser=-1 \
@@ -84,6 +142,7 @@ SITES = rows("""
 SelectTypeParameters=CR_CPU\nSelectTypeParameters=CR_Core\nSelectTypeParameters=CR_CPU_Memory\nSelectTypeParameters=CR_Socket_Memory
 SelectTypeParameters=CR_Core_Memory,CR_LLN\nSelectTypeParameters=CR_Core_Memory,CR_ONE_TASK_PER_CORE
 SelectTypeParameters=CR_Core_Memory,CR_Pack_Nodes\nSelectTypeParameters=CR_Core_Memory,CR_CORE_DEFAULT_DIST_BLOCK
+SelectType=select/linear; SelectTypeParameters=CR_Memory
 PriorityType=priority/basic\nSchedulerType=sched/builtin\nEnforcePartLimits=ALL\nEnforcePartLimits=ANY\nMaxMemPerCPU=1000
 MaxMemPerNode=6000\nDependencyParameters=kill_invalid_depend\nJobRequeue=0\nRequeueExit=1\nRequeueExitHold=1\nPriorityWeightJobSize=1000
 PriorityWeightJobSize=1000; PriorityFavorSmall=YES\nPriorityWeightJobSize=1000; PriorityFlags=SMALL_RELATIVE_TO_TIME

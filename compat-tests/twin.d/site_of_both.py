@@ -98,6 +98,15 @@ while :; do
 	mv $D.rc.new $D.rc
 done
 """
+# A step that stays, if it can begin at once; what srun has said by then
+STAY = """\
+#!/bin/bash
+said=$(mktemp j.said.XXXXXX)
+srun --immediate "$@" sh -c './task.sh; exec sleep 900' > $said 2>&1 &
+until [ -s $said ] || ! kill -0 $! 2> /dev/null; do sleep .1; done
+sleep .6
+cat $said
+"""
 # What a task says of itself
 TASK = """\
 #!/bin/bash

@@ -20,7 +20,7 @@ def job_states(seen: Seen) -> dict[str, str]:
 
 def setting(text: str) -> tuple[str, str]:
     """Key and value of a line of slurm.conf."""
-    key, value = text.split(" " if text.startswith("PartitionName=") else "=", 1)
+    key, value = text.split(" " if text.startswith(("PartitionName=", "NodeName=")) else "=", 1)
     return key, value
 
 
@@ -32,7 +32,7 @@ class Stream:
         self.shapes = area.endswith("shapes")
 
     def site(self) -> dict[str, str]:
-        """What slurm.conf has in the next round; a partition's options stand under PartitionName=NAME."""
+        """What slurm.conf has in the next round; options of a partition or node stand under its first word."""
         conf = dict(self.area.conf)
         for _ in range(self.area.sites and self.random.randint(1, self.area.sites)):
             conf |= dict(map(setting, self.random.choice(rarer.SITES).split("; ")))
@@ -77,8 +77,8 @@ class Stream:
         """The next line, when this is to be seen."""
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question")
-        if kind in ("end", "step", "rarestep", "join") and not running or of_a_job and not job_states(seen):
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob")
+        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
             kind = "end"
@@ -90,17 +90,19 @@ class Stream:
             return "alice$ " + self.fill(text.replace("{F}", ",".join(f + mark for f in draw.sample(fields, 8))), seen)
         if kind == "end":
             return f"end {{{draw.choice(running)}}} {draw.choice([0, 0, 0, 1])}"
-        if kind in ("step", "rarestep", "join"):
-            job = draw.choice(running[-6:])
-            words = [draw.choice(rarer.STEP if kind == "rarestep" else STEP)]
+        if kind in ("step", "rarestep", "join", "beside"):
+            job = draw.choice(running[-2 if kind == "beside" else -6:])
+            words = [draw.choice({"rarestep": rarer.STEP, "beside": rarer.BESIDE}.get(kind, STEP))]
             if self.shapes:
                 words = [w for w in ("-n{1-4}", "-N{1-2}", "-c{1-3}", "--exact", "--ntasks-per-node={1-2}") if draw.random() < .35]
             if seen.get((f"job {job}", "env SLURM_JOB_GPUS")) and draw.random() < .75:
                 words.append(draw.choice(STEP_GPU))
+            if kind == "beside":
+                return f"in {{{job}}}: ./stay.sh {' '.join(words)}"
             if kind == "join":
                 return self.fill(" ".join(["alice$ timeout 12 srun", f"--jobid={{{job}}}", *words, "./task.sh"]), seen)
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
-        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else ""
+        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind == "ofsteps" else ""
         text = draw.choice(POOLS[kind])
         if "-s " in text and kind == "cancel":      # scancel asks stock for minutes to signal one that waits
             text = text.replace("{J}", "{%s}" % draw.choice([j for j in running if "_" not in j] or ["j0"]))

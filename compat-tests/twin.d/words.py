@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 import rarer
 from rarer import rows
+from site_of_both import NAMES
 
 # -- options of submissions -------------------------------------------------------------------------------------
 CPU = rows("""
@@ -61,7 +62,7 @@ GPU_SHAPE = rows("-G{1-7} -G{1-7} --gpus=a100:{1-5} --gres=gpu:{1-4} --gres=gpu:
 WITH_GPU = rows("--cpus-per-gpu={1-5} --cpus-per-gpu={1-5} --mem-per-gpu={1-12}G --ntasks-per-gpu={1-3}")
 OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gpumore": GPU_MORE, "time": TIME, "array": ARRAY, "depend": DEPEND,
            "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET,
-           "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS}
+           "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -149,11 +150,13 @@ PREEMPT = rows("""
 qos high set Preempt=normal,small\nqos high set Preempt=small PreemptMode=cancel\nqos small set PreemptMode=requeue
 qos normal set PreemptMode=cancel\nqos high set GraceTime=0\nqos normal set Priority=5""")
 POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "partition": PARTITION, "reserve": RESERVE,
-         "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT}
+         "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT,
+         "ofsteps": rarer.OF_STEPS, "people": rarer.PEOPLE, "ofbob": rarer.OF_BOB, "rarereserve": rarer.RESERVE}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
-TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"]}
+TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps": "root# ", "people": "root# sacctmgr -i ",
+          "ofbob": "bob$ ", "rarereserve": TYPED["reserve"]}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", "")}
 
@@ -196,6 +199,11 @@ AREAS = {
     "allocations": area("srun=45 salloc=20 sbatch=8 end=5 cancel=14 update=4 join=10", "cpu=.7 mem=.3 time=.2 place=.3 who=.2 rare=.2", .25),
     "questions": area("sbatch=35 end=12 question=45 order=4 cancel=4 update=4", "cpu=.5 mem=.3 time=.2 rare=.5 array=.1 license=.1", .2),
     "accounts": area("sbatch=55 end=16 rarelimit=20 limit=3 update=5 order=3 cancel=3", "cpu=.7 mem=.3 time=.4 who=.6 array=.1", .25),
+    "beside": area("sbatch=14 end=6 beside=66 ofsteps=14", "cpu=.9 mem=.3", .35),
+    "people": area("sbatch=42 end=14 people=26 ofbob=12 update=4 cancel=2", "cpu=.5 people=.7 when=.2"),
+    "calendar": area("sbatch=48 end=14 rarereserve=28 node=4 update=3 cancel=3", "cpu=.5 reserved=.45 time=.5 who=.15 license=.1"),
+    "resources": area("sbatch=58 end=26 step=12 cancel=4", "gres=.7 cpu=.6 mem=.4", .05, **rarer.NODES),
+    "alike": area("sbatch=62 end=32 step=6", "cpu=.9 mem=.4", .25, **{f"NodeName={name}": "Weight=1" for name in NAMES}),
     "sites": area("sbatch=56 end=20 step=10 update=5 order=4 cancel=3 ask=3", "cpu=.8 mem=.4 time=.3 who=.2 place=.15 array=.05 depend=.05",
                   .2)._replace(sites=2),
 }

@@ -134,7 +134,8 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	    " nodes=excluded.nodes, resvid=excluded.resvid, timelimit=excluded.timelimit,"
 	    " eligible=excluded.eligible, start=excluded.start, jobname=excluded.jobname,"
 	    " qosid=excluded.qosid, state=max(state, excluded.state),"
-	    " priority=excluded.priority, alloc_nodes=excluded.alloc_nodes,"
+	    " priority=iif(excluded.start AND NOT excluded.priority, priority, excluded.priority),"     /* held while it runs */
+	    " alloc_nodes=excluded.alloc_nodes,"
 	    " req_mem=excluded.req_mem, req_cpus=excluded.req_cpus,"
 	    " array_job_id=excluded.array_job_id, array_task_id=excluded.array_task_id,"
 	    " het_job_id=excluded.het_job_id, het_job_offset=excluded.het_job_offset,"

@@ -396,8 +396,8 @@ static void start_alloc(struct core *c, struct job *j, const struct placement *p
 		j->pn_min_memory = mem_asked(c, p->part, j);
 		j->part = p->part;
 	}
-	job_part_take(j);
 	j->priority = sched_priority_there(c, j);
+	job_part_take(j);
 	job_past(j, NULL);
 	j->alloc = alloc_from_placement(c, p);
 	job_run(j)->total_cpus = p->total_cpus;

@@ -508,6 +508,26 @@ static struct later later_of(const struct core *c, const struct backfill *b, str
 	return l;
 }
 
+/* Is a less important job of another partition still to be promised its start?  That must not be in
+ * this one's way. */
+static bool outranks_a_first(const struct core *c, const struct backfill *b, const struct sched_entry *e)
+{
+	const struct sched_key *own = &e->tree.key;
+
+	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
+		const struct part_queue *q = c->sched->queue[i];
+		const struct tree_node *n = q == e->group->queue ? NULL : tree_node_first(q->groups);
+
+		if (!n || (n->key.tier == own->tier ? n->key.priority >= own->priority || !sched_is_multifactor(c) :
+			   n->key.tier > own->tier))
+			continue;
+		for (uint32_t k = 0; k < q->part_count; k++)
+			if (!b->part_promised[q->part[k]->index])
+				return true;
+	}
+	return false;
+}
+
 /* Those who can be promised nothing come last, in an order of their own.  True: this
  * one has been put aside. */
 static bool put_aside(struct core *c, struct backfill *b, struct sched_entry *e)
@@ -515,7 +535,8 @@ static bool put_aside(struct core *c, struct backfill *b, struct sched_entry *e)
 	struct sched_group *g = e->group;
 	bool must;
 
-	if (b->order == BF_BY_PRIORITY || may_promise(c, b, g->queue, e->job, &must))
+	if (b->order == BF_BY_PRIORITY || may_promise(c, b, g->queue, e->job, &must) ||
+	    outranks_a_first(c, b, e))
 		return false;
 	if (b->later_count == b->later_cap) {
 		b->later_cap = b->later_cap ? b->later_cap * 2 : 64;

@@ -194,19 +194,14 @@ enum err sched_possible(struct core *c, const struct job *j, const struct part *
 	e = request_build(c, j, p, &r, why);
 	if (e)
 		return e;
+	if (r.prefers && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_prefer_validation))) {
+		r.alt = r.prefer.alt;   /* that takes the place of its constraint */
+		r.alt_count = r.prefer.alt_count;
+		r.feat = r.prefer.need;
+		r.feat_count = r.prefer.need_count;
+	}
 	if (r.max_nodes < r.min_nodes || cand_count(&r) < r.min_nodes)
 		return too_large(c, &r, why);
-	if (r.prefers && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_prefer_validation))) {
-		struct requirements liked = r;
-
-		liked.alt = r.prefer.alt;
-		liked.alt_count = r.prefer.alt_count;
-		liked.feat = r.prefer.need;
-		liked.feat_count = r.prefer.need_count;
-		if (fit_request(c, &liked, FIT_EMPTY, &c->placer->mem, &pl))
-			return err_set(why, E_REQUESTED_NODE_CONFIG_UNAVAILABLE, "%s",
-				       err_str(E_REQUESTED_NODE_CONFIG_UNAVAILABLE));
-	}
 	c->placer->topo_never = false;
 	e = fit_request(c, &r, FIT_EMPTY, &c->placer->mem, &pl);
 	if (e && c->placer->topo_never)

@@ -70,6 +70,14 @@ void feature_str_set(struct job *j, enum job_string which, const char *expr)
 	free(text);
 }
 
+static bool name_is_counted(const struct core *c, const uint64_t *units, uint32_t type)
+{
+	for (uint32_t t = 0; t < c->gres_type_count; t++)
+		if (units[t] && streq(c->gres_name[t], c->gres_name[type]))
+			return true;
+	return false;
+}
+
 /* Units of gres that the request comes to, as far as it says. */
 static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 {
@@ -80,26 +88,27 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 		{ JS_TRES_PER_SOCKET, j->min_nodes * sockets },
 	};
 	uint64_t *one;
-	bool any = false;
 
 	if (!c->gres_type_count)
 		return;
 	one = mem_zalloc(c->gres_type_count * sizeof(*one));
-	for (size_t i = 0; i < sizeof(all) / sizeof(*all) && !any; i++) {
+	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
 		const char *text = job_str(j, all[i].s);
 
 		if (!text || !strstr(text, "gres"))
 			continue;
+		memset(one, 0, c->gres_type_count * sizeof(*one));
 		gres_parse(c, text, one, NULL);
+		for (uint32_t t = 0; t < c->gres_type_count; t++)       /* of each name the first text counts */
+			one[t] = one[t] && !name_is_counted(c, units, t) ? one[t] : 0;
 		for (uint32_t t = 0; t < c->gres_type_count; t++)
-			units[t] = one[t] * all[i].times;
-		any = true;
+			units[t] += one[t] * all[i].times;
 	}
 	free(one);
-	if (any || !j->rare->ntasks_per_tres || j->rare->ntasks_per_tres == NO_VAL16 || j->num_tasks == NO_VAL)
+	if (!j->rare->ntasks_per_tres || j->rare->ntasks_per_tres == NO_VAL16 || j->num_tasks == NO_VAL)
 		return;
 	for (uint32_t t = 0; t < c->gres_type_count; t++)       /* as many as the tasks need */
-		if (streq(c->gres_name[t], "gpu") && streq(c->gres_type[t], "gpu"))
+		if (streq(c->gres_name[t], "gpu") && streq(c->gres_type[t], "gpu") && !name_is_counted(c, units, t))
 			units[t] = j->num_tasks / j->rare->ntasks_per_tres;
 }
 

@@ -363,7 +363,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 
 	/* (the account of one that runs: change_strings says no) */
 	if (c->records && d->qos && *d->qos && !job_is_pending(j) && !streq(d->qos, qos))
-		rc = E_JOB_NOT_PENDING;
+		rc = assoc_knows_qos(c, d->qos) ? E_JOB_NOT_PENDING : E_INVALID_QOS;
 	else if (c->records && (d->account || d->qos || d->partition) && job_is_pending(j)) {
 		if (d->account)
 			job_str_set(j, JS_ACCOUNT, d->account);
