@@ -246,9 +246,10 @@ class Half(slcluster.Cluster):
             shutil.copystat(self.path("log"), self.path("state"))
             owner = os.stat(self.path("log"))
             os.chown(self.path("state"), owner.st_uid, owner.st_gid)
-            self.start_ctld()
             for name in site.NAMES if nodes_too else ():
                 self.kill(name, signal.SIGKILL)
+            self.start_ctld()
+            for name in site.NAMES if nodes_too else ():
                 self.start_node(name)
             self.sight.forget()
             for name in os.listdir(self.path("shared")):

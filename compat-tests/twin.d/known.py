@@ -94,6 +94,13 @@ TABLE: tuple[Known, ...] = (
           "no node has that much memory: stock hopes for one"),
     Known(ANY, r"-p learn.*--mem=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", r"\S*",
           "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING"),
+    Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ Priority$", r"\d+", r"\d+", "stock reckons priorities again in its next period", "PENDING"),
+    Known(ANY, r"^end |scancel", r"^job \S+ on \S+ GRES$", r"gpu:\w+:2\(IDX:0-1\)", r"gpu:\w+:2\(IDX:2-3\)",
+          "ours starts a job at once on the GPUs that are free, stock when those of the job that ended are, too"),
+    Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available)",
+          r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
+    Known(ANY, "^set |reconf", r"^node \S+ Arch$", "", "x86_64", "stock forgets it until the node registers again"),
+    Known(ANY, "--thread-spec=", r"^job \S+ on \S+ CPUs$", r"\d+", r"\d+", "in CPU_IDs stock leaves out the cores that have such threads"),
     Known(ANY, "--deadline=", r"^job \S+ TimeLimit$", "00:19:00", "00:20:00", "the minutes up to a deadline: a second has passed, or not"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
           "starts such a job for its least time, and gives it the most; ours what the limit leaves"),
@@ -276,6 +283,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
 )
 ORDER: tuple[Order, ...] = (
+    Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
@@ -289,6 +297,10 @@ BETTER: tuple[Better, ...] = (
            "stock has forgotten which tasks a cancelled array had; ours lets the job wait, and says that it is for ever"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--ntasks-per-socket)(?=.*--exclusive)", "Requested node configuration is not available", r"\1",
            "stock counts the sockets of too few nodes"),
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--overlap", "Memory required by task is not available", r"\1",
+           "stock wants free memory for a step that overlaps, where it may not wait"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*--ntasks-per-gpu)(?=.*(--gres=disk|--spread-job))", "Requested node configuration is not available", r"\1",
+           "stock finds no node for such tasks"),
     Better("26.05", r"sbatch -J (\w+) -p \w+,", "Task count specification invalid", r"\1",
            "where the first of several partitions is closed to the user, stock wants a task for each of 4294967295 nodes"),
     Better(ANY, r"sbatch -J (\w+) .*(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))",

@@ -109,6 +109,11 @@ class Pair:
         self.changed |= bool(CHANGES.search(line))
         self.limited |= "sacctmgr" in line
         said: list[Said] = self.both(lambda half: half.type(line))
+        if "Zero Bytes were transmitted" in said[0].err and not self.halves[0].pid("slurmctld"):
+            print(f"twin: stock's slurmctld has crashed at: {line}", file=sys.stderr)
+            self.changed = True
+            self.clean(True)
+            return self.settle()
         back = known.taken_back(self.release, self.told()[-1], said[0].err) if said[0].status and not said[1].status else ""
         if back:
             self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)

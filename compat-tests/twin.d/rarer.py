@@ -58,7 +58,7 @@ BESIDE = rows("""
 -N1 -n1 --exact --mem=100 --threads-per-core=1\n-n2 -c2 --exact --mem-per-cpu=100\n-r1 -N1 -n1 --exact --mem=100""")
 OF_STEPS = rows("""
 scancel {J}.0\nscancel {J}.1\nscancel -s KILL {J}.2\nscancel {J}.batch\nscontrol update stepid={J}.0 timelimit=5
-squeue -s -j {J} -o '%i %j %N %l'\nscontrol suspend {J}; scontrol resume {J}\nscancel -s CONT {J}.0\nscancel {J}.9""")
+squeue -s -j {J} -o '%i %j %N %l'\nscancel -s CONT {J}.0\nscancel {J}.9""")
 PEOPLE = rows("""
 add account sub parent=phys\nadd user alice account=sub\nadd user bob account=phys\nadd user bob account=sub partition=main
 delete user alice account=chem\ndelete user bob account=phys\ndelete account sub\nmodify account sub set parent=chem

@@ -105,7 +105,9 @@ said=$(mktemp j.said.XXXXXX)
 srun --immediate "$@" sh -c './task.sh; exec sleep 900' > $said 2>&1 &
 until [ -s $said ] || ! kill -0 $! 2> /dev/null; do sleep .1; done
 sleep .6
-cat $said
+kill -0 $! 2> /dev/null && exec cat $said
+cat $said >&2
+exit 1
 """
 # What a task says of itself
 TASK = """\

@@ -119,7 +119,7 @@ void rpc_q_priority(struct ctld *c, struct request *r)
 	for (const struct job *j = c->core->job_first; j && multifactor; j = j->next) {
 		if (!job_is_pending(j) || !j->priority || !j->part || !q_priority_wanted(q, j))
 			continue;
-		if (!j->eligible_time || j->eligible_time > now)
+		if (!j->eligible_time || j->eligible_time > now || j->reason == WAIT_ARRAY_TASK_LIMIT)
 			continue;
 		if (rpc_private(c, r, PRIVATE_JOBS) && j->uid != r->caller.uid &&
 		    !account_coordinates(c->core, r->caller.uid, job_str(j, JS_ACCOUNT)))

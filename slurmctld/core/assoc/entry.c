@@ -126,7 +126,8 @@ static bool qos_is_open(const struct core *c, const struct core_event *ev, const
 			const struct assoc *a, const struct qos *q, bool *granted)
 {
 	*granted &= a && assoc_allows_qos(a, q->rec->id);
-	if (enforces(c, ENFORCE_QOS) && a && !*granted && !ev->caller.operator_ && !ev->caller.root_or_slurm)
+	/* an operator may give any to a job that waits already */
+	if (enforces(c, ENFORCE_QOS) && a && !*granted && !(j->charge && (ev->caller.operator_ || ev->caller.root_or_slurm)))
 		return false;
 	if (q->rec->flags & QOS_REQ_RESV && !job_str(j, JS_RESERVATION))
 		return false;

@@ -273,7 +273,7 @@ static void batch_fill(struct core *c, struct job *j, struct effects *out,
 	if (m->runtime && strncmp(m->runtime, "runtime/", 8) != 0)
 		m->runtime = NULL;
 	m->cpu_bind_type = j->rare->cpu_bind_type;
-	m->cpus_per_task = j->cpus_per_task;
+	m->cpus_per_task = job_cpus_per_task(c, j);      /* the node spreads tasks by it */
 	m->restart_cnt = j->run->restart_cnt;
 	m->job_core_spec = j->rare->core_spec;
 	m->profile = j->rare->profile;

@@ -66,6 +66,30 @@ static void show_waiting(const struct job *j, struct job_step_info_members *m)
 	m->cpu_freq_min = m->cpu_freq_max = m->cpu_freq_gov = 0;
 }
 
+static int word_cmp(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Those of a step are shown in the order of the alphabet. */
+static const char *tres_by_name(const char *tres, struct arena *mem)
+{
+	char *rest, *text, **word, *at;
+	size_t n = 0;
+
+	if (!tres || !strchr(tres, '/'))
+		return tres;
+	rest = arena_strdup(mem, tres);
+	word = arena_alloc(mem, strlen(tres) * sizeof(*word));
+	while (rest)
+		word[n++] = strsep(&rest, ",");
+	qsort(word, n, sizeof(*word), word_cmp);
+	at = text = arena_strdup(mem, tres);
+	for (size_t i = 0; i < n; i++)
+		at = stpcpy(stpcpy(at, i ? "," : ""), word[i]);
+	return text;
+}
+
 void show_step(const struct core *c, const struct job *j, const struct step *s,
 	       struct job_step_info_members *m, struct arena *mem)
 {
@@ -97,8 +121,7 @@ void show_step(const struct core *c, const struct job *j, const struct step *s,
 		show_waiting(j, m);
 	m->network = s->network;
 	m->resv_ports = s->resv_ports;
-	m->tres_alloc_str = s->tres_alloc;
-	m->tres_fmt_alloc_str = s->tres_alloc;
+	m->tres_alloc_str = m->tres_fmt_alloc_str = tres_by_name(s->tres_alloc, mem);
 	m->start_protocol_ver = s->start_protocol;
 	m->cpus_per_tres = s->cpus_per_tres;
 	m->mem_per_tres = s->mem_per_tres;

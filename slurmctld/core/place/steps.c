@@ -620,6 +620,28 @@ static uint64_t step_mem(struct step_req *q, struct step *out, uint32_t k, uint3
 	return q->mem_mb;
 }
 
+/* So many CPUs with the threads of their cores that the step leaves unused. */
+static uint32_t with_idle_threads(const struct step_req *q, uint32_t k, uint32_t cpus)
+{
+	uint32_t per = step_core_cpus(q, k), use = requirements_set16(q->msg->threads_per_core);
+
+	if (!use || use >= per || !(q->c->conf->selecttypeparameters & (CR_CORE | CR_SOCKET)) ||
+	    (cpus + use - 1) / use * per > q->alloc->share[k].cpus)
+		return cpus;
+	return (cpus + use - 1) / use * per;
+}
+
+/* A job with --threads-per-core has fewer CPUs of a core than it is charged for: so is its step. */
+static uint32_t cpus_charged(const struct step_req *q, uint32_t k, uint32_t cpus)
+{
+	uint32_t per = step_core_cpus(q, k), all = node_tpc(q->c->node[q->alloc->share[k].node]);
+
+	if (!requirements_set16(q->job->rare->threads_per_core) || per >= all ||
+	    !(q->c->conf->selecttypeparameters & (CR_CORE | CR_SOCKET)))
+		return cpus;
+	return (cpus + per - 1) / per * all;
+}
+
 static enum err fill_resources(struct step_req *q, struct step *out, const uint32_t *share)
 {
 	enum err e = E_OK;
@@ -644,9 +666,10 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 			cpus = s->cpus;
 		if (q->overcommit && cpus > s->cpus)
 			cpus = s->cpus;
-		e = step_cores_pick(q, k, cpus, out, i);
-		out->cpu_count += q->external ? 0 : cpus;
 		out->mem_mb[i] = step_mem(q, out, k, cpus);
+		cpus = with_idle_threads(q, k, cpus);
+		e = step_cores_pick(q, k, cpus, out, i);
+		out->cpu_count += q->external ? 0 : cpus_charged(q, k, cpus);
 	}
 	return e;
 }

@@ -102,7 +102,7 @@ static void step_copy(struct step *s, const struct core_event *ev, const struct 
 {
 	s->state = JOB_RUNNING;
 	s->uid = j->uid;
-	s->flags = m->flags;
+	s->flags |= m->flags;           /* beside what its placement has noted */
 	s->time_limit_min = m->time_limit == NO_VAL || !m->time_limit ? INFINITE :
 		m->time_limit;
 	s->srun_pid = m->srun_pid;
