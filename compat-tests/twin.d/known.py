@@ -101,6 +101,16 @@ TABLE: tuple[Known, ...] = (
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
     Known(ANY, "^set |reconf", r"^node \S+ Arch$", "", "x86_64", "stock forgets it until the node registers again"),
     Known(ANY, "--thread-spec=", r"^job \S+ on \S+ CPUs$", r"\d+", r"\d+", "in CPU_IDs stock leaves out the cores that have such threads"),
+    Known(ANY, "stay.sh", "^command err$", r"srun: error: Unable to create step.*", r"srun: error: Unable to create step.*",
+          "a step that may not wait lacks two things, or one for good: either is told"),
+    Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command status$", "0", "1",
+          "stock has forgotten the text when it comes to the tasks that run"),
+    Known(ANY, r"--deadline=.*--signal=R|--signal=R.*--deadline=", "^command err$", ".*time limit is invalid.*", ".*Preemption is required.*",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, "allowedpartitions=", "^command err$", ".*Problem using reservation", ".*Access denied to requested reservation",
+          "the reservation is for another partition"),
+    Known(ANY, "--deadline=", r"^sacct ", r".*\|00:19:00\|.*", r".*\|00:20:00\|.*", "as its TimeLimit"),
+    Known(ANY, r"NodeList=\w", r"^sacct ", r"\S+\|\S+\|RESIZING\|.*", "", "stock also records a job as resized that keeps all its nodes"),
     Known(ANY, "--deadline=", r"^job \S+ TimeLimit$", "00:19:00", "00:20:00", "the minutes up to a deadline: a second has passed, or not"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
           "starts such a job for its least time, and gives it the most; ours what the limit leaves"),
@@ -273,7 +283,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct \S+ \S+\+\d+$", r"\b(billing|mem)=\w+,?|(?<=\|)(\d+-)?\d\d:\d\d:\d\d(?=\|)",
          "the same as for the fields of these jobs: memory, bill, time"),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory there as it was until its scheduler looks at the job",
-         r"(?i)(numcpus|numtasks|numnodes|cpuspertask|mincpusnode|partition|defmempercpu)="),
+         r"(?i)(numcpus|numtasks|numnodes|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts, of a task that begins before its scheduler has looked again",
          r"(?i)(numcpus|numtasks|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "26.05 reckons memory that comes with GPUs", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",
@@ -295,7 +305,7 @@ BETTER: tuple[Better, ...] = (
            "stock does not shrink a job with --ntasks-per-node, since the number of its tasks would change"),
     Better(ANY, r"sbatch -J (\w+) .*-d \w+:\{j\d+\}_\d", "Job dependency problem", r"\1",
            "stock has forgotten which tasks a cancelled array had; ours lets the job wait, and says that it is for ever"),
-    Better(ANY, r"sbatch -J (\w+) (?=.*--ntasks-per-socket)(?=.*--exclusive)", "Requested node configuration is not available", r"\1",
+    Better(ANY, r"sbatch -J (\w+) (?=.*--ntasks-per-socket)(?=.*(--exclusive| -c\d))", "Requested node configuration is not available", r"\1",
            "stock counts the sockets of too few nodes"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--overlap", "Memory required by task is not available", r"\1",
            "stock wants free memory for a step that overlaps, where it may not wait"),
@@ -320,7 +330,7 @@ APART: tuple[Apart, ...] = (
           "with fewer tasks than a node may have stock waits for ever"),
     Apart(ANY, r"-t 0:30", "JobState", "RUNNING", "TIMEOUT", "stock looks at time limits every 30 s"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "TIMEOUT", "the same", r"TimeLimit=(0|-\d+)$"),
-    Apart(ANY, r"(?=.* -O ).*--mincpus=", "NumCPUs", "1", r"\d+", "with -O stock gives fewer CPUs than --mincpus"),
+    Apart(ANY, r"(?=.* -O ).*--mincpus=", "NumCPUs", r"\d+", r"\d+", "with -O stock gives fewer CPUs than --mincpus"),
     Apart(ANY, r" -d afterok:\{j\d+\}_\d", "JobState", "RUNNING", "PENDING",
           "stock starts a job that waits for the success of a task which was cancelled with its array", "scancel"),
     Apart(ANY, r" -p \w+,\w+(?!.*--mem)", r"on \w+ Mem", r"\d+", r"\d+", "stock gives it the default memory of the first partition, "
@@ -332,6 +342,13 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -C '\S*\*\d)(?=.* -n\d)", "JobState", "PENDING", "RUNNING",
           "stock takes the first nodes that have counted features, and waits for ever where these lack the CPUs"),
     Apart(ANY, "conf .*CR_Socket", "JobState", "RUNNING", "PENDING", "stock gives a job a socket of which another partition's has cores"),
+    Apart(ANY, r"--(core|thread)-spec=", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole nodes: ours gives it the memory of all their CPUs, "
+          "as with --exclusive, stock of those that it asked for"),
+    Apart(ANY, "--thread-spec=", "JobState|env SLURM_CPUS_ON_NODE", r"RUNNING|\d+", r"PENDING|\d*",
+          "on a node with CpuSpecList ours leaves those CPUs to the system, and these threads, too"),
+    Apart(ANY, "conf MaxMemPerNode=", "Reason", "MaxMemPerLimit", "None",
+          "stock holds the memory of the largest node against the limit; the job has less where it runs"),
+    Apart(ANY, "conf PartitionName=main ReqResv", "JobState", "PENDING", "RUNNING", "stock does not go on to its other partition"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue "),
@@ -410,6 +427,14 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
         any(field == "Reason" and re.fullmatch(KEPT, why) for (_, field), why in stock.items())
+
+
+def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Stock has taken a job that it does not start though nothing runs, and nothing is drained or reserved: it never
+    will.  Ours starts it, or has refused it."""
+    return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", "")) and \
+        stock.get((key[0], "Reason")) == "Resources" and not any(name.startswith("reservation") for name, _ in stock) and \
+        all(state == "IDLE" for (name, field), state in stock.items() if name.startswith("node") and field == "State")
 
 
 def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:

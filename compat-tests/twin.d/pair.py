@@ -143,7 +143,7 @@ class Pair:
     def part(self, seen: sight.Seen, found: Differences) -> tuple[sight.Seen, Differences]:
         """Without the jobs that may go their own way: they are cancelled."""
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
-                 known.overtakes(seen, self.ours, found, k)}
+                 known.overtakes(seen, self.ours, found, k) or known.stuck(seen, found, k)}
         self.before = seen
         if not apart:
             return seen, found

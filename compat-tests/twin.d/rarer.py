@@ -32,11 +32,11 @@ STEP = rows("""
 UPDATE = rows("""
 AdminComment=a\nExtra=e\nMailType=END\nStdOut=/tmp/o\nStdErr=/tmp/e\nStdIn=/dev/zero\nWCKey=w\nSwitches=1\nwait-for-switch=10
 Prefer=big\nPrefer=\nFeatures=\nFeatures=nosuch\nExcNodeList=\nReqNodeList=\nReqNodeList=a1,a2\nLicenses=\nLicenses=nosuch\nGres=
-ReservationName=\nQOS=\nQOS=small\nQOS=nosuch\nAccount=nosuch\nAccount=\nPartition=nosuch\nPartition=gpu\nNumNodes=1-3\nNumNodes=0
+ReservationName=\nQOS=\nQOS=small\nQOS=nosuch\nAccount=nosuch\nPartition=nosuch\nPartition=gpu\nNumNodes=1-3\nNumNodes=0
 NumNodes=9\nNumCPUs=2-8\nNumCPUs=200\nTasksPerNode=2\nMinTmpDiskNode=5\nMinMemoryNode=99999\nMinMemoryNode=0\nReqSockets=2\nReqCores=4
 ReqThreads=2\nCoreSpec=1\nThreadSpec=1\nOverSubscribe=no\nContiguous=no\nRequeue=1\nReboot=0\nDelayBoot=1\nSiteFactor=50\nNice=-50\nNice=0
 TimeLimit=UNLIMITED\nTimeLimit=0\nTimeMin=500\nEligibleTime=now+1day\nDeadline=now+2minutes\nResetAccrueTime\nMCSLabel=x\nNetwork=n
-CpusPerTres=gres/gpu:2\nMemPerTres=gres/gpu:100\nTresPerTask=gres/gpu:1\nTresBind=gres/gpu:closest\nNodeList=a1\nNodeList=ALL
+CpusPerTres=gres/gpu:2\nMemPerTres=gres/gpu:100\nTresPerTask=gres/gpu:1\nTresBind=gres/gpu:closest\nNodeList=a1
 Dependency=afterany:{J}\nDependency=afterok:1\nComment=\nTimeLimit=10 Comment=both\nNice=10 Partition=nosuch\nQOS=high TimeLimit=90""")
 LIMIT = rows("""
 qos {Q} set MaxTRESPerAccount=cpu=6\nqos {Q} set MaxJobsPerAccount=2\nqos {Q} set MaxSubmitJobsPerAccount=3

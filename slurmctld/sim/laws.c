@@ -354,7 +354,7 @@ static void check_node(struct vcluster *v, struct node *n)
 		mem += s->mem_mb;
 		for (uint32_t i = 0; i < s->cores && !j->alloc->shares && !j->alloc->yields_cores;
 		     i++) {
-			if (!bitset_test(j->alloc->cores, s->core_off + i))
+			if (!j->alloc->whole_node && !bitset_test(j->alloc->cores, s->core_off + i))
 				continue;
 			if (bitset_test(used, i))
 				vcluster_fault(v, "core %u of %s is given out twice", i, n->name);

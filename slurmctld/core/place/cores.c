@@ -234,7 +234,7 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 	if (r->max_cpus_node != INFINITE) {
 		uint32_t used = part_cores_used(v, 0, n->cores) * node_tpc(n);
 
-		if (used >= r->max_cpus_node || (r->whole && n->cpus > r->max_cpus_node))
+		if (used >= r->max_cpus_node || (r->whole && cpus > r->max_cpus_node))
 			return 0;
 		if (cpus > r->max_cpus_node - used)
 			cpus = r->max_cpus_node - used;

@@ -218,6 +218,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			    uint32_t parts, struct gate_ask *t)
 {
 	enum err e = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
+	const struct part *busy = NULL;         /* it waits for nodes there */
 	bool looked = false;
 
 	t->reason = WAIT_PART_DOWN;
@@ -251,6 +252,15 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		if (t->desc)
 			t->desc->text[0] = '\0';
 		e = gate_place(c, &r, t);
+		if (e && t->reason == FAIL_BAD_CONSTRAINTS && busy &&
+		    bitset_count_and(part[i]->nodes, busy->nodes) == bitset_count(part[i]->nodes)) {
+			t->reason = WAIT_RESOURCES;     /* these nodes are some of those */
+			e = E_NODES_BUSY;
+			if (t->desc)
+				t->desc->text[0] = '\0';
+		} else if (e == E_NODES_BUSY && t->reason == WAIT_RESOURCES) {
+			busy = part[i];
+		}
 	}
 	return e;
 }

@@ -115,13 +115,19 @@ uint32_t alloc_find(const struct job_alloc *a, uint32_t node)
 	return UINT32_MAX;
 }
 
+/* Also the cores that it leaves to the system (--core-spec) are for no other job. */
+static bool holds_core(const struct job_alloc *a, const struct job_share *s, uint32_t k)
+{
+	return a->whole_node || bitset_test(a->cores, s->core_off + k);
+}
+
 /* What a suspended job leaves to others. */
 static void weigh_cores(struct core *c, struct job *j, struct job_share *s, bool add)
 {
 	struct node *n = c->node[s->node];
 
 	for (uint32_t k = 0; k < s->cores && k < n->cores && !j->alloc->shares; k++) {
-		if (!bitset_test(j->alloc->cores, s->core_off + k))
+		if (!holds_core(j->alloc, s, k))
 			continue;
 		if (add)
 			bitset_set(n->cores_used, k);
@@ -258,7 +264,7 @@ bool alloc_cores_free(const struct core *c, const struct job_alloc *a)
 		if ((uint32_t)n->cpus_alloc + s->cpus > n->cpus)
 			return false;
 		for (uint32_t k = 0; k < s->cores; k++)
-			if (bitset_test(a->cores, s->core_off + k) && bitset_test(n->cores_used, k))
+			if (holds_core(a, s, k) && bitset_test(n->cores_used, k))
 				return false;
 	}
 	return true;
