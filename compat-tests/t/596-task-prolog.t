@@ -173,7 +173,7 @@ def failures():
     r = run(["srun", "-p", "normal", "-w", "c1", "echo", "runs"], c=C, user="alice")
     same((r.rc, r.out), (1, ""), "a prolog that is missing: nothing runs", r)
     like(r.err, r"error: TaskProlog failed status=1$", "and the user is told", r)
-    same(node_states(C).get("c1"), "idle", "the node is not blamed")
+    same(wait_nodes({"c1": "idle"}, 30, C), True, "the node is not blamed")
     for name in ("prolog", "epilog"):
         os.rename(shared(name + ".away", C), shared(name, C))
 

@@ -146,7 +146,8 @@ def replace(g: Group, clerk: Clerk) -> None:
 def crowd(g: Group) -> None:
     """Somebody connects to the followers again and again, and does not go on."""
     run("scontrol takeover 2", c=g.c)
-    ok(wait_for(lambda: g.leader() == "slurmctld3", 60), "those that sacctmgr asks are followers")
+    ok(wait_for(lambda: g.leader() == "slurmctld3" and all("HTTP/1.1 204" in g.readyz(n) for n in g.names), 60),
+       "those that sacctmgr asks are followers")
     code = f"""import socket, sys
 all = [socket.create_connection((host, 6819)) for host in {ADDR["a"], ADDR["b"]} for i in range(320)]
 for s in all:

@@ -64,7 +64,7 @@ def cancelled():
     check(f"scancel {j}.0", c=c, user="alice")
     told(j + ".0", ["J|CANCELLED by 20001"], why="who ended a step")
     wait_end(j, c=c)
-    j = submit("", "srun sleep 100\n")
+    j = submit("", "srun sleep 100\nsleep 100\n")      # else the script may end with its step, before its own signal
     runs(j, 0)
     check(f"scancel {j}", c=c)
     told(j, ["J|CANCELLED by 0", f"{j}.batch|CANCELLED", f"{j}.0|CANCELLED"], why="who ended a job")

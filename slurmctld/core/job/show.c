@@ -81,8 +81,11 @@ static const char *tres_by_name(const char *tres, struct arena *mem)
 		return tres;
 	rest = arena_strdup(mem, tres);
 	word = arena_alloc(mem, strlen(tres) * sizeof(*word));
-	while (rest)
-		word[n++] = strsep(&rest, ",");
+	word[n++] = rest;
+	while ((rest = strchr(rest, ','))) {
+		*rest++ = '\0';
+		word[n++] = rest;
+	}
 	qsort(word, n, sizeof(*word), word_cmp);
 	at = text = arena_strdup(mem, tres);
 	for (size_t i = 0; i < n; i++)
