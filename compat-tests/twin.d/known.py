@@ -92,11 +92,13 @@ TABLE: tuple[Known, ...] = (
           r".*Invalid job id specified", "of a submission that was refused either keeps a record, or none"),
     Known(ANY, r"--mincpus=\d+ .*--mem-per-cpu=", "^command err$", r".*Requested nodes are busy", r".*configuration is not available",
           "no node has that much memory: stock hopes for one"),
-    Known(ANY, r"-p learn.*--mem=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", r"\S*",
+    Known(ANY, r"-p learn.*--mem(-per-cpu)?=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemory(TRES|Node|CPU))$", r"\S*", r"\S*",
           "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING"),
     Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ Priority$", r"\d+", r"\d+", "stock reckons priorities again in its next period", "PENDING"),
-    Known(ANY, r"^end |scancel", r"^job \S+ on \S+ GRES$", r"gpu:\w+:2\(IDX:0-1\)", r"gpu:\w+:2\(IDX:2-3\)",
-          "ours starts a job at once on the GPUs that are free, stock when those of the job that ended are, too"),
+    Known(ANY, "--kill-on-invalid-dep", r"^job \S+ Priority$", "4294967294", r"\d+", "stock ends such a job before it has a priority", "CANCELLED"),
+    Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
+    Known(ANY, " -L ", r"^job \S+ Reason$", "Priority", "Licenses", TWO),
+    Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
     Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available)",
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
     Known(ANY, "^set |reconf", r"^node \S+ Arch$", "", "x86_64", "stock forgets it until the node registers again"),
@@ -141,7 +143,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=", r"^job \S+ (NumTasks|ReqTRES)$", r"\S*4294967295\S*", r"\S+",
           "where the first of several partitions is closed to the user, stock shows a number that means none"),
     Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
-    Known(ANY, r"scontrol top ", r"^job \S+_\d+ (Nice|Priority)$", r"\d+", r"\d+", "the order of tasks that came to the top together"),
     Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a job asked for that ends without a start", "CANCELLED|FAILED"),
     Known(ANY, "requeue", r"^job \S+ Licenses$", r"\w+:1", r"\w+", "stock spells the count out for a job that has run"),
     Known(ANY, r"scontrol top ", "^queue order$", r"(j\d+)_\d+( \1_\d+)+( .*)?", r"(j\d+)_\d+( \1_\d+)+( .*)?",
@@ -270,7 +271,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"cpu=\d+,mem=\S+", r"cpu=\d+,mem=\S+", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d+$", r"\w+(,\w+)+", r"\w+",
           "stock names all partitions that were asked for, not the one where it runs"),
-    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|CANCELLED[^|]*)\|.*",
+    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|CANCELLED[^|]*)\|.*",
           "a job that runs and is held is no longer eligible on stock, and sacct leaves it out from then on"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
@@ -311,6 +312,8 @@ BETTER: tuple[Better, ...] = (
            "stock wants free memory for a step that overlaps, where it may not wait"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--ntasks-per-gpu)(?=.*(--gres=disk|--spread-job))", "Requested node configuration is not available", r"\1",
            "stock finds no node for such tasks"),
+    Better(ANY, r"sbatch -J (\w+) -p learn (?=.*--gpus-per-node=1 )(?=.*--ntasks-per-node=[3-9])", "Requested node configuration is not available",
+           r"\1", "stock offers no more CPUs than come with the GPU by default"),
     Better("26.05", r"sbatch -J (\w+) -p \w+,", "Task count specification invalid", r"\1",
            "where the first of several partitions is closed to the user, stock wants a task for each of 4294967295 nodes"),
     Better(ANY, r"sbatch -J (\w+) .*(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))",
@@ -324,7 +327,7 @@ BETTER: tuple[Better, ...] = (
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))", "JobState", "PENDING", "RUNNING",
           "stock takes several nodes and lays tasks on the first alone: it never has the GPUs of the others, and waits for ever"),
-    Apart(ANY, r"(?=.* -[Nn]1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "",
+    Apart(ANY, r"(?=.* -[Nn]1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "|FAILED",
           "no node has so many GPUs: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r" -n1 .*--ntasks-per-node=[2-9]", "JobState", "PENDING", "RUNNING",
           "with fewer tasks than a node may have stock waits for ever"),
@@ -349,6 +352,10 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf MaxMemPerNode=", "Reason", "MaxMemPerLimit", "None",
           "stock holds the memory of the largest node against the limit; the job has less where it runs"),
     Apart(ANY, "conf PartitionName=main ReqResv", "JobState", "PENDING", "RUNNING", "stock does not go on to its other partition"),
+    Apart(ANY, "sbatch", r"on \w+ GRES", r"gpu:\w+:2\(IDX:0-1\)", r"gpu:\w+:2\(IDX:2-3\)",
+          "ours starts a job at once on the GPUs that are free, stock when those of the job that ended are, too", "^end |scancel"),
+    Apart(ANY, "--deadline=", "JobState", "PENDING", "DEADLINE", "stock finds that out when its scheduler looks at the job", "TimeLimit="),
+    Apart(ANY, r"--kill-on-invalid-dep=yes.* -H", "JobState", "PENDING", "CANCELLED", "stock looks once a minute at what a held job waits for"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue "),
@@ -432,7 +439,7 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
 def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Stock has taken a job that it does not start though nothing runs, and nothing is drained or reserved: it never
     will.  Ours starts it, or has refused it."""
-    return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", "")) and \
+    return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", ""), ("PENDING", "FAILED")) and \
         stock.get((key[0], "Reason")) == "Resources" and not any(name.startswith("reservation") for name, _ in stock) and \
         all(state == "IDLE" for (name, field), state in stock.items() if name.startswith("node") and field == "State")
 
@@ -515,6 +522,9 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
                 (not idle.typed or any(re.search(idle.typed, line) for line in about(typed, key[0]))) and \
                 len({re.sub(idle.words, "", v).strip(",") for v in values}) == 1:
             return idle.reason
+    if key[1] in ("Nice", "Priority") and re.fullmatch(r"job \S+_\d+", key[0]) and any("scontrol top " in line for line in typed) and \
+            values[1] in {v for (name, field), v in seen.items() if field == key[1] and name.split("_")[0] == key[0].split("_")[0]}:
+        return "the order of tasks that came to the top together: it has the value of another of them"
     for order in ORDER:
         if re.search(order.where, " ".join(key)) and sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason

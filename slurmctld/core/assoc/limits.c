@@ -403,7 +403,9 @@ static uint32_t gate_have(struct gate *g, const struct want *w)
 
 static bool takes_less_time(const struct job *j)
 {
-	return j->rare->time_min_min && j->rare->time_min_min < j->time_limit_min && j->rare->time_min_min != NO_VAL;
+	uint32_t least = j->rare->time_min_min;
+
+	return least && least != NO_VAL && least < j->time_limit_min && !j->rare->het_job_id;
 }
 
 /* --time-min: it is enough that minutes of resources are left for that. */
@@ -430,7 +432,7 @@ uint32_t assoc_minutes_left(const struct core *c, const struct job *j)
 
 		with.minutes = gate_minutes(&g, m);
 		if (gate_have(&with, &(struct want){ .tres = v, .nodes = j->alloc->nodes }))
-			most = m == INFINITE ? NO_VAL - 1 : m - 1;
+			most = m == INFINITE ? 365 * 24 * 60 : m - 1;
 		else
 			fits = m;
 	}
