@@ -221,8 +221,8 @@ uint32_t assoc_may_have(const struct core *c, const struct job *j, const struct 
 			const uint64_t *v, const struct bitset *nodes);
 /* The first QOS of "high,normal", or NULL; *names goes on to the next. */
 struct qos *qos_next_named(const struct core *c, const char **names);
-/* Of a job that has its nodes and is not counted yet: its time limit, or with --time-min as much of it as
- * limits on minutes of resources leave. */
+/* The time limit with which a job starts: its own, or with --time-min as many minutes as limits such as
+ * GrpTRESRunMins leave.  The job has its nodes, and is not counted against the limits yet. */
 uint32_t assoc_minutes_left(const struct core *c, const struct job *j);
 /* As assoc_may_have() for what it asks for, before nodes are known: it may come to more. */
 uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct part *p);

@@ -38,8 +38,8 @@ void job_part_take(struct job *j);
 
 /* ---- qos_choice.c -------------------------------------------------------- */
 
-/* It goes to the QOS of the highest priority among those it named that lets it start now, and
- * stays where none does.  True: that is another one. */
+/* Move a job that named several QOS to the one of the highest priority that lets it start now; where
+ * none does, the job stays.  True: its QOS has changed. */
 bool job_qos_choose(struct core *c, struct job *j);
 
 /* ---- launch.c: the job gets its nodes ------------------------------------ */

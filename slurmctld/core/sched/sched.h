@@ -42,7 +42,7 @@ int sched_compare(const struct job *a, const struct job *b);
 /* Priority for a new job (priority/basic: falls from 4294901760; multifactor:
  * weights of the configuration). */
 uint32_t sched_priority(struct core *c, const struct job *j);
-/* Of a job that starts: what it has in that one of its partitions. */
+/* The priority of a job that named several partitions, in the one where it starts. */
 uint32_t sched_priority_there(const struct core *c, const struct job *j);
 /* What each factor adds under priority/multifactor now (sprio). */
 #define SCHED_TRES_MAX 32                /* PriorityWeightTRES counts no more kinds */

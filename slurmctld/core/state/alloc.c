@@ -115,7 +115,7 @@ uint32_t alloc_find(const struct job_alloc *a, uint32_t node)
 	return UINT32_MAX;
 }
 
-/* Also the cores that it leaves to the system (--core-spec) are for no other job. */
+/* A job with whole nodes keeps all their cores from other jobs, also those of --core-spec. */
 static bool holds_core(const struct job_alloc *a, const struct job_share *s, uint32_t k)
 {
 	return a->whole_node || bitset_test(a->cores, s->core_off + k);

@@ -119,7 +119,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_LIFT_CPUS BIT64(61)
 #define JOB_LIFT_MEM  BIT64(62)
 #define JOB_LIFT_NODE BIT64(63)
-/* Likewise: it has its QOS because its association does, and no longer than that. */
+/* Another note: the job's association allowed its QOS, so the job waits while it does not. */
 #define JOB_QOS_GRANTED BIT64(59)
 #define JOB_NOTES (JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
 /* No node could start its script once more (job->batch counts that): is it held now? */

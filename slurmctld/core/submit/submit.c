@@ -179,8 +179,6 @@ static enum err check_request(struct core *c, struct draft *t)
 	    d->task_dist != NO_VAL)
 		return err_set(t->why, E_BAD_TASK_COUNT,
 			       "task count required for arbitrary distribution");
-	if (!places_are_tasks(t))
-		return E_BAD_TASK_COUNT;
 	rc = ports_check(c, d);
 	if (rc == E_OK)
 		rc = submit_lengths(c, d);
@@ -188,6 +186,8 @@ static enum err check_request(struct core *c, struct draft *t)
 		rc = check_features(c, d);
 	if (rc != E_OK)
 		return rc;
+	if (!places_are_tasks(t))
+		return E_BAD_TASK_COUNT;
 	if (d->bitflags & EXPEDITED_REQUEUE)
 		return E_NOT_SUPPORTED;
 	if (d->wckey && *d->wckey == '*')       /* that marks a default */
