@@ -55,7 +55,8 @@ class Half(slcluster.Cluster):
         self.meta["nodes"] = dict.fromkeys(site.NAMES, daemons)
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
-        for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY)):
+        for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV),
+                           ("prolog.sh", site.PROLOG)):
             with open(self.path("shared", name), "w") as f:
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)

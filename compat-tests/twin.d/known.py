@@ -73,6 +73,27 @@ KEPT = r"Nodes_required_for_job\S*|ReqNodeNotAvail,_May_be_reserved_for_other_jo
 TURN = "its nodes are kept for others: stock has the words of whichever of its schedulers found that first, and keeps them"
 TWO = "it waits for two things: stock goes on telling the one that it found first"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
+    Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
+    Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",
+          "srun learns that the step is cancelled before its tasks are dead, or after"),
+    Known(ANY, r"partitionname=\w+ nodes=nosuch", "^command err$", ANY, ".*Invalid node name specified.*", "ours says why"),
+    Known(ANY, r"create partitionname=\w+$", r"^partition \S+ TRES$", r"\(null\)", r"license/\S+", "a partition without nodes"),
+    Known(ANY, r"nodename=\w+,nosuch", r"^node \S+ Comment$", ".+", "", "stock changes the nodes before the unknown one, ours none"),
+    Known(ANY, r"(?i)defmemper", r"^job \S+ (MinMemory(CPU|Node)|ReqTRES)$", r"\S*", r"\S*",
+          "stock shows the new default when it next looks for nodes", "PENDING"),
+    Known(ANY, "show account withassoc where user=", "^command out$", ANY, ANY, "26.05 also lists the accounts that the user has not"),
+    Known(ANY, "show problems", "^command out$", ANY, ".*Account has no users.*", "stock counts users who were deleted"),
+    Known(ANY, "sacct -a -nP", "^command out$", r".*\|PENDING.*", r".*(j\d+\|PENDING)\n\1.*",
+          "tasks that wait with aftercorr have records of their own on both: stock tells the accounts later"),
+    Known(ANY, "delete user", "^command (err|out)$", ".*No error|Nothing deleted", "(.*Access/permission denied.*)?",
+          "stock does not tell a coordinator that he may not"),
+    Known(ANY, r"modify user bob .*MaxJobs", "^command (err|out)$", "(.*Nothing modified)?", "(.*Access/permission denied.*|Modified.*)?",
+          "stock does not tell a user that he may not"),
+    Known(ANY, r"bob. sacctmgr -i add user .*(qos|wckey)=", "^command (err|out)$", "(.*permission denied.*|.*Nothing added.*)?",
+          "(.*permission denied.*|.*Nothing added.*)?", "the user is there, and a coordinator may not give him that: either is told"),
+    Known(ANY, "adminlevel=", "^command err$", ".*can add an admin/operator.", ".*can add accounts.", "it is refused for two reasons: either is told"),
+    Known(ANY, "modify resource .*cluster=", "^command (err|out)$", "(.*Data has not changed.*)?", "(Nothing modified)?", "nothing was there"),
     Known(ANY, ANY, r"^job \S+ Reason$", f"Resources|Priority|None|{KEPT}", KEPT, TURN, "BEHIND"),
     Known(ANY, ANY, r"^job \S+ Reason$", KEPT, "Resources|Priority", TURN, "BEHIND"),
     Known(ANY, "srun ", "^command err$", r"srun: Cancelled pending job step.*", r".*Unable to create step for job.*",
@@ -276,6 +297,7 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle("^command err$", r"\n?sacctmgr: error: Getting response to message type: DBD_FINI", "stock's service may hang up first", "sacctmgr"),
     Idle("^command err$", r"error: _get_single_usable_gres [^\n]*\n?", "stock's node tells that tasks share a GPU", "srun"),
     Idle(r"^job \S+ Licenses$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf"),
     Idle(r"^job \S+ JOB_GRES$|^job \S+ on \S+ GRES$", r",?gpu:\w+:0(\(IDX:(N/A)?\))?(?!\w)",

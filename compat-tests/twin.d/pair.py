@@ -126,10 +126,14 @@ class Pair:
         if known.first_of_parts(self.typed, said[0].err, said[1].err):
             said = [Said(), Said()]
         seen, found = self.settle(quiet, max(least, SOON if LATER.search(line) else 0))
-        words = [{("command", field): half.sight.words(str(value)) for field, value in zip(Said._fields, answer)}
+        words = [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
                  for half, answer in zip(self.halves, said)]
         found = self.unknown(either(*words)) | found
         return self.part(seen, found)
+
+    def of_both(self, text: str) -> str:
+        """An answer without the lines about jobs that have gone their own ways."""
+        return "\n".join(line for line in text.split("\n") if (f"job {re.split(r'[|_ ]', line)[0]}", "*") not in self.muted)
 
     def give_up(self, job: str) -> None:
         """A job is cancelled on both sides, and not looked at any more."""

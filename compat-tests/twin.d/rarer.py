@@ -74,11 +74,16 @@ scontrol update jobid={J} Account=chem\nscontrol update jobid={J} Priority=9\nsa
 scontrol update nodename=a1 state=drain reason=x\nscontrol notify {J} hello\nscontrol write batch_script {J} - | wc -l""")
 NOBODY = """\
 modify user alice set DefaultAccount=phys
-modify user bob set AdminLevel=None
+add user bob account=chem
+modify user bob set AdminLevel=None DefaultAccount=chem
 delete coordinator account=phys names=bob
 delete user bob account=phys
-delete account sub
+delete user carol,dave
+delete user bob account=sub
+delete account sub,sub2
 delete qos tmp
+delete resource ext
+modify user bob set qos=normal,high,small
 add user alice account=chem
 modify user alice set qos=normal,high,small
 """
@@ -113,6 +118,7 @@ UNLIMITED = """\
 modify qos small,normal,high set MaxTRESPerAccount=cpu=-1 MaxJobsPerAccount=-1 MaxSubmitJobsPerAccount=-1 \
 MaxTRESPerNode=cpu=-1,gres/gpu=-1 MaxTRESMinsPerJob=cpu=-1 GrpTRESRunMins=cpu=-1 GrpSubmitJobs=-1 MaxJobsAccruePerUser=-1 \
 MaxTRESPerJob=node=-1,mem=-1,billing=-1 LimitFactor=-1 MinTRESPerJob=gres/gpu=-1,mem=-1 MaxTRESRunMinsPerUser=cpu=-1
+modify account phys set qos=
 modify account phys,chem set GrpTRESRunMins=cpu=-1 MaxTRESMinsPerJob=cpu=-1
 modify user alice set qos=normal,high,small DefaultQOS=-1 Priority=-1
 modify user alice set DefaultAccount=phys AdminLevel=None

@@ -118,3 +118,13 @@ echo "$SLURM_PROCID on $SLURMD_NODENAME local=$SLURM_LOCALID step=$SLURM_STEP_ID
 	"mem=$SLURM_MEM_PER_NODE:$SLURM_MEM_PER_CPU nprocs=$SLURM_NPROCS:$SLURM_NTASKS" \\
 	"cpus=$SLURM_CPUS_ON_NODE:$SLURM_JOB_CPUS_PER_NODE"
 """
+# All that a task is told, without the values of ports, processes and times
+ENV = """\
+#!/bin/bash
+/usr/bin/env | /bin/grep -E '^(SLURM|SRUN|CUDA|GPU|PMI|TMPDIR|HOSTNAME|A=)' |
+	/bin/sed -E 's/^([A-Z_]*(PORT|_PID|_TIME|SLUID|_CONF|_FD))=.*/\\1/'
+"""
+PROLOG = """\
+#!/bin/sh
+echo "print of task $SLURM_PROCID"; echo "export A=b c"; echo "unset HOME"; echo other
+"""

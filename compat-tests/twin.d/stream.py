@@ -77,8 +77,8 @@ class Stream:
         """The next line, when this is to be seen."""
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob")
-        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps") and not running or of_a_job and not job_states(seen):
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter")
+        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
             kind = "end"
@@ -106,4 +106,7 @@ class Stream:
         text = draw.choice(POOLS[kind])
         if "-s " in text and kind == "cancel":      # scancel asks stock for minutes to signal one that waits
             text = text.replace("{J}", "{%s}" % draw.choice([j for j in running if "_" not in j] or ["j0"]))
-        return self.fill(TYPED[kind] + text, seen, want)
+        typed = TYPED[kind].replace("{ALL}", ",".join({"{%s}" % re.split(r"[_+]", j)[0]: 0 for j in job_states(seen)}))
+        if kind == "task":
+            typed = typed.replace("{R}", "{%s}" % draw.choice(running))
+        return self.fill(typed + text, seen, want)

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people type, by area.
 
-{J} and {K} stand for jobs, {J:name} for a job's name, {N} for a node, {P} a partition, {A} an account, {Q} a QOS,
-{2-6} for a number between these."""
+{J} and {K} stand for jobs, {R} for one that runs, {ALL} for all of the round, {J:name} for a job's name, {N} for a node,
+{P} a partition, {A} an account, {Q} a QOS, {2-6} for a number between these."""
 from typing import NamedTuple
 
+import around
 import rarer
 from rarer import rows
 from site_of_both import NAMES
@@ -151,12 +152,16 @@ qos high set Preempt=normal,small\nqos high set Preempt=small PreemptMode=cancel
 qos normal set PreemptMode=cancel\nqos high set GraceTime=0\nqos normal set Priority=5""")
 POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "partition": PARTITION, "reserve": RESERVE,
          "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT,
-         "ofsteps": rarer.OF_STEPS, "people": rarer.PEOPLE, "ofbob": rarer.OF_BOB, "rarereserve": rarer.RESERVE}
+         "ofsteps": rarer.OF_STEPS, "people": rarer.PEOPLE, "ofbob": rarer.OF_BOB, "rarereserve": rarer.RESERVE,
+         "task": around.TASKS, "book": around.BOOKS, "shown": around.SHOWN, "filter": around.FILTERS, "tool": around.TOOLS,
+         "grant": around.GRANTS, "try": around.TRIES}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
 TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps": "root# ", "people": "root# sacctmgr -i ",
-          "ofbob": "bob$ ", "rarereserve": TYPED["reserve"]}
+          "ofbob": "bob$ ", "rarereserve": TYPED["reserve"], "task": "in {R}: ", "book": "root# sacctmgr -i ",
+          "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
+          "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i "}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", "")}
 
@@ -206,6 +211,11 @@ AREAS = {
     "alike": area("sbatch=62 end=32 step=6", "cpu=.9 mem=.4", .25, **{f"NodeName={name}": "Weight=1" for name in NAMES}),
     "sites": area("sbatch=56 end=20 step=10 update=5 order=4 cancel=3 ask=3", "cpu=.8 mem=.4 time=.3 who=.2 place=.15 array=.05 depend=.05",
                   .2)._replace(sites=2),
+    "tasks": area("sbatch=10 end=6 task=84", "cpu=.9 mem=.3", .2),
+    "books": area("sbatch=6 end=3 book=58 shown=33", "people=.7 when=.2"),
+    "rights": area("sbatch=5 end=3 grant=24 try=54 shown=14", "people=.7"),
+    "history": area("sbatch=30 end=16 filter=42 order=5 cancel=4 update=3", "cpu=.6 time=.4 who=.3 when=.2 place=.2 array=.1 depend=.1"),
+    "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own
 

@@ -248,6 +248,8 @@ static void user_fill(const struct core *c, const struct slurmdb_user_rec *u,
 
 	*o = *u;
 	o->default_wckey = account_wckey(c, u->uid);
+	if (!o->default_wckey)
+		o->default_wckey = "";
 	if (a)
 		o->default_acct = a->rec->acct;
 }

@@ -39,17 +39,21 @@ static void account_cond_add(struct query *q, const struct slurmdb_account_cond 
 
 /* ---- reading ----------------------------------------------------------- */
 
-/* ",'phys','astro'" for each account in its lineage. */
-static void lineage_add(struct query *q, struct request *r, const char *lineage)
+/* "('astro','phys','astro')": an account, and each one in its lineages. */
+static void lineages_add(struct query *q, struct request *r, const char *account,
+			 const char *const *lineage, uint32_t count)
 {
-	for (const char *p = lineage; p && *p; p += strcspn(p, "/")) {
-		p += strspn(p, "/");
-		if (*p)
-			query_str(q, ",", arena_strndup(r->mem, p, strcspn(p, "/")));
-	}
+	query_str(q, "(", account);
+	for (uint32_t i = 0; i < count; i++)
+		for (const char *p = lineage[i]; p && *p; p += strcspn(p, "/")) {
+			p += strspn(p, "/");
+			if (*p)
+				query_str(q, ",", arena_strndup(r->mem, p, strcspn(p, "/")));
+		}
+	query_add(q, ")");
 }
 
-/* Coordinators of an account and of those above it. */
+/* Coordinators of an account and of those above it; of one that is flagged so, all its users. */
 static void coordinators_load(struct request *r, struct slurmdb_account_rec *a,
 			      const char *const *cluster, uint32_t clusters)
 {
@@ -62,9 +66,15 @@ static void coordinators_load(struct request *r, struct slurmdb_account_rec *a,
 		lineage[i] = account_lineage(r, cluster[i], a->name);
 	query_begin(&q, r->db, "SELECT user AS name, max(account=");
 	query_str(&q, "", a->name);
-	query_str(&q, ") AS direct FROM coordinator WHERE account IN (", a->name);
-	for (uint32_t i = 0; i < clusters; i++)
-		lineage_add(&q, r, lineage[i]);
+	query_add(&q, ") AS direct FROM (SELECT user, account FROM coordinator WHERE account IN ");
+	lineages_add(&q, r, a->name, lineage, clusters);
+	for (uint32_t i = 0; i < clusters; i++) {
+		query_str(&q, " UNION ALL SELECT u.user, a.acct FROM assoc a CROSS JOIN assoc u ON"
+			      " u.cluster=a.cluster AND u.acct=a.acct WHERE a.user='' AND a.deleted=0 AND"
+			      " a.flags & 65536 AND u.deleted=0 AND u.user<>'' AND a.cluster=", cluster[i]);
+		query_add(&q, " AND a.acct IN ");
+		lineages_add(&q, r, a->name, &lineage[i], 1);
+	}
 	query_add(&q, ") GROUP BY user ORDER BY user");
 	while (query_next(&q)) {
 		if (n == cap) {
@@ -195,8 +205,6 @@ enum err account_add(struct request *r)
 		for (uint32_t k = 0; k < a->assoc_list_count && !e; k++) {
 			struct slurmdb_assoc_rec rec = a->assoc_list[k];
 
-			if (!who_is_operator(r) && !who_coordinates(r, rec.parent_acct))
-				return E_ACCESS_DENIED;
 			e = assoc_make(r, &rec);
 		}
 	}
@@ -244,7 +252,8 @@ static enum err accounts_place(struct request *r, const struct dbd_add_accounts 
 			e = assoc_make(r, &rec);
 			if (e)
 				return e;
-			if (!(*placed)++)
+			(*placed)++;
+			if (!added.len)         /* as stock: no title after one that was there */
 				words_add(&added, " Associations =\n");
 			words_add(&added, "  C = %-10s A = %-20s\n", rec.cluster, rec.acct);
 		}
@@ -264,10 +273,8 @@ enum err account_add_cond(struct request *r)
 
 	if (!m->cond.acct_list_count)
 		return E_EMPTY_LIST;
-	if (!who_is_operator(r) && !who_coordinates(r, parent)) {
-		r->comment = "Only admins/operators/coordinators can add accounts";
+	if (!who_is_operator(r) && !who_coordinates(r, parent))
 		return E_ACCESS_DENIED;
-	}
 	for (uint32_t i = 0; i < m->cond.acct_list_count; i++) {
 		const char *name = m->cond.acct_list[i], *org = m->rec.organization;
 
@@ -376,8 +383,8 @@ enum err account_modify(struct request *r)
 			 info.text);
 		answer_name(r, name[i]);
 	}
-	answer_end(r, 0);
-	return n ? E_OK : E_NO_CHANGE_IN_DATA;
+	answer_end(r, n ? 0 : (uint32_t)E_NO_CHANGE_IN_DATA);
+	return E_OK;
 }
 
 static void account_below(struct query *q, void *arg)

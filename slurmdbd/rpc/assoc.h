@@ -12,6 +12,7 @@
 
 struct slurmdb_assoc_cond;
 struct slurmdb_assoc_rec;
+struct slurmdb_user_rec;
 
 #define ASSOC_DELETED       0x00001u
 #define ASSOC_NO_UPDATE     0x00002u
@@ -47,8 +48,23 @@ enum err assoc_load(struct request *r, const struct slurmdb_assoc_cond *c, struc
 bool assoc_row(struct request *r, const char *cluster, const char *acct, const char *user,
 		const char *partition, struct slurmdb_assoc_rec *out);
 
+/* The association with a's cluster and id, with what it inherits; false: there is none. */
+bool assoc_whole(struct request *r, const struct slurmdb_assoc_rec *a, struct slurmdb_assoc_rec *out);
+/* About an association with what it inherits: may it use the QOS with this number?  If not
+ * its default QOS, it is named in *lost. */
+bool assoc_has_qos(const struct slurmdb_assoc_rec *a, const char *id);
+void assoc_default_qos_check(struct request *r, const struct slurmdb_assoc_rec *a, struct words *lost);
+
+/* May the sender make rec below the account parent, change a as m says, add the user u (with
+ * wckeys)?  E_OK, or why not. */
+enum err grant_new(struct request *r, const struct slurmdb_assoc_rec *rec, const char *parent);
+enum err grant_change(struct request *r, const struct slurmdb_assoc_rec *a,
+		      const struct slurmdb_assoc_rec *m);
+enum err grant_person(struct request *r, const struct slurmdb_user_rec *u, bool wckeys);
+
 /* Make one, or bring a deleted one back; rec holds who and the limits (NO_VAL where
- * nothing was said); id and lineage are filled in.  E_INVALID_PARENT_ACCOUNT. */
+ * nothing was said); id and lineage are filled in.  E_ACCESS_DENIED,
+ * E_INVALID_PARENT_ACCOUNT, E_NO_REMOVE_DEFAULT_QOS. */
 enum err assoc_make(struct request *r, struct slurmdb_assoc_rec *rec);
 /* The user's default account on a cluster is this one from now on. */
 enum err assoc_default(struct request *r, const char *cluster, const char *user, const char *acct);

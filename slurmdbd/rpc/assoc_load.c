@@ -164,14 +164,45 @@ static void qos_resolve(struct slurmdb_assoc_rec *rec, const char *qos, const ch
 	rec->qos_list_count = n;
 }
 
+bool assoc_has_qos(const struct slurmdb_assoc_rec *a, const char *id)
+{
+	for (uint32_t i = 0; i < a->qos_list_count; i++)
+		if (streq(a->qos_list[i], id))
+			return true;
+	return false;
+}
+
+void assoc_default_qos_check(struct request *r, const struct slurmdb_assoc_rec *a, struct words *lost)
+{
+	const char *name;
+	struct query q;
+
+	if (!a->def_qos_id || assoc_has_qos(a, arena_printf(r->mem, "%u", a->def_qos_id)))
+		return;
+	query_begin(&q, r->db, "SELECT name FROM qos WHERE deleted=0 AND id=");
+	query_int(&q, "", a->def_qos_id);
+	name = query_string(&q, r->mem);
+	if (!name)      /* a default that was removed is none */
+		return;
+	if (!lost->text)
+		words_add(lost, "\n These associations don't have access to their default qos.\n"
+				" Please give them access before they the default can be set to"
+				" this.\n");
+	words_add(lost, "  DefQOS = %-10s C = %-10s A = %-20s", name, a->cluster, a->acct);
+	if (a->user)
+		words_add(lost, " U = %-9s", a->user);
+	if (a->partition)
+		words_add(lost, " P = %s", a->partition);
+	words_add(lost, "\n");
+}
+
 static bool qos_wanted(const struct slurmdb_assoc_cond *c, const struct slurmdb_assoc_rec *rec)
 {
 	if (!c->qos_list_count || assoc_cond_flags(c) & ASSOCCOND_QOS_USAGE)
 		return true;
-	for (uint32_t i = 0; i < rec->qos_list_count; i++)
-		for (uint32_t k = 0; k < c->qos_list_count; k++)
-			if (streq(rec->qos_list[i], c->qos_list[k]))
-				return true;
+	for (uint32_t k = 0; k < c->qos_list_count; k++)
+		if (assoc_has_qos(rec, c->qos_list[k]))
+			return true;
 	return false;
 }
 
@@ -319,6 +350,22 @@ enum err assoc_load(struct request *r, const struct slurmdb_assoc_cond *c, struc
 					    c);
 	}
 	return e;
+}
+
+bool assoc_whole(struct request *r, const struct slurmdb_assoc_rec *a, struct slurmdb_assoc_rec *out)
+{
+	const char *id = arena_printf(r->mem, "%u", a->id), *cluster = a->cluster;
+	struct slurmdb_assoc_cond c;
+	struct assoc_list l = { 0 };
+
+	wire_init(&slurmdb_assoc_cond_desc, &c);
+	c.cluster_list = &cluster;
+	c.id_list = &id;
+	c.cluster_list_count = c.id_list_count = 1;
+	if (assoc_load(r, &c, &l) || !l.count)
+		return false;
+	*out = l.v[0];
+	return true;
 }
 
 bool assoc_row(struct request *r, const char *cluster, const char *acct, const char *user,

@@ -106,22 +106,20 @@ static bool default_lacks(struct request *r, const struct slurmdb_assoc_rec *rec
 	return !query_value(&q, 1);
 }
 
-/* Controllers get it with what it inherits. */
+/* Controllers get a new association with what it inherits.  A user must be able to use his default QOS. */
 static enum err made_tell(struct request *r, const struct slurmdb_assoc_rec *rec)
 {
-	const char *id = arena_printf(r->mem, "%u", rec->id), *cluster = rec->cluster;
-	struct slurmdb_assoc_cond c;
-	struct assoc_list l = { 0 };
-	enum err e;
+	struct words lost = { .mem = r->mem };
+	struct slurmdb_assoc_rec whole;
 
-	wire_init(&slurmdb_assoc_cond_desc, &c);
-	c.cluster_list = &cluster;
-	c.id_list = &id;
-	c.cluster_list_count = c.id_list_count = 1;
-	e = assoc_load(r, &c, &l);
-	for (uint32_t i = 0; i < l.count && !e; i++)
-		change_add(r->changes, CHANGE_ADD_ASSOC, &l.v[i]);
-	return e;
+	if (!assoc_whole(r, rec, &whole))
+		return E_FAIL;
+	if (whole.user)
+		assoc_default_qos_check(r, &whole, &lost);
+	if (lost.text)
+		return E_NO_REMOVE_DEFAULT_QOS;
+	change_add(r->changes, CHANGE_ADD_ASSOC, &whole);
+	return E_OK;
 }
 
 enum err assoc_make(struct request *r, struct slurmdb_assoc_rec *rec)
@@ -131,8 +129,10 @@ enum err assoc_make(struct request *r, struct slurmdb_assoc_rec *rec)
 	struct slurmdb_assoc_rec above;
 	struct words info = { .mem = r->mem };
 	struct query q;
-	enum err e;
+	enum err e = grant_new(r, rec, root ? NULL : parent);
 
+	if (e)
+		return e;
 	if (root) {
 		rec->lineage = "/";
 		parent = "";
@@ -143,7 +143,8 @@ enum err assoc_make(struct request *r, struct slurmdb_assoc_rec *rec)
 		lineage_set(r, rec, above.lineage);
 	}
 	limits_none(assoc_limits, rec);
-	if (rec->user && rec->is_def != 1)
+	/* a coordinator does not draw another account's user over to his own */
+	if (rec->user && (rec->is_def != 1 || !who_is_operator(r)))
 		rec->is_def = default_lacks(r, rec);
 	e = row_make(r, rec, parent);
 	if (e)
@@ -205,7 +206,6 @@ enum err assoc_default(struct request *r, const char *cluster, const char *user,
 enum err assoc_add(struct request *r)
 {
 	const struct dbd_assoc_list *m = r->body;
-	bool operator= who_is_operator(r);
 	enum err e = m->count ? E_OK : E_EMPTY_LIST;
 	struct arena own = { 0 }, *mem = r->mem;
 
@@ -213,12 +213,9 @@ enum err assoc_add(struct request *r)
 	r->mem = &own;
 	for (uint32_t i = 0; i < m->count && !e; i++) {
 		struct slurmdb_assoc_rec rec = m->list[i];
-		const char *over = rec.user ? rec.acct : rec.parent_acct ? rec.parent_acct : "root";
 
 		if (!rec.cluster || !rec.cluster[0] || !rec.acct || !rec.acct[0])
 			e = E_FAIL;
-		else if (!operator&& !who_coordinates(r, over))
-			e = E_ACCESS_DENIED;
 		else
 			e = assoc_make(r, &rec);
 		r->comment = arena_strdup(mem, r->comment);

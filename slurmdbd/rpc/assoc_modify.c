@@ -165,45 +165,7 @@ static bool parent_change(struct request *r, struct target *t, const char *paren
 	return true;
 }
 
-/* ---- who may ----------------------------------------------------------- */
-
-static enum err target_refuse(struct request *r, const struct slurmdb_assoc_rec *a,
-			      const struct slurmdb_assoc_rec *m, bool own)
-{
-	const char *over = a->user ? a->acct : a->parent_acct;
-
-	if (own || who_is_operator(r))
-		return E_OK;
-	if (r->set->disable_coord || !who_coordinates(r, over))
-		return E_ACCESS_DENIED;
-	return m->parent_acct && !who_coordinates(r, m->parent_acct) ? E_ACCESS_DENIED : E_OK;
-}
-
-/* A coordinator gives no more than his account has. */
-static bool limits_raised(struct request *r, const struct target *t,
-			  const struct slurmdb_assoc_rec *m)
-{
-	static const char *const watched[] = { "max_jobs", "max_submit_jobs", "max_wall_pj",
-					       "grp_jobs", "grp_submit_jobs", "grp_wall",
-					       NULL };
-	struct slurmdb_assoc_rec above;
-	const char *over = t->rec.user ? t->rec.acct : t->rec.parent_acct;
-
-	if (!over || !assoc_row(r, t->rec.cluster, over, NULL, NULL, &above))
-		return false;
-	for (const struct limit *l = assoc_limits; l->column; l++)
-		for (int i = 0; watched[i]; i++) {
-			uint32_t want, have;
-
-			if (strcmp(l->column, watched[i]))
-				continue;
-			want = *(const uint32_t *)((const char *)m + l->off);
-			have = *(const uint32_t *)((const char *)&above + l->off);
-			if (want != NO_VAL && have != INFINITE && want > have)
-				return true;
-		}
-	return false;
-}
+/* ---- who is reached ---------------------------------------------------- */
 
 /* Clients show whom a change of an account reaches: those below it that have no value of their
  * own, and those below them. */
@@ -325,37 +287,25 @@ static enum err target_tell(struct request *r, const struct target *t, bool move
 	return e;
 }
 
-/* Does he lose his default QOS with this change?  All who do are named in *lost. */
-static void default_qos_check(struct request *r, const struct slurmdb_assoc_rec *a,
-			      struct words *lost)
+/* Who loses his default QOS with this change is named in *lost: a user, or an account and its users. */
+static enum err default_qos_check(struct request *r, const struct slurmdb_assoc_rec *a,
+				  struct words *lost)
 {
-	const char *id = arena_printf(r->mem, "%u", a->id), *name = NULL;
+	const char *id = arena_printf(r->mem, "%u", a->id), *cluster = a->cluster, *acct = a->acct;
 	struct slurmdb_assoc_cond c;
 	struct assoc_list l = { 0 };
-	struct query q;
+	enum err e;
 
 	wire_init(&slurmdb_assoc_cond_desc, &c);
-	c.cluster_list = (const char **)(uintptr_t)&a->cluster;
+	c.cluster_list = &cluster;
+	c.acct_list = &acct;
 	c.id_list = &id;
-	c.cluster_list_count = c.id_list_count = 1;
-	if (assoc_load(r, &c, &l) || !l.count || !l.v[0].def_qos_id)
-		return;
-	for (uint32_t i = 0; i < l.v[0].qos_list_count; i++)
-		if ((uint32_t)strtoul(l.v[0].qos_list[i], NULL, 10) == l.v[0].def_qos_id)
-			return;
-	query_begin(&q, r->db, "SELECT name FROM qos WHERE id=");
-	query_int(&q, "", l.v[0].def_qos_id);
-	name = query_string(&q, r->mem);
-	if (!lost->text)
-		words_add(lost, "\n These associations don't have access to their default qos.\n"
-				" Please give them access before they the default can be set to"
-				" this.\n");
-	words_add(lost, "  DefQOS = %-10s C = %-10s A = %-20s", name ? name : "", a->cluster, a->acct);
-	if (a->user)
-		words_add(lost, " U = %-9s", a->user);
-	if (a->partition)
-		words_add(lost, " P = %s", a->partition);
-	words_add(lost, "\n");
+	c.cluster_list_count = c.acct_list_count = 1;
+	c.id_list_count = a->user != NULL;
+	e = assoc_load(r, &c, &l);
+	for (uint32_t i = 0; i < l.count; i++)
+		assoc_default_qos_check(r, &l.v[i], lost);
+	return e;
 }
 
 static enum err target_change(struct request *r, struct target *t,
@@ -363,11 +313,9 @@ static enum err target_change(struct request *r, struct target *t,
 			      struct txn_change *note, struct words *lost)
 {
 	struct words info = { .mem = r->mem };
-	enum err e = target_refuse(r, &t->rec, m, own);
+	enum err e = own ? E_OK : grant_change(r, &t->rec, m);
 	bool moved = false;
 
-	if (!e && !own && !who_is_operator(r) && limits_raised(r, t, m))
-		e = E_COORD_NO_INCREASE_JOB_LIMIT;
 	if (e)
 		return e;
 	if (m->parent_acct && !t->rec.user) {
@@ -385,7 +333,7 @@ static enum err target_change(struct request *r, struct target *t,
 		words_add(&info, "%sis_def=1", info.len ? ", " : "");
 	}
 	if (!e && (m->qos_list || (m->def_qos_id && m->def_qos_id != NO_VAL)))
-		default_qos_check(r, &t->rec, lost);
+		e = default_qos_check(r, &t->rec, lost);
 	*note = (struct txn_change){ t->rec.cluster, arena_printf(r->mem, "id_assoc=%u", t->rec.id),
 				     info.text ? info.text : "" };
 	return e ? e : target_tell(r, t, moved);

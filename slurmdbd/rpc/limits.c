@@ -207,6 +207,8 @@ bool limits_change(struct query *q, const struct limit *t, const void *rec, cons
 
 			if (v == NO_VAL)
 				continue;
+			if (v == INFINITE && !strcmp(t->column, "usage_factor"))
+				v = 1;  /* a QOS always has one */
 			query_add(q, ", ");
 			query_add(q, t->column);
 			if (v == INFINITE)
@@ -228,6 +230,53 @@ bool limits_change(struct query *q, const struct limit *t, const void *rec, cons
 		}
 	}
 	return any;
+}
+
+/* INFINITE64: the text does not name it. */
+static uint64_t tres_count(const char *text, uint32_t id)
+{
+	struct entry v[TRES_MAX];
+
+	for (unsigned n = entries_add(v, 0, text); n--;)
+		if (v[n].id == id)
+			return v[n].count;
+	return INFINITE64;
+}
+
+static bool tres_raised(const char *change, const char *now, const char *above)
+{
+	struct entry v[TRES_MAX];
+
+	for (unsigned n = entries_add(v, 0, change); n--;) {
+		uint64_t want = v[n].count == INFINITE64 ? tres_count(above, v[n].id) : v[n].count;
+
+		if (want != INFINITE64 && want > tres_count(now, v[n].id))
+			return true;
+	}
+	return false;
+}
+
+bool limits_raised(const struct slurmdb_assoc_rec *m, const struct slurmdb_assoc_rec *now,
+		   const struct slurmdb_assoc_rec *above)
+{
+	for (const struct limit *l = assoc_limits; l->column; l++) {
+		const uint32_t *said = num_of(l, m);
+		uint32_t want;
+
+		if (l->kind == LIMIT_TRES) {
+			if (tres_raised(*tres_of(l, m), *tres_of(l, now),
+					l->inherited ? *tres_of(l, above) : NULL))
+				return true;
+			continue;
+		}
+		if (said == &m->shares_raw || said == &m->def_qos_id ||
+		    (said == &m->priority && !now->priority))
+			continue;
+		want = *said == INFINITE && l->inherited ? *num_of(l, above) : *said;
+		if (want < NO_VAL && want > *num_of(l, now))
+			return true;
+	}
+	return false;
 }
 
 void limits_inherit(const struct limit *t, void *rec, const void *parent, struct arena *mem)

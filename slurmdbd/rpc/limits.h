@@ -8,6 +8,8 @@
 
 #include "slurmdbd/rpc/rpc.h"
 
+struct slurmdb_assoc_rec;
+
 struct limit {
 	const char *column;     /* also the member's name */
 	uint16_t off;
@@ -28,6 +30,10 @@ void limits_none(const struct limit *t, void *rec);
  * "column=value, ..." for the list of transactions.  True: something changes. */
 bool limits_change(struct query *q, const struct limit *t, const void *rec, const void *now,
 		   struct words *info, struct arena *mem);
+/* Does the change m make a limit of an association higher than it is now?  One that is taken
+ * away becomes that of the account above; none at all is no higher one, as in stock. */
+bool limits_raised(const struct slurmdb_assoc_rec *m, const struct slurmdb_assoc_rec *now,
+		   const struct slurmdb_assoc_rec *above);
 /* What rec does not have it gets from its parent. */
 void limits_inherit(const struct limit *t, void *rec, const void *parent, struct arena *mem);
 

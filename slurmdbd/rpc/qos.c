@@ -321,17 +321,19 @@ enum err qos_remove(struct request *r)
 	answer_begin(r, DBD_GOT_LIST);
 	for (uint32_t i = 0; i < f.count; i++) {
 		struct query q;
-		int64_t job;
+		const char *job;
 
 		query_begin(&q, r->db,
-			    "SELECT jobid FROM job j WHERE " JOB_UNTIL "=4294967296000 AND cl IN"
+			    "SELECT (SELECT printf('JobID = %-10d C = %-10s A = %-10s U = %-9s%s', jobid, c.name,"
+			    " a.acct, a.user, iif(a.partition<>'', ' P = ' || a.partition, '')) FROM cluster c"
+			    " LEFT JOIN assoc a ON a.cluster=c.name AND a.id=j.associd WHERE c.id=j.cl)"
+			    " FROM job j WHERE " JOB_UNTIL "=4294967296000 AND cl IN"
 			    " (SELECT id FROM cluster) AND qosid=");
 		query_int(&q, "", f.v[i].id);
-		job = query_value(&q, 0);
+		job = query_string(&q, r->mem);
 		if (job) {
 			answer_begin(r, DBD_GOT_LIST);
-			answer_name(r, arena_printf(r->mem, "JobID = %-10lld Q = %-9s",
-						    (long long)job, f.v[i].name));
+			answer_name(r, arena_printf(r->mem, "%s Q = %-9s", job, f.v[i].name));
 			answer_end(r, E_JOBS_RUNNING_ON_ASSOC);
 			r->undo = true;
 			return E_OK;

@@ -177,14 +177,15 @@ static enum err res_row(struct request *r, struct slurmdb_res_rec *rec)
 		query_begin(
 		    &q, r->db,
 		    "INSERT INTO res (name, server, description, manager, count, type, flags,"
-		    " creation_time) VALUES (:name, ifnull(:server,'slurmdb'),"
-		    " ifnull(:description,:name), ifnull(:manager,''), ?, ?, ?, ?) ON CONFLICT"
+		    " creation_time, last_update) VALUES (:name, ifnull(:server,'slurmdb'),"
+		    " ifnull(:description,:name), ifnull(:manager,''), ?, ?, ?, ?, ?) ON CONFLICT"
 		    " (name, server) DO UPDATE SET deleted=0, count=iif(deleted, excluded.count,"
-		    " count) RETURNING id");
+		    " count), flags=iif(deleted, excluded.flags, flags) RETURNING id");
 		query_from(&q, &slurmdb_res_rec_desc, rec);
 		query_int(&q, NULL, rec->count == NO_VAL ? 0 : rec->count);
 		query_int(&q, NULL, rec->type == NO_VAL || !rec->type ? 1 : rec->type);
 		query_int(&q, NULL, rec->flags & RES_NOTSET ? 0 : rec->flags & RES_FLAGS);
+		query_int(&q, NULL, r->now);
 		query_int(&q, NULL, r->now);
 		rec->id = (uint32_t)query_value(&q, 0);
 	}
@@ -343,10 +344,11 @@ enum err res_remove(struct request *r)
 		struct slurmdb_res_rec *v = &f.v[i];
 		struct query q;
 
+		if (!c->cluster_list_count)
+			answer_name(r, res_text(v, NULL, r->mem));
 		for (uint32_t k = 0; k < v->clus_res_list_count; k++) {
 			res_tell(r, CHANGE_REMOVE_RES, v, v->clus_res_list[k].cluster, 0);
-			if (c->cluster_list_count)
-				answer_name(r, res_text(v, v->clus_res_list[k].cluster, r->mem));
+			answer_name(r, res_text(v, v->clus_res_list[k].cluster, r->mem));
 		}
 		query_begin(&q, r->db, "DELETE FROM cluster_res WHERE res=");
 		query_int(&q, "", v->id);
@@ -362,7 +364,6 @@ enum err res_remove(struct request *r)
 		query_int(&q, " AND id=", v->id);
 		query_run(&q);
 		txn_note(r, DBD_REMOVE_RES, NULL, arena_printf(r->mem, "id='%u'", v->id), NULL);
-		answer_name(r, res_text(v, NULL, r->mem));
 	}
 	answer_end(r, r->count ? 0 : (uint32_t)E_NO_CHANGE_IN_DATA);
 	return e;

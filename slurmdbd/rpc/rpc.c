@@ -147,7 +147,7 @@ static const char *refusal(struct request *r, const struct rpc *rpc)
 	case W_COORD:
 		if (who_is_operator(r) || (!r->set->disable_coord && who_coordinates_any(r)))
 			return NULL;
-		return r->type == DBD_ADD_ACCOUNTS_COND
+		return r->type == DBD_ADD_ACCOUNTS_COND || r->type == DBD_ADD_USERS_COND
 			   ? "Only admins/operators/coordinators can add accounts"
 			   : no;
 	default:

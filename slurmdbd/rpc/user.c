@@ -194,16 +194,15 @@ enum err user_add(struct request *r)
 
 		if (!u->name || !u->name[0])
 			return E_FAIL;
-		if (u->admin_level != ADMIN_NOTSET && !who_is_operator(r))
-			return E_ACCESS_DENIED;
+		e = grant_person(r, u, u->wckey_list_count);
+		if (e)
+			return e;
 		user_make(r, u->name, u->admin_level, u->default_acct);
 		for (uint32_t k = 0; k < u->coord_accts_count; k++)
 			coord_make(r, u->name, u->coord_accts[k].name);
 		for (uint32_t k = 0; k < u->assoc_list_count && !e; k++) {
 			struct slurmdb_assoc_rec rec = u->assoc_list[k];
 
-			if (!who_is_operator(r) && !who_coordinates(r, rec.acct))
-				return E_ACCESS_DENIED;
 			e = assoc_make(r, &rec);
 		}
 		for (uint32_t k = 0; k < u->wckey_list_count && !e; k++) {
@@ -351,22 +350,19 @@ enum err user_add_cond(struct request *r)
 	const char **cluster;
 	bool assocs = false, wckeys = false;
 	uint32_t n = clusters_asked(r, LIST_OF(&m->cond, cluster), &cluster);
-	enum err e = E_OK;
+	enum err e;
 
 	if (!m->cond.user_list_count)
 		return E_EMPTY_LIST;
 	for (uint32_t i = 0; i < m->cond.user_list_count; i++)
 		if (!m->cond.user_list[i] || !m->cond.user_list[i][0])
 			return E_USER_ID_MISSING;
-	if (!who_is_operator(r)) {
-		if (m->rec.admin_level != ADMIN_NOTSET) {
-			r->comment = "Only admins/operators can add an admin/operator";
+	e = grant_person(r, &m->rec, m->cond.wckey_list_count);
+	if (e)
+		return e;
+	for (uint32_t i = 0; i < m->cond.acct_list_count; i++)
+		if (!who_is_operator(r) && !who_coordinates(r, m->cond.acct_list[i]))
 			return E_ACCESS_DENIED;
-		}
-		for (uint32_t i = 0; i < m->cond.acct_list_count; i++)
-			if (!who_coordinates(r, m->cond.acct_list[i]))
-				return E_ACCESS_DENIED;
-	}
 	if (m->cond.acct_list_count && !accounts_known(r, m, cluster, n, &unknown)) {
 		r->comment = unknown.text;
 		return E_NO_CHANGE_IN_DATA;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "slurmdbd/rpc/rpc.h"
+#include "slurmdbd/rpc/limits.h"
 #include "slurmdbd/net/session.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
@@ -14,6 +14,7 @@
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
+#include "wire/proto/misc.h"
 
 static struct settings set;
 static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
@@ -114,7 +115,7 @@ static void accounts(enum wire_version v)
 		strbuf_printf(&b, "%s%s %u:", b.len ? "; " : "", l->list[i].name, l->list[i].assoc_list_count);
 		coords_add(&b, l->list[i].coordinators, l->list[i].coordinators_count);
 	}
-	ok(b.s && streq(b.s, "astro 1: alice! bob; bio 3:; phys 2: bob!; root 1:; stars 1: alice bob!"),
+	ok(b.s && streq(b.s, "astro 1: alice! bob; bio 3: alice! carol!; phys 2: bob!; root 1:; stars 1: alice bob!"),
 	   "accounts and their coordinators: %s", b.s ? b.s : "");
 	strbuf_fini(&b);
 	arena_fini(&mem);
@@ -144,6 +145,75 @@ static void places(void)
 	ok(same >= 10, "the place in the tree of one association is that of the whole list");
 	arena_fini(&mem);
 	session_over(&k);
+}
+
+/* What bob, who coordinates phys, is answered; nothing of it is kept. */
+static uint32_t bob_asks(uint16_t type, const void *body)
+{
+	struct session k = session_of(WIRE_VERSION_OLDEST);
+	struct arena mem = { 0 };
+	const struct slurm_persist_rc_msg *said;
+	uint32_t rc;
+
+	free(k.user);
+	k.user = mem_strdup("bob");
+	k.uid = 1001;
+	said = ask(&k, type, body, &mem);
+	rc = said ? said->rc : NO_VAL;
+	session_rollback(&k);
+	arena_fini(&mem);
+	session_over(&k);
+	return rc;
+}
+
+static uint32_t bob_places(const char *acct, const char *user, const char *parent)
+{
+	struct slurmdb_assoc_rec a;
+	struct slurmdb_account_rec account;
+	struct dbd_account_list l;
+
+	wire_init(&slurmdb_assoc_rec_desc, &a);
+	limits_unset(assoc_limits, &a);
+	a.cluster = "linux";
+	a.acct = acct;
+	a.user = user;
+	a.parent_acct = parent;
+	wire_init(&slurmdb_account_rec_desc, &account);
+	account.name = account.description = account.organization = acct;
+	account.assoc_list = &a;
+	account.assoc_list_count = 1;
+	wire_init(&dbd_account_list_desc, &l);
+	l.list = &account;
+	l.count = 1;
+	return bob_asks(DBD_ADD_ACCOUNTS, &l);
+}
+
+static uint32_t bob_appoints(const char *acct)
+{
+	struct slurmdb_coord_rec coord = { .name = acct };
+	struct slurmdb_user_rec u;
+	struct dbd_user_list l;
+
+	wire_init(&slurmdb_user_rec_desc, &u);
+	u.present = true;
+	u.name = "bob";
+	u.coord_accts = &coord;
+	u.coord_accts_count = 1;
+	wire_init(&dbd_user_list_desc, &l);
+	l.list = &u;
+	l.count = 1;
+	return bob_asks(DBD_ADD_USERS, &l);
+}
+
+/* sacctmgr looks before it asks for these; a program with libslurm need not. */
+static void coordinator(void)
+{
+	ok(bob_places("new", NULL, "phys") == E_OK, "a coordinator makes an account below his own");
+	ok(bob_places("bio", NULL, "phys") == E_ACCESS_DENIED, "he does not bring another there");
+	ok(bob_places("bio", "bob", "phys") == E_ACCESS_DENIED, "nor make himself a user of another");
+	ok(bob_places("phys", "alice", "phys") == E_ACCESS_DENIED, "nor make a user again, without her limits");
+	ok(bob_appoints("astro") == E_OK, "he appoints a coordinator below his account");
+	ok(bob_appoints("bio") == E_ACCESS_DENIED, "and none elsewhere");
 }
 
 static bool step_count(void *arg)
@@ -225,6 +295,7 @@ int main(void)
 	users(WIRE_VERSION_NEWEST);
 	accounts(WIRE_VERSION_OLDEST);
 	accounts(WIRE_VERSION_NEWEST);
+	coordinator();
 	grow();
 	while (svc.readers)
 		db_close(svc.reader[--svc.readers]);
