@@ -419,6 +419,23 @@ static void item_merge(struct arena *mem, struct gres_list *l, const struct conf
 	}
 }
 
+/* Parts have the type of the GPUs, where these have a single one. */
+static void parts_typed(struct gres_list *l)
+{
+	char *type = NULL;
+
+	for (uint32_t i = 0; i < l->count; i++) {
+		if (strcasecmp(l->v[i].name, "gpu") != 0)
+			continue;
+		if (!l->v[i].type || (type && strcmp(type, l->v[i].type) != 0))
+			return;
+		type = l->v[i].type;
+	}
+	for (uint32_t i = 0; i < l->count; i++)
+		if (conf_gres_shared(l->v[i].name) && !l->v[i].type)
+			l->v[i].type = type;
+}
+
 static void node_problem(struct parse *p, const struct conf_node *n,
 			 bool fatal, const char *what)
 {
@@ -450,6 +467,7 @@ static void node_merge(struct parse *p, struct conf_node *n,
 		}
 		item_merge(mem, &l, n, &want, sources, source_count_);
 	}
+	parts_typed(&l);
 	n->gres_list = arena_alloc(mem, (l.count + 1) * sizeof(*l.v));
 	if (l.count)
 		memcpy(n->gres_list, l.v, l.count * sizeof(*l.v));

@@ -46,6 +46,7 @@ class Half(slcluster.Cluster):
         os.makedirs(directory, 0o755)
         super().__init__(directory)
         self.daemons, self.release = daemons, release
+        self.files: dict[str, str] = {}
         for n in range(4):
             os.makedirs(self.path("dev"), exist_ok=True)
             os.symlink("/dev/null", self.path("dev", f"x{n}"))
@@ -70,6 +71,17 @@ class Half(slcluster.Cluster):
 
     def default_client(self) -> str:
         return self.release
+
+    def write_conf(self, **changes: str) -> None:
+        """Keys that name a file are not for slurm.conf: they choose its text."""
+        conf = self.meta["conf"]
+        files = {name: site.FILES[name, conf.pop(name)] for name in list(conf) if name.endswith(".conf")}
+        self.files = self.files | files
+        super().write_conf(**changes)
+        for release in {"ours", self.release}:
+            for name, text in self.files.items():
+                with open(self.path("etc", release, name), "w") as f:
+                    f.write(text.replace("{dir}", self.dir))
 
     def libraries(self) -> None:
         """What our slurmd needs where the release's file tree does not have it."""
@@ -241,6 +253,7 @@ class Half(slcluster.Cluster):
         if changed or len(self.sight.old) > OLD_MAX:        # every answer has them
             self.kill("slurmctld", wait=20) or self.kill("slurmctld", signal.SIGKILL)
             self.meta.update(conf or {})
+            self.files = {} if conf else self.files
             self.write_conf(FirstJobId=str(self.last_id + 20))
             shutil.rmtree(self.path("state"))
             os.mkdir(self.path("state"))

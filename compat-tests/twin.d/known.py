@@ -73,6 +73,8 @@ KEPT = r"Nodes_required_for_job\S*|ReqNodeNotAvail,_May_be_reserved_for_other_jo
 TURN = "its nodes are kept for others: stock has the words of whichever of its schedulers found that first, and keeps them"
 TWO = "it waits for two things: stock goes on telling the one that it found first"
 TABLE: tuple[Known, ...] = (
+    Known("26.05", "topology/tree", r"^job \S+ Reason$", "Insufficient_resources_in_topology_unit", "Resources|Priority",
+          "nodes are busy: 26.05 has these words for it when it came as far as to the switches"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",
@@ -297,6 +299,7 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^job \S+ (JOB_GRES|on \S+ GRES)$", ":a100", "stock leaves out the type of parts, and one that the node has got since", "shard|^set NodeName=.* Gres="),
     Idle("^command err$", r"\n?sacctmgr: error: Getting response to message type: DBD_FINI", "stock's service may hang up first", "sacctmgr"),
     Idle("^command err$", r"error: _get_single_usable_gres [^\n]*\n?", "stock's node tells that tasks share a GPU", "srun"),
     Idle(r"^job \S+ Licenses$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf"),
@@ -347,6 +350,9 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",
+          "where GPUs have cores stock takes one socket of a node for it, and waits"),
+    Apart(ANY, r"(?=.*shard).*--exclusive", "JobState", "PENDING", "RUNNING", "stock wants all GPUs and all their parts, and waits for ever"),
     Apart(ANY, r"(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))", "JobState", "PENDING", "RUNNING",
           "stock takes several nodes and lays tasks on the first alone: it never has the GPUs of the others, and waits for ever"),
     Apart(ANY, r"(?=.* -[Nn]1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "|FAILED",

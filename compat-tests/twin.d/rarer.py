@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What fewer people type, and what other sites have in slurm.conf.  The marks are those of words.py."""
+from site_of_both import NAMES
 
 
 def rows(text: str) -> list[str]:
@@ -114,6 +115,18 @@ NODES = {"GresTypes": "gpu,disk,net", "AllowSpecResourcesUsage": "YES",
          "NodeName=a1": "Gres=disk:100,net:no_consume:10 TmpDisk=1000", "NodeName=a2": "Gres=disk:100 CoreSpecCount=1",
          "NodeName=a3": "MemSpecLimit=3000 Gres=net:no_consume:4", "NodeName=b1": "CpuSpecList=0-1 Gres=disk:40",
          "NodeName=g1": "Gres=gpu:a100:4,disk:100"}
+NEAR = rows("""
+--gres-flags=enforce-binding\n--gres-flags=enforce-binding\n--gres-flags=disable-binding\n--gpu-bind=closest\n--sockets-per-node=1
+--ntasks-per-socket=1""")
+SHARDED = {"GresTypes": "gpu,shard", "gres.conf": "shards", "NodeName=g1": "Gres=gpu:a100:4,shard:16",
+           "NodeName=g2": "Gres=gpu:a100:4,shard:16"}
+SHARDS = ["-p gpu " + row for row in rows("""
+--gres=shard:{1-4}\n--gres=shard:{1-5}\n--gres=shard\n--gres=shard:2 -N2\n--tres-per-task=gres/shard=1 -n{1-5}\n--gres=shard:1 --exclusive
+--gres=shard:a100:2\n-G{1-3}\n--gres=gpu:1,shard:1""")]
+TREE = {"TopologyPlugin": "topology/tree", "topology.conf": "tree", **{f"NodeName={name}": "Weight=1" for name in NAMES}}
+SWITCHES = rows("""
+-N{1-4}\n-N{2-3} --exclusive\n-n{4-30}\n-N2 -n{2-12}\n-N{2-3} --switches=1\n-N3 --switches=2\n-N2 --switches=1@0:01 --exclusive\n-N2-4
+-N2 -w {N}\n-N3 -x {N}\n-n{9-20} --switches=1\n-N2 -C ib\n-N2 --ntasks-per-node={2-8}\n-n{2-6} -c4""")
 UNLIMITED = """\
 modify qos small,normal,high set MaxTRESPerAccount=cpu=-1 MaxJobsPerAccount=-1 MaxSubmitJobsPerAccount=-1 \
 MaxTRESPerNode=cpu=-1,gres/gpu=-1 MaxTRESMinsPerJob=cpu=-1 GrpTRESRunMins=cpu=-1 GrpSubmitJobs=-1 MaxJobsAccruePerUser=-1 \

@@ -35,6 +35,22 @@ NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x[0-3]
 NodeName=g3 Name=gpu Type=a100 File={dir}/dev/x[0-1]
 NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3]
 """
+# Other files beside slurm.conf: "conf gres.conf=near" chooses one
+FILES = {
+    ("gres.conf", "near"): """\
+NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x[0-1] Cores=0-3
+NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x[2-3] Cores=4-7
+NodeName=g3 Name=gpu Type=a100 File={dir}/dev/x[0-1] Cores=0-7
+NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3] Cores=8-15
+""",
+    ("gres.conf", "shards"): GRES + "NodeName=g[1-2] Name=shard Count=16\n",
+    ("topology.conf", "tree"): """\
+SwitchName=s0 Nodes=a[1-2]
+SwitchName=s1 Nodes=a3,b[1-2]
+SwitchName=s2 Nodes=g[1-3]
+SwitchName=top Switches=s[0-2]
+""",
+}
 PARTITIONS = """\
 PartitionName=main Default=YES Nodes=a[1-3],b[1-2] MaxTime=2:00:00 DefaultTime=30 DefMemPerCPU=500 MaxNodes=4 PriorityJobFactor=10
 PartitionName=gpu Nodes=g[1-3] MaxTime=1-0 DefaultTime=1:00:00 DefMemPerCPU=500 PriorityJobFactor=20

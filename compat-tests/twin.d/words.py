@@ -63,7 +63,8 @@ GPU_SHAPE = rows("-G{1-7} -G{1-7} --gpus=a100:{1-5} --gres=gpu:{1-4} --gres=gpu:
 WITH_GPU = rows("--cpus-per-gpu={1-5} --cpus-per-gpu={1-5} --mem-per-gpu={1-12}G --ntasks-per-gpu={1-3}")
 OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gpumore": GPU_MORE, "time": TIME, "array": ARRAY, "depend": DEPEND,
            "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET,
-           "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES}
+           "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
+           "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -211,6 +212,9 @@ AREAS = {
     "alike": area("sbatch=62 end=32 step=6", "cpu=.9 mem=.4", .25, **{f"NodeName={name}": "Weight=1" for name in NAMES}),
     "sites": area("sbatch=56 end=20 step=10 update=5 order=4 cancel=3 ask=3", "cpu=.8 mem=.4 time=.3 who=.2 place=.15 array=.05 depend=.05",
                   .2)._replace(sites=2),
+    "near": area("sbatch=54 end=26 step=20", "cpu=.4 mem=.1 gpumore=.3 near=.35", 1, **{"gres.conf": "near"}),
+    "shards": area("sbatch=58 end=24 step=18", "shards=.8 cpu=.3", .2, **rarer.SHARDED),
+    "switches": area("sbatch=62 end=34 step=4", "switches=.9 mem=.2", .1, **rarer.TREE),
     "tasks": area("sbatch=10 end=6 task=84", "cpu=.9 mem=.3", .2),
     "books": area("sbatch=6 end=3 book=58 shown=33", "people=.7 when=.2"),
     "rights": area("sbatch=5 end=3 grant=24 try=54 shown=14", "people=.7"),

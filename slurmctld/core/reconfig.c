@@ -116,6 +116,33 @@ static void nodes_follow(struct core *c, struct conf *old, struct bitset *fresh)
 	}
 }
 
+/* A line that has got State=DRAIN, FAIL or DOWN, or a DownNodes line, takes its node out as
+ * scontrol would.  One that had it before does not: the node may have been resumed since. */
+static void nodes_taken_out(struct core *c, const struct conf *old, struct effects *out)
+{
+	const uint32_t marks = NODE_STATE_DRAIN | NODE_STATE_FAIL;
+
+	for (uint32_t i = 0; i < c->node_count; i++) {
+		struct node *n = c->node[i];
+		const struct conf_node *cn = n->conf, *was;
+		bool down = (cn->state & NODE_STATE_BASE) == NODE_STATE_DOWN;
+
+		if (n->keep || (!down && !(cn->state & marks)))
+			continue;
+		was = conf_node_find(old, n->name);
+		if (!was || (was->state == cn->state && streq(was->reason, cn->reason)))
+			continue;
+		if (cn->reason)
+			node_reason(c, n, cn->reason, 0, 0);
+		if (down)
+			node_down(c, n, NULL, out);
+		else
+			node_move(c, n, (n->state & ~marks) | (cn->state & marks));
+		node_settle(c, n);
+		node_dirty(c, n);
+	}
+}
+
 static uint32_t nodes_add(struct core *c)
 {
 	uint32_t added = 0;
@@ -214,6 +241,7 @@ static void jobs_follow(struct core *c, struct effects *out)
 		if (j->alloc)
 			bits_widen(&j->alloc->completing, c->node_count);
 		if (j->alloc) {
+			job_gres_retype(c, j);
 			alloc_charge(c, j);
 			job_dirty(c, j);
 		}
@@ -306,6 +334,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	power_setup(c);
 	sched_nodes_changed(c);
 	queue_again(c);
+	nodes_taken_out(c, old, out);
 	conf_unref(old);
 	c->last_conf_update = c->last_node_update = c->now;
 	if (c->ping_at == NEVER)

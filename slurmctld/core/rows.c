@@ -70,14 +70,6 @@ static void alloc_to_row(struct core *c, const struct job_alloc *a, struct job_s
 	r->parked = a->yields_cores;
 }
 
-static uint32_t gres_index(const struct core *c, const char *type)
-{
-	for (uint32_t t = 0; t < c->gres_type_count; t++)
-		if (streq(c->gres_type[t], type))
-			return t;
-	return UINT32_MAX;
-}
-
 /* Amounts or devices by the types of the row, which may be others now; NULL: the
  * row has none. */
 static uint64_t *gres_from_row(const struct core *c, const struct job_state_alloc *r,
@@ -86,10 +78,10 @@ static uint64_t *gres_from_row(const struct core *c, const struct job_state_allo
 	uint64_t *g = gres_units_new(c);
 
 	for (uint32_t t = 0; units && t < r->gres_types_count; t++) {
-		uint32_t k = gres_index(c, r->gres_types[t]);
+		uint32_t k = gres_kept_type(c, r->gres_types[t]);
 
 		if (k != UINT32_MAX)
-			g[k] = units[t];
+			g[k] += units[t];       /* no device is of two types */
 	}
 	return g;
 }
@@ -128,6 +120,7 @@ static struct job_alloc *alloc_from_row(struct core *c, const struct job_state_a
 			s->gres = gres_from_row(c, r, r->units + i * r->gres_types_count);
 			s->devs = gres_from_row(c, r, r->devs_count == r->units_count ?
 						r->devs + i * r->gres_types_count : NULL);
+			gres_retype(c, nd, s->gres, s->devs);
 			s->devs_step = gres_units_new(c);
 			s->gres_step = gres_units_new(c);
 		}
@@ -253,6 +246,7 @@ static void step_from_row(struct core *c, struct job *j, const struct job_state_
 			s->gres[i] = gres_from_row(c, &jr->alloc, r->units + at);
 			s->devs[i] = gres_from_row(c, &jr->alloc, r->devs_count == r->units_count ?
 						   r->devs + at : NULL);
+			gres_retype(c, c->node[s->node[i]], s->gres[i], s->devs[i]);
 		}
 		if (r->parts_count == n * GRES_DEVICES_MAX)
 			s->parts = copy_of(r->parts, r->parts_count * sizeof(*s->parts));

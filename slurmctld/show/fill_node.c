@@ -171,29 +171,33 @@ static const char *socket_text(const struct node *n, uint32_t g, struct arena *m
 	return set ? arena_printf(mem, "(S:%s)", fill_devices(mem, set)) : "";
 }
 
-/* As configured, or as an administrator changed it; with the sockets. */
+/* As configured, or as an administrator changed it; with the sockets, and with the type that
+ * parts have from their GPUs. */
 static const char *gres_text(const struct core *c, const struct node *n, struct arena *mem)
 {
 	const char *text = NULL;
-	bool any = false;
 
 	if (!n->gres_text || !n->devices || strchr(n->gres_text, '('))
 		return n->gres_text;
 	for (const char *p = n->gres_text; *p; p += strcspn(p, ","), p += *p == ',') {
-		size_t len = strcspn(p, ",");
-		const char *sockets = "";
+		size_t len = strcspn(p, ","), named = 0;
+		const char *sockets = "", *type = "", *colon = memchr(p, ':', len);
+		bool bare = !colon || !memchr(colon + 1, ':', (size_t)(p + len - colon - 1));
 
 		for (uint32_t g = 0; g < c->gres_type_count && !*sockets; g++) {
-			size_t k = strlen(c->gres_type[g]);
+			const char *as = n->gres[g].shared && bare ? c->gres_name[g] : c->gres_type[g];
+			size_t k = strlen(as);
 
-			if (strncmp(p, c->gres_type[g], k) == 0 && (k == len || p[k] == ':'))
-				sockets = socket_text(n, g, mem);
+			if (strncmp(p, as, k) != 0 || (k != len && p[k] != ':'))
+				continue;
+			sockets = socket_text(n, g, mem);
+			type = c->gres_type[g];
+			named = k;
 		}
-		any |= *sockets != 0;
-		text = arena_printf(mem, "%s%s%.*s%s", text ? text : "", text ? "," : "", (int)len,
-				    p, sockets);
+		text = arena_printf(mem, "%s%s%s%.*s%s", text ? text : "", text ? "," : "", type,
+				    (int)(len - named), p + named, sockets);
 	}
-	return any ? text : n->gres_text;
+	return text ? text : n->gres_text;
 }
 
 /* Cores kept for the system, both as a number and as CPUs, whichever of the two

@@ -355,7 +355,7 @@ static enum err filters_check(struct sweep *s)
 	const char *const names[] = { m->account, m->admin_comment, m->job_name, m->partition,
 				      m->qos, m->reservation, m->user_name, m->wckey };
 
-	if (m->admin_comment && !s->ev->caller.root_or_slurm)
+	if (m->admin_comment && !s->ev->caller.root_or_slurm && !s->ev->caller.super)
 		return E_USER_ID_MISSING;
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 		if (names[i] && strlen(names[i]) > NAME_LONGEST)

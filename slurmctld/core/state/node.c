@@ -246,7 +246,7 @@ enum err nodes_parse(const struct core *c, const char *text, struct bitset *set,
 
 /* ---- building ---------------------------------------------------------- */
 
-static uint32_t gres_type_of(const struct core *c, const struct conf_gres *g)
+uint32_t gres_type_of(const struct core *c, const struct conf_gres *g)
 {
 	char full[256];
 

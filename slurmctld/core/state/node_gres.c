@@ -89,7 +89,7 @@ bool node_gres_note(struct core *c, struct node *n, const struct gres_conf_rec *
 /* ---- what it means ----------------------------------------------------- */
 
 /* "gpu" with "tesla": the type, or the bare name where the configuration has
- * no types. */
+ * no types.  Parts that were told with another type stay what jobs hold. */
 static uint32_t type_of_rec(const struct core *c, const struct node *n,
 			    const struct gres_conf_rec *r)
 {
@@ -100,10 +100,10 @@ static uint32_t type_of_rec(const struct core *c, const struct node *n,
 
 		if (!n->gres[t].total || strcasecmp(c->gres_name[t], r->name) != 0)
 			continue;
-		if (!type)
-			bare = t;
-		else if (r->type_name && strcasecmp(type + 1, r->type_name) == 0)
+		if (type && r->type_name && strcasecmp(type + 1, r->type_name) == 0)
 			return t;
+		if (!type || (bare == UINT32_MAX && r->config_flags & CONF_GRES_SHARED))
+			bare = t;
 	}
 	return bare;
 }

@@ -267,6 +267,17 @@ uint64_t *gres_units_new(const struct core *c);
 /* There were `was` gres types before the configuration was read again: all that
  * counts them follows. */
 void gres_types_grown(struct core *c, uint32_t was);
+/* Index of a node line's gres, and of a type as the state has kept it: that of its bare name if
+ * no node has the type any more.  UINT32_MAX: none. */
+uint32_t gres_type_of(const struct core *c, const struct conf_gres *g);
+uint32_t gres_kept_type(const struct core *c, const char *type);
+/* The type that a node has for device d of t's name, or the first; its types have their numbers
+ * in the order of Gres=.  t: it has none. */
+uint32_t gres_type_on(const struct core *c, const struct node *n, uint32_t t, uint64_t d);
+/* Units and devices of types that n has no more become those of its types of that name, or they
+ * would be given away twice.  Of a job: what it and its steps hold. */
+void gres_retype(const struct core *c, const struct node *n, uint64_t *units, uint64_t *devs);
+void job_gres_retype(const struct core *c, struct job *j);
 /* The list of gres types, from the configuration. */
 void gres_types_build(struct core *c);
 /* Begins every record of gres on the wire. */

@@ -87,21 +87,41 @@ void resv_cores_copy(struct resv *to, const struct resv *from)
 	}
 }
 
+/* "gpu:tesla:2,disk:10" of a node. */
+static void units_parse(const struct core *c, char *text, uint64_t *units)
+{
+	char *save = NULL;
+
+	for (char *p = strtok_r(text, ",", &save); p; p = strtok_r(NULL, ",", &save)) {
+		char *count = strrchr(p, ':');
+		uint32_t t;
+
+		if (!count)
+			continue;
+		*count++ = '\0';
+		t = gres_kept_type(c, p);
+		if (t != UINT32_MAX)
+			units[t] += strtoull(count, NULL, 10);
+	}
+}
+
 /* "gpu:tesla=0-1" of a node. */
 static void devs_parse(const struct core *c, struct resv *r, uint32_t node, char *text)
 {
 	char *ranges = strchr(text, '=');
 	struct bitset *set;
+	uint32_t t;
 
 	if (!ranges)
 		return;
 	*ranges++ = '\0';
+	t = gres_kept_type(c, text);
+	if (t == UINT32_MAX)
+		return;
 	set = bitset_new(GRES_DEVICES_MAX);
 	bitset_from_ranges(set, ranges);
-	for (uint32_t t = 0; t < c->gres_type_count; t++)
-		if (streq(c->gres_type[t], text))
-			bitset_foreach(d, set)
-				r->devs[node][t] |= UINT64_C(1) << d;
+	bitset_foreach(d, set)
+		r->devs[node][t] |= UINT64_C(1) << d;
 	bitset_free(set);
 }
 
@@ -144,10 +164,13 @@ void resv_cores_settle(const struct core *c, struct resv *r)
 		r->cores[n->index] = bitset_new(n->cores);
 		bitset_from_ranges(r->cores[n->index], colon + 1);
 		if (slash)
-			gres_parse(c, slash, resv_gres_alloc(c, r, n->index), NULL);
+			units_parse(c, slash, resv_gres_alloc(c, r, n->index));
 	}
 	free(copy);
 	devs_settle(c, r);
+	for (uint32_t i = 0; r->gres && i < r->core_count; i++)
+		if (r->gres[i])
+			gres_retype(c, c->node[i], r->gres[i], r->devs[i]);
 }
 
 void resv_count_cores(const struct core *c, const struct resv *r, uint32_t *cores,

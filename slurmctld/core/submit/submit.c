@@ -94,7 +94,7 @@ enum err submit_lengths(const struct core *c, const struct job_desc_msg *d)
 
 enum err submit_rights(const struct caller *who, struct job_desc_msg *d, struct err_text *why)
 {
-	if (who->vetted || who->root_or_slurm)
+	if (who->vetted || who->root_or_slurm || who->super)
 		return E_OK;
 	if (!who->operator_) {
 		if (d->priority != 0)

@@ -10,14 +10,15 @@
 #include "wire/proto/node.h"
 #include "wire/proto/resv.h"
 
-static const char conf[] =
-	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-	"SelectTypeParameters=CR_Core_Memory\nSlurmdTimeout=300\nReturnToService=1\n"
+#define HEAD "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n" \
+	"SelectTypeParameters=CR_Core_Memory\nSlurmdTimeout=300\nReturnToService=1\n" \
 	"GresTypes=qpu,gpu,shard\nMinJobAge=60\nAccountingStorageTRES=gres/gpu,gres/gpu:a\n"
+#define TAIL "PartitionName=normal Nodes=ALL Default=YES MaxTime=7200 DefMemPerCPU=100\n"
+
+static const char conf[] = HEAD
 	"NodeName=g1 CPUs=8 Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2\n"
 	"NodeName=g2 CPUs=4 RealMemory=4000 Gres=gpu:2,shard:8\n"
-	"NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1\n"
-	"PartitionName=normal Nodes=ALL Default=YES MaxTime=7200 DefMemPerCPU=100\n";
+	"NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1\n" TAIL;
 
 struct record {
 	const char *name, *type;
@@ -238,6 +239,47 @@ static void reserved(void)
 	world_end(&w);
 }
 
+/* g1's types vanish from the cluster, and g2's GPUs get one that its parts have, too. */
+static void retyped(bool restart)
+{
+	static const struct record bare[] = { { "gpu", NULL, 4, NULL, CONF_GRES_FILE } };
+	static const char later[] = HEAD
+		"NodeName=g1 CPUs=8 Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:4\n"
+		"NodeName=g2 CPUs=4 RealMemory=4000 Gres=gpu:c:2,shard:8\n" TAIL;
+	const char *how = restart ? "restart" : "reconfigure";
+	struct core_event ev = { .kind = EV_RECONFIG };
+	struct record typed[4];
+	struct world w;
+	uint32_t a, b, parts;
+
+	begin(&w);
+	reserve(&w, "one", "g1", "gres/gpu:a=1", 0);
+	a = run(&w, "g1", "gres/gpu:b:1");
+	parts = run(&w, "g2", "gres/shard:3");
+	if (conf_parse(later, NULL, NULL, &ev.conf, NULL))
+		exit(1);
+	if (!restart)
+		step(&w, &ev);
+	conf_unref(w.conf);
+	w.conf = ev.conf;
+	if (restart)
+		world_restart(&w);
+	for (int i = 0; i < 4; i++) {
+		typed[i] = g2[i];
+		typed[i].type = "c";
+	}
+	register_with(&w, "g1", bare, 1);
+	register_with(&w, "g2", typed, 4);
+	b = run(&w, "g1", "gres/gpu:2");
+	ok(devs(&w, a, "gpu") == 0x4 && devs(&w, b, "gpu") == 0xa,
+	   "other types after a %s: GPUs that are in use or reserved are not given again", how);
+	b = run(&w, "g2", "gres/shard:c:2");
+	ok(devs(&w, parts, "shard") == 0x1 && devs(&w, b, "shard") == 0x2, "nor are parts");
+	finish(&w, a, "g1");
+	ok(devs(&w, run(&w, "g1", "gres/gpu:1"), "gpu") == 0x4, "the GPU is free when its job has ended");
+	world_end(&w);
+}
+
 /* A small machine with one CPU goes on computing while its device is calibrated. */
 static void calibrated(void)
 {
@@ -264,6 +306,8 @@ static void calibrated(void)
 int main(void)
 {
 	reserved();
+	retyped(false);
+	retyped(true);
 	calibrated();
 	numbers();
 	parts();
