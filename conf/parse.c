@@ -414,6 +414,25 @@ static char *words_known(struct parse *p, const struct conf_key *k, const char *
 	return good;
 }
 
+/* Words of keys with flags that are understood, and not served. */
+static void idle_words_tell(struct parse *p, const struct conf_key *k, const char *value)
+{
+	static const struct {
+		uint32_t key;
+		const char *word, *text;
+	} idle[] = {
+		{ CONF_KEY_prologflags, "RunInJob", "has no effect here but that of Contain: "
+		  "Prolog and Epilog run outside of the job's cgroup" },
+		{ CONF_KEY_taskpluginparam, "SlurmdOffSpec", "has no effect here" },
+		{ CONF_KEY_taskpluginparam, "SlurmdSpecOverride", "has no effect here" },
+		{ CONF_KEY_healthchecknodestate, "REBOOT_ONLY", "has no effect here but that of START_ONLY" },
+	};
+
+	for (size_t i = 0; i < sizeof(idle) / sizeof(*idle); i++)
+		if (k == &conf_slurm_table.keys[idle[i].key] && strcasestr(value, idle[i].word))
+			parse_problem(p, false, "%s: %s %s", k->name, idle[i].word, idle[i].text);
+}
+
 static void key_store(struct parse *p, const struct conf_key *k,
 		      const char *value)
 {
@@ -434,6 +453,7 @@ static void key_store(struct parse *p, const struct conf_key *k,
 	}
 	if (!k->readers && !k->gone && k->until == CONF_NEWEST && !key_says_nothing(k, value))
 		parse_problem(p, false, "%s has no effect here", k->name);
+	idle_words_tell(p, k, value);
 	o->text = value;
 	o->file = p->file;
 	o->line = p->line;

@@ -122,9 +122,10 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 		commit_run(c, &ev, NULL);
 	conf_unref(c->conf);
 	c->conf = conf;
-	c->log_level = -1;
-	c->debug_flags = conf->debugflags;
-	c->dampening_factor = 0;
+	if (!quiet) {           /* a node that comes or goes takes nothing back that scontrol has set */
+		c->log_level = -1;
+		c->debug_flags = conf->debugflags;
+	}
 	conf_runtime_probe(conf, &c->runtime);
 	labels_setup(conf);
 	agent_forget_names(c->agent);

@@ -124,7 +124,6 @@ struct ctld {
 	int64_t started;                /* when we took control */
 	int log_level;                  /* setdebug; -1: as configured */
 	uint64_t debug_flags;
-	uint16_t dampening_factor;      /* as changed by scontrol; 0 as configured */
 	bool log_is_open;
 	bool up;
 	bool ending;

@@ -199,7 +199,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		record_node(c, c->node[i]);
 	}
 	resv_settle(c);
-	power_setup(c);
+	power_setup(c, false);
 	c->started = true;
 	accounts_settle(c);
 	past_settle(c);

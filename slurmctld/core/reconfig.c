@@ -8,9 +8,10 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/core_i.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/resv.h"
 
-enum { KEEP_PART_INFO = 1, KEEP_PART_STATE = 2 };
+enum { KEEP_PART_INFO = 1, KEEP_PART_STATE = 2, KEEP_POWER_SAVE = 4 };
 
 /* ---- before: work that cannot go on ------------------------------------ */
 
@@ -87,12 +88,55 @@ static void node_forget(struct node *n)
 	n->cpu_bind = NO_VAL;
 }
 
-static void nodes_follow(struct core *c, struct conf *old, struct bitset *fresh)
+/* A node takes its new line.  Where that says the same as before, what scontrol or the node itself
+ * has said stays: all of it where nobody asked for a reconfigure or no file names the node, else
+ * the address of a node that has no fixed one. */
+static void node_follow(struct core *c, struct node *n, const struct conf_node *cn, bool quiet)
+{
+	const struct conf_node *old = n->conf;
+	const struct node was = *n;
+	bool all = !n->keep && (quiet || n->state & NODE_STATE_DYNAMIC_NORM);
+	bool roams = all || (!n->keep && n->state & (NODE_STATE_CLOUD | NODE_STATE_DYNAMIC_FUTURE));
+	bool gres = all && streq(old->gres, cn->gres);
+	struct {
+		char **member;
+		bool stays;
+		char *text;
+	} said[] = {
+		{ &n->hostname, roams && streq(old->hostname, cn->hostname), NULL },
+		{ &n->addr, roams && streq(old->addr, cn->addr), NULL },
+		{ &n->features, all && streq(old->features, cn->features), NULL },
+		{ &n->features_active, all && streq(old->features, cn->features), NULL },
+		{ &n->cpu_spec_list, all && streq(old->cpu_spec_list, cn->cpu_spec_list), NULL },
+		{ &n->topology, all && streq(old->topology, cn->topology), NULL },
+		{ &n->gres_text, gres, NULL },
+	};
+
+	for (size_t i = 0; i < sizeof said / sizeof *said; i++)
+		said[i].text = mem_strdup(*said[i].member);
+	n->gres = NULL;
+	node_from_conf(c, n, cn);
+	for (size_t i = 0; i < sizeof said / sizeof *said; i++) {
+		if (said[i].stays)
+			node_set_str(said[i].member, said[i].text);
+		free(said[i].text);
+	}
+	for (uint32_t t = 0; gres && !streq(n->gres_text, cn->gres) && t < c->gres_type_count; t++)
+		n->gres[t].total = was.gres[t].total;
+	free(was.gres);
+#define STAYS(member) n->member = all && old->member == cn->member ? was.member : n->member
+	STAYS(port);
+	STAYS(weight);
+	STAYS(core_spec_cnt);
+	STAYS(mem_spec_limit_mb);
+#undef STAYS
+}
+
+static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bitset *fresh)
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 		const struct conf_node *cn = conf_node_find(c->conf, n->name);
-		char *topology;
 
 		if (!cn) {
 			node_retire(c, n, old);
@@ -100,11 +144,7 @@ static void nodes_follow(struct core *c, struct conf *old, struct bitset *fresh)
 		}
 		if (n->keep)
 			node_forget(n);
-		topology = n->state & NODE_STATE_DYNAMIC_NORM ? mem_strdup(n->topology) : NULL;
-		node_from_conf(c, n, cn);
-		if (topology)           /* nobody's file says otherwise */
-			node_set_str(&n->topology, topology);
-		free(topology);
+		node_follow(c, n, cn, quiet);
 		conf_unref(n->keep);
 		n->keep = NULL;
 		if ((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
@@ -167,7 +207,7 @@ static uint32_t nodes_add(struct core *c)
 
 /* One that slurm.conf does not have: it went, or was made by an admin, who has
  * to make it again after a reconfigure.  A quiet one, for nodes that come and go
- * by themselves, leaves it, without nodes that are gone. */
+ * by themselves, leaves it. */
 static void part_unconfigured(struct core *c, struct part *p, bool keep)
 {
 	if (p->conf || !keep) {
@@ -176,9 +216,6 @@ static void part_unconfigured(struct core *c, struct part *p, bool keep)
 		p->deleted = true;
 	}
 	p->conf = NULL;
-	bitset_foreach(k, p->nodes)
-		if (c->node[k]->keep)
-			bitset_clear(p->nodes, k);
 }
 
 static void parts_add(struct core *c)
@@ -206,6 +243,10 @@ static void parts_follow(struct core *c, bool quiet)
 			part_unconfigured(c, p, quiet || keep & KEEP_PART_INFO);
 			continue;
 		}
+		if (quiet && p->conf) {
+			part_follow_edits(c, p, cp);
+			continue;
+		}
 		if (keep & KEEP_PART_INFO) {
 			p->conf = cp;
 			continue;
@@ -222,6 +263,11 @@ static void parts_follow(struct core *c, bool quiet)
 	for (uint32_t i = 0; i < c->part_count; i++) {
 		struct part *p = c->part[i];
 
+		if (quiet && p->nodesets)       /* one that scontrol has named may have grown */
+			(void)node_names_parse(c, p->nodesets, p->nodes, NULL, NULL);
+		bitset_foreach(k, p->nodes)
+			if (c->node[k]->keep)   /* it is gone */
+				bitset_clear(p->nodes, k);
 		part_count(c, p);
 		if (!p->deleted && p->flags & PART_FLAG_DEFAULT)
 			c->default_part = p;
@@ -311,12 +357,14 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	first_new = c->node_count;
 	nodes_add(c);
 	accounts_follow_tres(c);        /* has a number for each node */
-	if (!ev->quiet)                 /* not for each dynamic node */
+	if (!ev->quiet) {               /* not for each dynamic node */
+		c->dampening = 0;
 		share_reset(c);
+	}
 	fresh = effects_bitset(out, c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_idle_again(c->node[i]);
-	nodes_follow(c, old, fresh);
+	nodes_follow(c, old, ev->quiet, fresh);
 	for (uint32_t i = first_new; i < c->node_count; i++)
 		bitset_set(fresh, i);
 	parts_follow(c, ev->quiet);
@@ -331,7 +379,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_settle(c, c->node[i]);
 	resv_settle(c);
-	power_setup(c);
+	power_setup(c, ev->quiet || c->conf->reconfigflags & KEEP_POWER_SAVE);
 	sched_nodes_changed(c);
 	queue_again(c);
 	nodes_taken_out(c, old, out);

@@ -67,7 +67,7 @@ void rpc_do_dampening(struct ctld *c, struct request *r)
 {
 	const struct set_fs_dampening_factor_msg *q = r->body;
 
-	c->dampening_factor = q->dampening_factor;
+	c->core->dampening = q->dampening_factor;
 	log_info("Set FairShareDampeningFactor to %u", q->dampening_factor);
 	c->core->last_conf_update = clock_wall_usec() / 1000000;
 	rpc_answer_rc(c, r, E_OK);

@@ -51,8 +51,8 @@ void rpc_q_build(struct ctld *c, struct request *r)
 	m.suspend_exc_nodes = c->core->power.exc_nodes;
 	m.suspend_exc_parts = c->core->power.exc_parts;
 	m.suspend_exc_states = c->core->power.exc_states;
-	if (c->dampening_factor)
-		m.fs_dampening_factor = c->dampening_factor;
+	if (c->core->dampening)
+		m.fs_dampening_factor = c->core->dampening;
 	rpc_answer(c, r, RESPONSE_BUILD_INFO, &m);
 }
 

@@ -248,7 +248,8 @@ static void level_compute(struct core *c, struct assoc *parent, const struct lev
 {
 	long double all = c->accounts->root->sum.raw;
 	bool tree = (c->conf->priorityflags & FAIR_TREE) != 0;
-	double damp = c->conf->fairsharedampeningfactor ? c->conf->fairsharedampeningfactor : 1;
+	double damp = c->dampening ? c->dampening :
+		      c->conf->fairsharedampeningfactor ? c->conf->fairsharedampeningfactor : 1;
 
 	for (struct assoc *a = parent->child; a; a = a->sibling) {
 		const struct assoc *of = has_share(a) ? a : l->of;

@@ -236,7 +236,7 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 	enum err rc;
 
 	rc = named && !job_may_act(c, ev, named) ? E_USER_ID_MISSING : sbcast_job(c, m, nodes, &j);
-	if (rc == E_OK && !job_may_act(c, ev, j))
+	if (rc == E_OK && ev->caller.uid != j->uid && !ev->caller.operator_ && !ev->caller.root_or_slurm)
 		rc = E_USER_ID_MISSING;
 	if (rc == E_OK && manager_reroute(c, ev, j, out))
 		return;

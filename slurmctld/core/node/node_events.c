@@ -228,7 +228,7 @@ void silence_run(struct core *c, struct effects *out)
 
 static void node_silent(struct core *c, struct node *n)
 {
-	if (base(n) == NODE_STATE_FUTURE || n->state & NODE_POWER_AWAY)
+	if (!node_worth_asking(n))
 		return;
 	/* It may only have been restarting. */
 	if (base(n) != NODE_STATE_DOWN)

@@ -513,13 +513,15 @@ static void set(char **where, const char *value)
 	*where = value && *value ? mem_strdup(value) : NULL;
 }
 
-void power_setup(struct core *c)
+void power_setup(struct core *c, bool keep)
 {
 	bool enabled = power_enabled(c);
 
-	set(&c->power.exc_nodes, c->conf->suspendexcnodes);
-	set(&c->power.exc_parts, c->conf->suspendexcparts);
-	set(&c->power.exc_states, c->conf->suspendexcstates);
+	if (!keep) {
+		set(&c->power.exc_nodes, c->conf->suspendexcnodes);
+		set(&c->power.exc_parts, c->conf->suspendexcparts);
+		set(&c->power.exc_states, c->conf->suspendexcstates);
+	}
 	c->power.at = enabled ? c->now : NEVER;
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];

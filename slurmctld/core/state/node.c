@@ -229,14 +229,16 @@ enum err nodes_parse(const struct core *c, const char *text, struct bitset *set,
 		bitset_set_all(set);
 		return E_OK;
 	}
-	if (hostlist_expand(text, &mem, &names, &count, why) != E_OK)
+	if (hostlist_expand(text, &mem, &names, &count, why) != E_OK) {
 		rc = E_INVALID_NODE_NAME;
-	for (uint32_t i = 0; rc == E_OK && i < count; i++) {
+		count = 0;
+	}
+	for (uint32_t i = 0; i < count; i++) {
 		struct node *n = node_find(c, names[i]);
 
 		if (n)
 			bitset_set(set, n->index);
-		else
+		else if (rc == E_OK)
 			rc = err_set(why, E_INVALID_NODE_NAME, "Invalid node name specified: %s",
 				     names[i]);
 	}

@@ -54,7 +54,7 @@ struct part *part_new(struct core *c, const char *name)
 	return p;
 }
 
-void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp)
+static void part_settings(struct part *p, const struct conf_part *cp)
 {
 	p->conf = cp;
 	node_set_str(&p->node_text, cp->nodes_text ? cp->nodes_text : cp->nodes);
@@ -99,14 +99,50 @@ void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp)
 	p->cr_type = cp->cr_type;
 	p->resume_timeout = cp->resume_timeout_sec;
 	p->suspend_timeout = cp->suspend_timeout_sec;
+}
+
+static void part_conf_nodes(const struct core *c, struct part *p)
+{
 	bitset_free(p->nodes);
 	p->nodes = bitset_new(c->node_count);
-	for (uint32_t i = 0; i < cp->node_count; i++) {
-		const struct node *n = node_find(c, c->conf->nodes[cp->node_index[i]].name);
+	for (uint32_t i = 0; i < p->conf->node_count; i++) {
+		const struct node *n = node_find(c, c->conf->nodes[p->conf->node_index[i]].name);
 
 		if (n)
 			bitset_set(p->nodes, n->index);
 	}
+}
+
+void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp)
+{
+	part_settings(p, cp);
+	part_conf_nodes(c, p);
+}
+
+void part_follow_edits(struct core *c, struct part *p, const struct conf_part *cp)
+{
+	struct part *was = mem_zalloc(sizeof(*was)), *is = mem_zalloc(sizeof(*is));
+
+	part_settings(was, p->conf);
+	part_settings(is, cp);
+#define FIELD(codec, member, ...) \
+	if (!streq(was->member, is->member)) \
+		node_set_str(&p->member, is->member);
+#define STATE_PART_STRINGS
+#include "wire/proto/state_part.def"
+#undef STATE_PART_STRINGS
+#undef FIELD
+#define FIELD(codec, member, ...) p->member = was->member != is->member ? is->member : p->member;
+#define STATE_PART_SCALARS
+#include "wire/proto/state_part.def"
+#undef STATE_PART_SCALARS
+#undef FIELD
+	p->conf = cp;
+	if (streq(p->node_text, is->node_text))
+		part_conf_nodes(c, p);
+	p->gen++;
+	part_free(was);
+	part_free(is);
 }
 
 void part_free(struct part *p)

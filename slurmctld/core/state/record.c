@@ -198,9 +198,11 @@ static void start_names(struct core *c, const struct job *j, struct dbd_job_star
 	m->mcs_label = job_str(j, JS_MCS_LABEL);
 	m->name = job_str(j, JS_NAME);
 	m->partition = job_is_pending(j) || !j->part ? job_str(j, JS_PARTITION) : j->part->name;
-	m->std_in = job_str(j, JS_STD_IN);
-	m->std_out = record_std_out(c, j);
-	m->std_err = job_str(j, JS_STD_ERR);
+	if (!(c->conf->accountingstoreflags & CONF_FLAG_NO_STDIO)) {
+		m->std_in = job_str(j, JS_STD_IN);
+		m->std_out = record_std_out(c, j);
+		m->std_err = job_str(j, JS_STD_ERR);
+	}
 	m->submit_line = job_str(j, JS_SUBMIT_LINE);
 	m->wckey = job_str(j, JS_WCKEY);
 	m->work_dir = job_str(j, JS_WORK_DIR);
@@ -423,9 +425,11 @@ void record_step_start(struct core *c, struct job *j, struct step *s)
 	m.step_id.step_id = s->id;
 	m.step_id.step_het_comp = s->het_comp;
 	m.cwd = s->cwd;
-	m.std_err = s->std_err;
-	m.std_in = s->std_in;
-	m.std_out = s->std_out;
+	if (!(c->conf->accountingstoreflags & CONF_FLAG_NO_STDIO)) {
+		m.std_err = s->std_err;
+		m.std_in = s->std_in;
+		m.std_out = s->std_out;
+	}
 	m.submit_line = s->submit_line;
 	m.task_dist = s->task_dist;
 	m.time_limit = s->time_limit_min;

@@ -312,6 +312,8 @@ void part_build_all(struct core *c);
 struct part *part_new(struct core *c, const char *name);
 /* Take over what the configuration says of it. */
 void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp);
+/* Only what it says otherwise than p->conf did, so that changes by scontrol stay. */
+void part_follow_edits(struct core *c, struct part *p, const struct conf_part *cp);
 /* NULL is a no-op. */
 void part_free(struct part *p);
 /* Changed: to be kept in the journal and shown. */

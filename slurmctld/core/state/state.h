@@ -174,6 +174,7 @@ struct core {
 	struct accounts *accounts;      /* of the accounting database; assoc/assoc.h; NULL: never seen */
 	struct accounts_rows *accounts_rows;    /* while loading */
 	int64_t used_base;              /* limits count running time from here */
+	uint16_t dampening;             /* FairShareDampeningFactor as scontrol has set it; 0: as configured */
 	int64_t share_at, share_last;   /* next look at what was used, and the last */
 	int64_t used_up_at;             /* next look at minutes that accounts have left */
 	struct core_row *gone;          /* rows to delete at the end of this event */

@@ -508,7 +508,7 @@ void rpc_step_layout(struct core *c, const struct core_event *ev, struct effects
 	if (!s)
 		effect_reply_rc(out, ev, !j ? E_INVALID_JOB_ID : job_is_pending(j) ? E_JOB_PENDING :
 				job_is_finished(j) ? E_ALREADY_DONE : E_INVALID_JOB_ID);
-	else if (!ev->caller.root_or_slurm && !ev->caller.operator_ && ev->caller.uid != j->uid)
+	else if (!job_may_act(c, ev, j))
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 	else if (may_meet(c, ev, s, &why) != E_OK)
 		effect_reply_rc(out, ev, E_PROTOCOL_VERSION_ERROR);

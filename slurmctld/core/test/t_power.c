@@ -201,6 +201,20 @@ static void excluding(void)
 	world_end(&w);
 }
 
+static void excluded_after_reconfigure(const char *keys, const char *want)
+{
+	struct suspend_exc_update_msg m = { .update_str = "c2", .mode = 0 };
+	struct core_event ev = { .kind = EV_RECONFIG };
+	struct world w;
+
+	begin(&w, keys);
+	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_NODES, &m);
+	ev.conf = w.conf;
+	step(&w, &ev);
+	ok(streq(w.c->power.exc_nodes, want), "a reconfigure leaves %s excluded", want);
+	world_end(&w);
+}
+
 static void rates(void)
 {
 	struct world w;
@@ -226,6 +240,8 @@ int main(void)
 	failing();
 	asked();
 	excluding();
+	excluded_after_reconfigure("SuspendExcNodes=c1\n", "c1");
+	excluded_after_reconfigure("SuspendExcNodes=c1\nReconfigFlags=KeepPowerSaveSettings\n", "c2");
 	idle_asleep();
 	rates();
 	return tap_done();

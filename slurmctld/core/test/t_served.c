@@ -204,6 +204,9 @@ static void usage(void)
 	double one = ann->fs_factor, three;
 
 	ok(ann->sum.raw > 3000 && one > 0 && one < .5, "ann used all there was: %g", one);
+	W.c->dampening = 3;
+	tick(&W, 300);
+	ok(ann->fs_factor > one * 1.5, "scontrol fsdampeningfactor counts: %g", ann->fs_factor);
 	world_end(&W);
 	three = used_up(YEARLY "FairShareDampeningFactor=3")->fs_factor;
 	ok(three * three * three > one * .99 && three * three * three < one * 1.01,
