@@ -81,6 +81,8 @@ for i in range(SETS):
         add(f"het{i}", "-p normal --mem=20 : -p normal --mem=20", DONE, user=user)
     if user == "alice":
         add(f"fast{i}", "-p normal --mem=20 --qos=fast", DONE, user=user)
+if VER >= (24, 11):
+    held.append(add("either", "-p normal -H --mem=20 --qos=normal,fast", DONE, user="alice"))
 count = len(run("squeue -h -r", c=c).out.splitlines())
 ok(count >= 200, "a queue", count)
 ok(wait_for(lambda: len(run("squeue -h -t R", c=c).out.splitlines()) >= 12, 60, 1), "some of it runs",

@@ -442,6 +442,8 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 
 	wire_init(&job_record_desc, m);
 	job_to_record(j, m, mem);
+	if (job_is_pending(j) && job_str(j, JS_QOS_LIST))
+		m->details.qos_req = job_str(j, JS_QOS_LIST);
 	m->db_index = j->run->db_index ? j->run->db_index : j->sluid;
 	if (wire_version_in(x->release, NUMBERS_JOBS) && m->db_index > UINT32_MAX)
 		m->db_index = 0;

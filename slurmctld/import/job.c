@@ -488,8 +488,12 @@ static void delays_drop(struct job *j, enum job_string which)
 static void qos_name(const struct core *c, struct job *j)
 {
 	const struct qos *q = j->qos_id ? qos_find(c, j->qos_id) : NULL;
+	const char *asked = job_str(j, JS_QOS);
+	bool several = asked && strchr(asked, ',');
 
-	if (q && !job_str(j, JS_QOS))
+	if (q && several)
+		job_str_set(j, JS_QOS_LIST, asked);
+	if (q && (several || !asked))
 		job_str_set(j, JS_QOS, q->rec->name);
 }
 

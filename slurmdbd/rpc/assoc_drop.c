@@ -5,14 +5,17 @@
  * when the association comes back.  Those of today that no job has used go for good. */
 #include "slurmdbd/rpc/assoc.h"
 
+#include "slurmdbd/rpc/limits.h"
 #include "slurmdbd/rpc/owned.h"
 #include "wire/proto/assoc.h"
+#include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_rec.h"
 
 struct victim {
 	const char *cluster, *acct, *user, *partition, *parent;
 	uint32_t id;
 	const char *lineage;
+	bool is_def;
 };
 
 struct victims {
@@ -33,21 +36,23 @@ static const char *victim_text(const struct victim *v, struct arena *mem)
 	return arena_printf(mem, "C = %-10s A = %s", v->cluster, v->acct);
 }
 
-/* What is asked for, with everything below it. */
+/* What is asked for, with everything below it; where a partition is named, or none, that alone. */
 static enum err victims_find(struct request *r, void (*cond)(struct query *q, void *arg), void *arg,
 			     struct victims *out)
 {
+	const struct slurmdb_assoc_cond *c = r->type == DBD_REMOVE_ASSOCS ? r->body : NULL;
 	struct query q;
 
-	query_begin(&q, r->db,
-		    "WITH top AS (SELECT a.cluster AS c, a.lineage AS l, a.partition AS p FROM"
-		    " assoc a WHERE a.deleted=0");
+	query_begin(&q, r->db, "WITH top AS (SELECT a.cluster AS c, a.lineage AS l, a.user<>'' AND ");
+	query_int(&q, "", c && c->partition_list_count);
+	query_add(&q, " AS alone FROM assoc a WHERE a.deleted=0");
 	cond(&q, arg);
 	query_add(
 	    &q,
 	    ") SELECT DISTINCT a.cluster, a.acct, a.user, a.partition, a.parent_acct, a.id,"
-	    " a.lineage FROM top JOIN assoc a ON a.cluster=top.c AND a.lineage >= top.l AND"
-	    " a.lineage < top.l || char(1114111) WHERE a.deleted=0 ORDER BY a.cluster, a.lineage");
+	    " a.lineage, a.is_def FROM top JOIN assoc a ON a.cluster=top.c AND a.lineage >= top.l AND"
+	    " a.lineage < top.l || char(1114111) WHERE a.deleted=0 AND (a.lineage=top.l OR NOT top.alone)"
+	    " ORDER BY a.cluster, a.lineage");
 	while (query_next(&q)) {
 		struct victim *v;
 
@@ -66,6 +71,7 @@ static enum err victims_find(struct request *r, void (*cond)(struct query *q, vo
 		v->parent = arena_strdup(r->mem, query_text(&q, 4));
 		v->id = (uint32_t)query_col(&q, 5);
 		v->lineage = arena_strdup(r->mem, query_text(&q, 6));
+		v->is_def = query_col(&q, 7) == 1;
 	}
 	return query_end(&q);
 }
@@ -120,7 +126,7 @@ static const struct owned **victims_by_user(struct request *r, const struct vict
 	return first;
 }
 
-/* A user keeps his default account as long as he has others. */
+/* A user keeps an association with his default account as long as he has others. */
 static bool default_removed(struct request *r, const struct victims *f)
 {
 	const struct owned **first = victims_by_user(r, f);
@@ -134,8 +140,8 @@ static bool default_removed(struct request *r, const struct victims *f)
 		if (!v->user[0])
 			continue;
 		query_begin(&q, r->db,
-			    "SELECT count(*) FROM assoc a JOIN assoc o ON o.cluster=a.cluster"
-			    " AND o.user=a.user AND o.acct<>a.acct AND o.deleted=0 WHERE"
+			    "SELECT count(*) AND NOT sum(o.acct=a.acct) FROM assoc a JOIN assoc o ON"
+			    " o.cluster=a.cluster AND o.user=a.user AND o.deleted=0 WHERE"
 			    " a.is_def=1 AND a.cluster=");
 		query_str(&q, "", v->cluster);
 		query_int(&q, " AND a.id=", v->id);
@@ -156,6 +162,26 @@ static bool default_removed(struct request *r, const struct victims *f)
 					    v->partition));
 	}
 	return any;
+}
+
+/* What is left of a user's default account is his default, too. */
+static void default_pass(struct request *r, const struct victim *v)
+{
+	struct slurmdb_assoc_rec rec;
+	struct query q;
+
+	query_begin(&q, r->db, "UPDATE assoc SET is_def=1 WHERE deleted=0 AND is_def=0 AND cluster=");
+	query_str(&q, "", v->cluster);
+	query_str(&q, " AND acct=", v->acct);
+	query_str(&q, " AND user=", v->user);
+	query_add(&q, " RETURNING cluster, id, acct, user, is_def");
+	while (query_next(&q)) {
+		wire_init(&slurmdb_assoc_rec_desc, &rec);
+		limits_unset(assoc_limits, &rec);
+		query_load(&q, &slurmdb_assoc_rec_desc, &rec, r->mem);
+		change_add(r->changes, CHANGE_MODIFY_ASSOC, &rec);
+	}
+	query_end(&q);
 }
 
 static enum err victim_remove(struct request *r, const struct victim *v)
@@ -252,6 +278,9 @@ enum err assoc_drop(struct request *r, void (*cond)(struct query *q, void *arg),
 			txn_note(r, DBD_REMOVE_ASSOCS, f.v[i].cluster,
 				 arena_printf(r->mem, "id_assoc=%u", f.v[i].id), NULL);
 	}
+	for (uint32_t i = 0; i < f.count && !e; i++)
+		if (f.v[i].is_def && f.v[i].user[0])
+			default_pass(r, &f.v[i]);
 	if (!e)
 		victims_forget(r, &f);
 	victims_tell(r, &f);
@@ -261,6 +290,7 @@ enum err assoc_drop(struct request *r, void (*cond)(struct query *q, void *arg),
 struct removal {
 	struct request *r;
 	const struct slurmdb_assoc_cond *c;
+	struct assoc_list with_qos;     /* those that have a QOS of the condition's, also by inheritance */
 };
 
 static void removal_cond(struct query *q, void *arg)
@@ -269,14 +299,23 @@ static void removal_cond(struct query *q, void *arg)
 
 	query_in(q, "a.cluster", LIST_OF(m->c, cluster));
 	assoc_cond_add(q, m->r, m->c);
+	if (!m->c->qos_list_count)
+		return;
+	query_add(q, " AND a.id || ' ' || a.cluster IN (''");
+	for (uint32_t i = 0; i < m->with_qos.count; i++)
+		query_str(q, ",", arena_printf(m->r->mem, "%u %s", m->with_qos.v[i].id,
+					       m->with_qos.v[i].cluster));
+	query_add(q, ")");
 }
 
 enum err assoc_remove(struct request *r)
 {
-	struct removal m = { r, r->body };
+	struct removal m = { r, r->body, { 0 } };
 	uint32_t rc = 0;
-	enum err e;
+	enum err e = m.c->qos_list_count ? assoc_load(r, m.c, &m.with_qos) : E_OK;
 
+	if (e)
+		return e;
 	answer_begin(r, DBD_GOT_LIST);
 	e = assoc_drop(r, removal_cond, &m, true, &rc);
 	/* an empty list that says so: "Nothing deleted" */
