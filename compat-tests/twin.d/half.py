@@ -17,7 +17,7 @@ import sldbd
 
 OLD_MAX = 80            # jobs of earlier rounds that slurmctld may know
 UNKNOWN = "799999"      # the id of a job that never was
-NO_COMMAND = re.compile(r"(end|in|restart|set) ")
+NO_COMMAND = re.compile(r"(end|in|restart|set|edit) ")
 
 
 class Said(NamedTuple):
@@ -175,8 +175,8 @@ class Half(slcluster.Cluster):
         if what == "in":
             job, command = rest.split(": ", 1)
             return self.tell(self.put(job), self.put(command), answer=True)
-        if what == "set":
-            return self.configure(rest)
+        if what in ("set", "edit"):
+            return self.configure(rest, what == "edit")
         return self.restart(rest)
 
     def tell(self, job_id: str, text: str, answer: bool = False) -> Said:
@@ -204,13 +204,16 @@ class Half(slcluster.Cluster):
                 got.append(f.read())
         return Said(int(got[0]), *got[1:])
 
-    def configure(self, words: str) -> Said:
-        """Change a line of slurm.conf (a key, or options of a partition or node) and reconfigure."""
+    def configure(self, words: str, restart: bool) -> Said:
+        """Change a line of slurm.conf (a key, or options of a partition or node); slurmctld restarts first, or is
+        only reconfigured."""
         first, *options = words.split()
         key, value = first.split("=", 1)
         for lines in ("part_lines", "node_lines"):
             self.meta[lines] = with_options(self.meta[lines], first, options)
         self.write_conf(**({} if key in ("PartitionName", "NodeName") else {key: value}))
+        if restart:
+            self.restart("slurmctld")
         said = self.run(self.release, ["scontrol", "reconfigure"], timeout=30)
         return Said(said.returncode, said.stdout, said.stderr)
 

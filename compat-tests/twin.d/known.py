@@ -194,7 +194,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "-p learn", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", "", r"\S+",
           "stock shows what comes with GPUs by default only when it has looked for nodes", "PENDING|CANCELLED"),
     Known(ANY, "-p learn", r"^job \S+ MinMemoryNode$", "0", "", "the same", "PENDING|CANCELLED"),
-    Known(ANY, "requeue", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that had ended shows what it had until it runs again",
+    Known(ANY, "requeue|State=DOWN", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that had ended shows what it had until it runs again",
           "PENDING|SPECIAL_EXIT|CANCELLED"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "00:59:00", "01:00:00", "stock's backfill takes a minute from such a job, "
           "its other scheduler does not"),

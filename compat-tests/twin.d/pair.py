@@ -17,11 +17,11 @@ from known import Differences
 T = TypeVar("T")
 MOST, QUIET = 16.0, 3.0                 # seconds to look: at most, and without a change
 SOON, SURE = .35, 2.5                   # at least, until both have begun to act, and until backfill has
-LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^restart ")
+LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart ")
 STEADY = 1.2                            # a difference that is younger is none yet
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
-CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete)|^set |^restart ")
+CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete)|^set |^edit |^restart ")
 
 
 def either(a: sight.Seen, b: sight.Seen) -> Differences:
@@ -94,7 +94,7 @@ class Pair:
 
     def told(self) -> list[str]:
         """All that the clusters were told; for the table every submission is one of sbatch."""
-        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell) ", " sbatch ", line) for line in self.typed]
+        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell) ", " sbatch ", re.sub("^edit ", "set ", line)) for line in self.typed]
 
     def unknown(self, found: Differences) -> Differences:
         """Without what was told already and what the table explains."""

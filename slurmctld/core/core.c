@@ -179,6 +179,20 @@ static void job_settle(struct core *c, struct job *j)
 	timer_set(c, j);
 }
 
+/* A node with jobs whose line has got State=DOWN loses them; with State=FUTURE it stays for them. */
+static void node_line_settle(struct core *c, struct node *n, struct effects *out)
+{
+	uint32_t base = n->state & NODE_STATE_BASE;
+
+	if (!n->run_jobs || base != (n->conf->state & NODE_STATE_BASE) || n->state & NODE_STATE_REBOOT_ISSUED)
+		return;
+	if (base == NODE_STATE_DOWN)
+		node_kill_jobs(c, n, out);
+	else if (base == NODE_STATE_FUTURE)
+		node_move(c, n, NODE_STATE_IDLE | (n->state & ~NODE_STATE_BASE));
+	node_settle(c, n);
+}
+
 void core_start(struct core *c, int64_t now, struct effects *out)
 {
 	struct bitset *all;
@@ -217,13 +231,20 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		} else if ((job_is_running(j) || job_base(j) == JOB_SUSPENDED)) {
 			/* Its nodes are not configured as they were. */
 			effect_log(out, 2, "JobId=%u lost its nodes: configuration changed", j->id);
-			job_end(c, j, JOB_NODE_FAIL, out);
+			if (j->batch && het_may_requeue(c, j)) {
+				het_requeue(c, j, 0, job_requeue_delay(c), out);
+			} else {
+				job_reason(c, j, FAIL_DOWN_NODE, NULL);
+				job_end(c, j, JOB_NODE_FAIL, out);
+			}
 		} else if (job_is_completing(j)) {
 			job_move(c, j, j->state & ~JOB_COMPLETING);
 		}
 		if (j->alloc)
 			prep_restart(c, j, out);
 	}
+	for (uint32_t i = 0; i < c->node_count; i++)
+		node_line_settle(c, c->node[i], out);
 	depend_start(c, out);
 	all = effects_bitset(out, c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++)

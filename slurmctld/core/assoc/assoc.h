@@ -181,6 +181,8 @@ bool assoc_is_known(const struct core *c, uint32_t uid, const char *acct, const 
 bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, const char *labels);
 /* Are there these QOS ("high,normal"; NULL: the usual one), or does the site not care? */
 bool assoc_knows_qos(const struct core *c, const char *names);
+/* Has the user this wckey, or does the site not care? */
+bool assoc_wckey_open(const struct core *c, uint32_t uid, const char *key);
 
 /* AllowAccounts, AllowQos and their opposites: WAIT_ACCOUNT, WAIT_QOS or 0. */
 uint32_t assoc_part_refuses(const struct core *c, const struct job *j, const struct part *p);

@@ -181,6 +181,17 @@ bool assoc_lifts(const struct core *c, const struct job *j, uint32_t flag)
 	return q && q->rec->flags & flag;
 }
 
+bool assoc_wckey_open(const struct core *c, uint32_t uid, const char *key)
+{
+	if (!c->accounts || !c->conf->trackwckey || !enforces(c, ENFORCE_WCKEYS))
+		return true;
+	for (uint32_t i = 0; key && i < c->accounts->wckey_count; i++)
+		if (c->accounts->wckey[i]->uid == uid &&
+		    !strcasecmp(c->accounts->wckey[i]->name, key + (*key == '*')))
+			return true;
+	return false;
+}
+
 static enum err enter_wckey(const struct core *c, struct job *j)
 {
 	const char *key = job_str(j, JS_WCKEY);
@@ -196,13 +207,7 @@ static enum err enter_wckey(const struct core *c, struct job *j)
 		job_str_set(j, JS_WCKEY, text);
 		return E_OK;
 	}
-	if (!enforces(c, ENFORCE_WCKEYS))
-		return E_OK;
-	for (uint32_t i = 0; key && i < c->accounts->wckey_count; i++)
-		if (c->accounts->wckey[i]->uid == j->uid &&
-		    streq(c->accounts->wckey[i]->name, key + (*key == '*')))
-			return E_OK;
-	return E_INVALID_WCKEY;
+	return assoc_wckey_open(c, j->uid, key) ? E_OK : E_INVALID_WCKEY;
 }
 
 static const char *reason_name(uint32_t reason)

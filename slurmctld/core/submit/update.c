@@ -437,6 +437,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		return k.d->array_inx && j->id == j->array_job_id ? E_OK : E_JOB_FINISHED;
 	if (k.d->admin_comment && !ev->caller.super)
 		return E_ACCESS_DENIED;
+	if (k.d->wckey && job_is_pending(j) && !assoc_wckey_open(c, j->uid, k.d->wckey))
+		return E_INVALID_WCKEY;
 	rc = change_label(c, j, &k);
 	if (rc == E_OK)
 		rc = change_absent(j, &k);

@@ -223,11 +223,31 @@ static void test_gone(void)
 	world_end(&w);
 }
 
+/* slurmctld starts with other cores in the lines of a job's nodes. */
+static void test_other_cores(void)
+{
+	struct world w;
+	uint32_t id;
+
+	begin_wide(&w, "");
+	id = wide_job(&w);
+	conf_unref(w.conf);
+	ok(conf_parse("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\n"
+		      "NodeName=n[1-200] CPUs=8 RealMemory=4000\n"
+		      "PartitionName=p Nodes=ALL Default=YES\n", NULL, NULL, &w.conf, NULL) == E_OK,
+	   "slurm.conf has more cores");
+	world_restart(&w);
+	ok(job_is_pending(job_find(w.c, id)) && job_find(w.c, id)->run->restart_cnt == 1,
+	   "the job that ran there waits again");
+	world_end(&w);
+}
+
 int main(void)
 {
 	test_one_row();
 	test_progress();
 	test_task();
 	test_gone();
+	test_other_cores();
 	return tap_done();
 }
