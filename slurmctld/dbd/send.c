@@ -14,7 +14,7 @@
 
 #define REFUSED_MAX 5
 
-/* A record in the service's own words; false: it cannot be read (a damaged row). */
+/* A record in the service's own words; false: it has none for it, or the row is damaged. */
 static bool record_pack(struct dbd *d, struct dbd_conn *k, const struct outbox_record *r,
 			bool alone, struct wire_out *o)
 {
@@ -26,6 +26,11 @@ static bool record_pack(struct dbd *d, struct dbd_conn *k, const struct outbox_r
 
 	good = r->len > 2 && wire_version_find((uint16_t)(r->bytes[0] << 8 | r->bytes[1]), &v) &&
 		!wire_dbd_parse(r->bytes + 2, r->len - 2, v, &mem, &t, &body);
+	if (good && t->number == DBD_NODE_STATE && wire_version_in(k->version, UNTIL(23_11)) &&
+	    ((struct dbd_node_state *)body)->new_state == DBD_NODE_UPDATE) {
+		arena_fini(&mem);
+		return false;
+	}
 	if (good) {
 		dbd_adapt(&d->names, t->number, body, k->version, &mem);
 		good = wire_dbd_build(o, t->number, body, k->version, alone);

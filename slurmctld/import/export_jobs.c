@@ -413,13 +413,6 @@ static void holdings_fill(struct export *x, const struct job *j, struct job_reco
 }
 
 /* "billing=4" of what it has */
-static double billing_of(const struct job *j)
-{
-	const char *text = job_str(j, JS_TRES_ALLOC), *at = text ? strstr(text, "billing=") : NULL;
-
-	return at ? strtod(at + 8, NULL) : (double)NO_VAL;
-}
-
 /* "1=2,2=200,4=2,5=2"; NULL, and stock counts itself: some have a number of the accounting service,
  * which is not known here. */
 static const char *tres_text(const struct core *c, const struct job *j, enum job_string which,
@@ -447,7 +440,7 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 	m->db_index = j->run->db_index ? j->run->db_index : j->sluid;
 	if (wire_version_in(x->release, NUMBERS_JOBS) && m->db_index > UINT32_MAX)
 		m->db_index = 0;
-	m->billable_tres = billing_of(j);
+	m->billable_tres = job_billing(j);
 	m->tres_alloc_str = tres_text(x->core, j, JS_TRES_ALLOC, mem);
 	m->tres_req_str = tres_text(x->core, j, JS_TRES_REQ, mem);
 	m->limit_set.tres = arena_zalloc(mem, TRES_COUNT * sizeof *m->limit_set.tres);

@@ -7,6 +7,7 @@
 #include "conf/names.h"
 #include "slurmctld/core/sched/explain.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/sched/sched.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/remark.h"
@@ -293,12 +294,35 @@ static uint16_t shown_cpus_per_task(const struct core *c, const struct job *j)
 	return job_cpus_per_task(c, j);
 }
 
+/* A job that waits in several partitions has a priority in each. */
+static void fill_priorities(const struct core *c, const struct job *j, struct job_info_members *m,
+			    struct arena *mem)
+{
+	const char *list = job_str(j, JS_PARTITION);
+	struct part *part[JOB_PARTS_MAX];
+	struct job there;
+
+	if (!job_is_pending(j) || !j->priority || !list || !strchr(list, ','))
+		return;
+	there = *j;
+	m->priority_array_count = job_parts(c, j, part, JOB_PARTS_MAX);
+	m->priority_array = arena_alloc(mem, (m->priority_array_count + 1) * sizeof *m->priority_array);
+	for (uint32_t i = 0; i < m->priority_array_count; i++) {
+		there.part = part[i];
+		m->priority_array[i] = sched_priority_there(c, &there);
+		m->priority_array_names = i ? arena_printf(mem, "%s,%s", m->priority_array_names, part[i]->name) :
+					      part[i]->name;
+	}
+	m->priority_array_parts = m->priority_array_names;
+}
+
 static void fill_strings(const struct core *c, const struct job *j, struct job_info_members *m,
 			 struct arena *mem)
 {
 	char buf[40];
 
 	job_texts_tell(j, m, NULL);
+	fill_priorities(c, j, m, mem);
 	m->cpus_per_tres = arena_strdup(mem, shown_per_gpu(c, j, false, buf));
 	m->mem_per_tres = arena_strdup(mem, shown_per_gpu(c, j, true, buf));
 	if (job_is_pending(j) && job_str(j, JS_QOS_LIST))
@@ -396,7 +420,8 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	m->alloc_sid = j->alloc_sid;
 	m->nice = j->nice;
 	m->priority = j->priority;
-	m->billable_tres = j->run->total_cpus ? (double)j->run->total_cpus : (double)NO_VAL;
+	m->assoc_id = j->assoc_id;
+	m->billable_tres = job_billing(j);
 	m->cluster = c->conf->clustername;
 	m->site_factor = j->rare->site_factor;
 	m->exit_code = j->run->exit_code;

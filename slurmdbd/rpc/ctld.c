@@ -18,8 +18,6 @@
 #define RC_TRES_CHANGE 10004
 #define RC_NODES_CHANGE 10005
 
-enum { NODE_NOW_DOWN = 1, NODE_NOW_UP, NODE_UPDATE };
-
 /* ---- registration ------------------------------------------------------ */
 
 /* One connection a cluster is its controller's: the one that came last. */
@@ -272,12 +270,12 @@ enum err node_state(struct request *r)
 
 	if (!cl)
 		return E_FAIL;
-	if (m->new_state == NODE_UPDATE)
+	if (m->new_state == DBD_NODE_UPDATE)
 		return node_update(r, cl, m);
 	roll_again(r, cl, m->event_time);
-	if (m->new_state == NODE_NOW_UP || !m->tres_str)
+	if (m->new_state == DBD_NODE_UP || !m->tres_str)
 		return node_up(r, cl, m);
-	if (m->new_state == NODE_NOW_DOWN)
+	if (m->new_state == DBD_NODE_DOWN)
 		return node_down(r, cl, m, m->reason ? m->reason : "");
 	r->comment = "DBD_NODE_STATE message has invalid new_state";
 	return E_FAIL;

@@ -11,4 +11,7 @@
 #include "wire/proto/dbd.def"
 #include "wire/rows_undef.h"
 
+/* dbd_node_state.new_state; services before 23.11 know no update. */
+enum { DBD_NODE_DOWN = 1, DBD_NODE_UP, DBD_NODE_UPDATE };
+
 #endif

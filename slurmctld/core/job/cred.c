@@ -117,8 +117,7 @@ static uint64_t *node_counts(struct effects *out, const struct job_alloc *a, uin
 	return v;
 }
 
-/* Devices of one node as a bitmap over all of their name; NULL: only counted. */
-static struct bitset *dev_bits(struct core *c, struct effects *out, uint32_t node, uint32_t t,
+struct bitset *job_device_bits(struct core *c, struct effects *out, uint32_t node, uint32_t t,
 			       const uint64_t *devs)
 {
 	uint32_t bits = devs && devs[t] ? c->node[node]->gres[t].bits : 0;
@@ -156,7 +155,7 @@ static bool job_bits_fill(struct core *c, struct effects *out, const struct job_
 	for (uint32_t i = 0; i < a->node_count; i++) {
 		const struct job_share *s = &a->share[i];
 
-		(*bits)[i] = dev_bits(c, out, s->node, t, s->devs);
+		(*bits)[i] = job_device_bits(c, out, s->node, t, s->devs);
 		any |= (*bits)[i] != NULL;
 		if (counts && s->gres)
 			part_counts(c, out, s, NULL, 0, t, (*bits)[i], &counts[i]);
@@ -223,7 +222,7 @@ static void step_gres(struct core *c, struct effects *out, const struct job *j,
 			v[k] = s->gres[i][t];
 			total += v[k];
 			bitset_set(in_use, k);
-			bits[k] = dev_bits(c, out, s->node[i], t, s->devs ? s->devs[i] : NULL);
+			bits[k] = job_device_bits(c, out, s->node[i], t, s->devs ? s->devs[i] : NULL);
 			part_counts(c, out, &a->share[k], s, i, t, bits[k], &parts[k]);
 		}
 		if (!total)

@@ -315,9 +315,11 @@ static const char *hex_mask(struct arena *mem, const struct bitset *b, uint32_t 
 	return s;
 }
 
-static void gres_layout(const struct core *c, const struct job_share *s, struct node_layout *l,
-			struct arena *mem)
+static void gres_layout(struct core *c, const struct job_share *s, struct node_layout *l,
+			struct effects *out)
 {
+	struct arena *mem = &out->mem;
+
 	if (!s->gres)
 		return;
 	l->gres = arena_zalloc(mem, c->gres_type_count * sizeof(*l->gres) + 1);
@@ -332,6 +334,8 @@ static void gres_layout(const struct core *c, const struct job_share *s, struct 
 		if (c->gres_type[t][n] == ':')
 			g->type = arena_strdup(mem, c->gres_type[t] + n + 1);
 		g->count = s->gres[t];
+		g->index = job_device_bits(c, out, s->node, t, s->devs);
+		g->pack_index = g->index != NULL;
 		l->gres_count++;
 	}
 }
@@ -369,6 +373,6 @@ void rpc_resource_layout(struct core *c, const struct core_event *ev, struct eff
 		l->cores_per_socket = n->cores_per_socket;
 		l->channel = NO_VAL;            /* no switch plugin */
 		l->core_bitmap = hex_mask(&out->mem, j->alloc->cores, s->core_off, s->cores);
-		gres_layout(c, s, l, &out->mem);
+		gres_layout(c, s, l, out);
 	}
 }

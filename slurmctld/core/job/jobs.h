@@ -92,6 +92,9 @@ const char *job_tasks_per_node(const struct core *c, struct effects *out, const 
 void cred_fill_job(struct core *c, struct effects *out, const struct job *j, struct cred *cr);
 void cred_fill_step(struct core *c, struct effects *out, const struct job *j,
 		    const struct step *s, struct cred *cr);
+/* Devices of one node as a bitmap over all of their name; NULL: only counted. */
+struct bitset *job_device_bits(struct core *c, struct effects *out, uint32_t node, uint32_t t,
+			       const uint64_t *devs);
 /* CPUs per node in run-length form, in the effects' arena; number of runs. */
 uint32_t cpu_groups(struct effects *out, const struct job *j, uint16_t **value,
 		    uint32_t **reps);

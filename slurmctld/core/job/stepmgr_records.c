@@ -62,7 +62,7 @@ static void job_fill(struct core *c, struct effects *out, const struct job *j,
 {
 	job_to_record(j, m, &out->mem);
 	m->tres_fmt_req_str = m->tres_fmt_alloc_str;
-	m->billable_tres = j->alloc->total_cpus;
+	m->billable_tres = job_billing(j);
 	m->job_state = job_base(j);
 	m->prolog_launch_time = c->now;
 	m->total_cpus = m->cpu_cnt = j->alloc->total_cpus;

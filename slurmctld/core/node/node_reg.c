@@ -8,6 +8,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
@@ -93,15 +94,17 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 	bool changed = false;
 	int64_t boot = m->up_time <= c->now ? c->now - m->up_time : n->boot_time;
 
-	note_str(&n->version_text, m->version, &changed);
-	note_str(&n->arch, m->arch, &changed);
-	note_str(&n->os, m->os, &changed);
 	if (m->extra)
 		note_str(&n->extra, m->extra, &changed);
 	if (m->instance_id)
 		note_str(&n->instance_id, m->instance_id, &changed);
 	if (m->instance_type)
 		note_str(&n->instance_type, m->instance_type, &changed);
+	if (changed)
+		record_instance(c, n);
+	note_str(&n->version_text, m->version, &changed);
+	note_str(&n->arch, m->arch, &changed);
+	note_str(&n->os, m->os, &changed);
 	if (m->cpu_spec_list)
 		note_str(&n->cpu_spec_list, m->cpu_spec_list, &changed);
 	changed |= !n->version_known || n->version != ev->caller.version;

@@ -6,6 +6,7 @@
 
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/node_names.h"
+#include "slurmctld/core/state/record.h"
 #include "wire/base/words.h"
 #include "wire/proto/node.h"
 
@@ -223,6 +224,8 @@ static void change_members(struct core *c, struct node *n, const struct update_n
 		node_set_str(&n->comment, m->comment);
 	if (m->extra)
 		node_set_str(&n->extra, m->extra);
+	if (m->instance_id || m->instance_type || m->extra)
+		record_instance(c, n);
 	node_dirty(c, n);
 }
 

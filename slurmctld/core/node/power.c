@@ -357,6 +357,8 @@ void power_is_down(struct core *c, struct node *n)
 		node_set_str(&n->addr, n->name);
 		node_set_str(&n->hostname, n->name);
 	}
+	node_set_str(&n->instance_id, NULL);
+	node_set_str(&n->instance_type, NULL);
 	n->last_busy = 0;
 	n->power_time = 0;
 	n->cpu_load = NO_VAL;

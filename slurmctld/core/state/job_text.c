@@ -185,6 +185,13 @@ static uint64_t mem_per_gres(struct core *c, const struct job *j, const uint64_t
 	return sum ? sum : mem;
 }
 
+double job_billing(const struct job *j)
+{
+	const char *text = job_str(j, JS_TRES_ALLOC), *at = text ? strstr(text, "billing=") : NULL;
+
+	return at ? (double)strtoull(at + 8, NULL, 10) : text ? 0 : (double)NO_VAL;
+}
+
 void job_note_tres(struct core *c, struct job *j)
 {
 	uint32_t types = c->gres_type_count;

@@ -24,7 +24,6 @@
 #define DB_SUBMIT 0x02u
 #define DB_SCHED 0x04u
 #define DB_BACKFILL 0x08u
-enum { NODE_IS_DOWN = 1, NODE_IS_UP = 2 };
 
 struct record {
 	uint64_t number;
@@ -183,7 +182,7 @@ static void start_sizes(struct core *c, const struct job *j, struct dbd_job_star
 	m->tres_req_str = tres_text(c, job_str(j, j->run->resize_time ? JS_TRES_ALLOC : JS_TRES_REQ));
 	m->tres_alloc_str = tres_text(c, job_str(j, JS_TRES_ALLOC));
 	m->resv_id = r ? r->id : 0;
-	m->resv_req = job_str(j, JS_RESERVATION);
+	m->resv_req = j->bitflags & JOB_MAGNETIC ? NULL : job_str(j, JS_RESERVATION);
 	m->segment_size = j->rare->segment_size;
 	m->licenses = job_str(j, JS_LICENSES);
 	m->constraints = job_str(j, JS_FEATURES);
@@ -541,17 +540,42 @@ void record_own_steps_over(struct core *c, struct job *j)
 
 /* ---- nodes ------------------------------------------------------------- */
 
+static const char *node_tres_text(struct core *c, const struct node *n)
+{
+	uint64_t *v = arena_alloc(&c->record_mem, c->tres_count * sizeof(*v));
+
+	tres_of_node(c, n, false, v);
+	v[TRES_NODE] = 1;
+	return tres_numbers(c, v, false, &c->record_mem);
+}
+
 static bool node_is_lost(const struct node *n)
 {
 	return (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN ||
-	       n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL);
+	       n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_POWERED_DOWN);
+}
+
+void record_instance(struct core *c, const struct node *n)
+{
+	struct dbd_node_state m;
+
+	if (!c->records || (!n->instance_id && !n->instance_type))
+		return;
+	wire_init(&dbd_node_state_desc, &m);
+	m.hostlist = n->name;
+	m.new_state = DBD_NODE_UPDATE;
+	m.extra = n->extra;
+	m.instance_id = n->instance_id;
+	m.instance_type = n->instance_type;
+	m.tres_str = node_tres_text(c, n);
+	record_put(c, DBD_NODE_STATE, &m);
+	arena_reset(&c->record_mem);
 }
 
 void record_node(struct core *c, const struct node *n)
 {
 	struct node *own = c->node[n->index];
 	struct dbd_node_state m;
-	uint64_t *v;
 	bool lost = node_is_lost(n);
 
 	if (!c->records || (n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE ||
@@ -563,16 +587,13 @@ void record_node(struct core *c, const struct node *n)
 		return;
 	wire_init(&dbd_node_state_desc, &m);
 	m.hostlist = n->name;
-	m.new_state = lost ? NODE_IS_DOWN : NODE_IS_UP;
+	m.new_state = lost ? DBD_NODE_DOWN : DBD_NODE_UP;
 	m.event_time = c->now;
 	if (lost) {
-		m.reason = n->reason;
+		m.reason = !n->reason && n->state & NODE_STATE_POWERED_DOWN ? "Powered down" : n->reason;
 		m.reason_uid = n->reason_uid;
 		m.state = n->state;
-		v = arena_alloc(&c->record_mem, c->tres_count * sizeof(*v));
-		tres_of_node(c, n, false, v);
-		v[TRES_NODE] = 1;
-		m.tres_str = tres_numbers(c, v, false, &c->record_mem);
+		m.tres_str = node_tres_text(c, n);
 	}
 	record_put(c, DBD_NODE_STATE, &m);
 	arena_reset(&c->record_mem);

@@ -42,6 +42,8 @@ void record_own_steps_over(struct core *c, struct job *j);
 
 /* The node can no longer be used, or can again, or has another size. */
 void record_node(struct core *c, const struct node *n);
+/* Which machine of a cloud it is, when that has been said. */
+void record_instance(struct core *c, const struct node *n);
 
 /* A reservation is new, was changed, or (gone) ends. */
 struct resv;

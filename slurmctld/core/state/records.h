@@ -126,6 +126,8 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 bool job_launch_failed(const struct core *c, struct job *j);
 /* Write JS_TRES_REQ after the job's size changed. */
 void job_note_tres(struct core *c, struct job *j);
+/* The billing of what it was given; NO_VAL: nothing yet. */
+double job_billing(const struct job *j);
 /* "NO", "YES", "USER": as the OverSubscribe of a job is shown. */
 const char *job_share_text(const struct job *j);
 /* A string of several lines or words as a vector in the effects' arena. */
