@@ -75,6 +75,8 @@ TWO = "it waits for two things: stock goes on telling the one that it found firs
 TABLE: tuple[Known, ...] = (
     Known("26.05", "topology/tree", r"^job \S+ Reason$", "Insufficient_resources_in_topology_unit", "Resources|Priority",
           "nodes are busy: 26.05 has these words for it when it came as far as to the switches"),
+    Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found)?", "(.*Invalid job id specified)?",
+          "a controller without any job says the first, one with a record of a refused submission the second"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",

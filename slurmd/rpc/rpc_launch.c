@@ -41,6 +41,21 @@ static enum err cred_check(struct req *q, struct cred_signed *c, uint16_t versio
 	return E_OK;
 }
 
+static bool is_asked(uint32_t value)
+{
+	return value && value != NO_VAL;
+}
+
+/* Options of srun that reach us and change nothing. */
+static void idle_options_tell(const struct req *q, const struct launch_tasks_request_msg *m)
+{
+	if (is_asked(m->cpu_freq_min) || is_asked(m->cpu_freq_max) || is_asked(m->cpu_freq_gov))
+		log_info("StepId=%u.%u: --cpu-freq has no effect here", q->job_id, q->step_id);
+	if (m->accel_bind_type)
+		log_info("StepId=%u.%u: --accel-bind has no effect here, --gpu-bind=closest has",
+			 q->job_id, q->step_id);
+}
+
 static enum err tasks_cred_check(struct req *q, struct launch_tasks_request_msg *m)
 {
 	const struct cred *c = &m->cred.cred;
@@ -73,6 +88,7 @@ void node_rpc_tasks_check(struct req *q)
 	q->het_comp = m->step_id.step_het_comp;
 	log_info("launch task StepId=%u.%u request from UID:%u GID:%u", q->job_id, q->step_id,
 		 q->who.uid, q->who.gid);
+	idle_options_tell(q, m);
 	if (!hostlist_has(m->complete_nodelist, q->site->name)) {
 		log_info("launch task: Invalid node list (%s not in %s)", q->site->name,
 			 m->complete_nodelist ? m->complete_nodelist : "(null)");
