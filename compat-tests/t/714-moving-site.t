@@ -8,7 +8,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
 from slmove import Site, WAIT  # noqa: E402
-from sltest import (NODES, OURS, REL, check, done, job, new_cluster, ok, run, same, skip,  # noqa: E402
+from sltest import (NODES, OURS, REL, VER, check, done, job, new_cluster, ok, run, same, skip,  # noqa: E402
                     wait_end, wait_for)
 import sldbd  # noqa: E402
 

@@ -12,7 +12,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
 from sltest import REL, STOCK, TOP, like, main, same  # noqa: E402
 
 # own
-# takes 150
+# takes 350
 # limit 900
 
 

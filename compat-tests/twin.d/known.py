@@ -77,6 +77,7 @@ TABLE: tuple[Known, ...] = (
           "nodes are busy: 26.05 has these words for it when it came as far as to the switches"),
     Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found)?", "(.*Invalid job id specified)?",
           "a controller without any job says the first, one with a record of a refused submission the second"),
+    Known(ANY, "State=DOWN", r"^job \S+ ExitCode$", "0:1", "0:0", "it was requeued: stock still hears how its script ended", "PENDING"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",

@@ -165,6 +165,17 @@ enum err cluster_get(struct request *r)
 	return query_end(&q) ? E_FAIL : e;
 }
 
+static uint32_t clusters_found(struct request *r, const struct slurmdb_cluster_cond *c,
+			       const char ***names)
+{
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT name FROM cluster WHERE deleted=0");
+	cluster_cond_add(&q, c);
+	query_add(&q, " ORDER BY name");
+	return query_names(&q, r->mem, names);
+}
+
 enum err cluster_modify(struct request *r)
 {
 	const struct dbd_modify_clusters *m = r->body;
@@ -175,7 +186,7 @@ enum err cluster_modify(struct request *r)
 		return federation_refuse(r);
 	if (!m->rec.classification)
 		return E_NO_CHANGE_IN_DATA;
-	n = clusters_asked(r, LIST_OF(&m->cond, cluster), &name);
+	n = clusters_found(r, &m->cond, &name);
 	answer_begin(r, DBD_GOT_LIST);
 	for (uint32_t i = 0; i < n; i++) {
 		struct query q;
@@ -202,8 +213,7 @@ enum err cluster_remove(struct request *r)
 {
 	const struct slurmdb_cluster_cond *c = r->body;
 	const char **name;
-	uint32_t n = c->cluster_list_count ? clusters_asked(r, LIST_OF(c, cluster), &name) : 0,
-		 rc = 0;
+	uint32_t n = c->cluster_list_count ? clusters_found(r, c, &name) : 0, rc = 0;
 	enum err e = E_OK;
 
 	answer_begin(r, DBD_GOT_LIST);

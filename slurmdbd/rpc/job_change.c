@@ -89,7 +89,8 @@ enum err job_modify(struct request *r)
 	struct slurmdb_job_rec rec = m->rec;
 	enum err e;
 
-	if ((rec.admin_comment || rec.system_comment) && !who_is_operator(r))
+	/* stock lets an owner rewrite what his job is billed for */
+	if ((rec.admin_comment || rec.system_comment || rec.tres_alloc_str) && !who_is_operator(r))
 		return E_ACCESS_DENIED;
 	if (rec.derived_ec == NO_VAL && !rec.derived_es && !rec.admin_comment &&
 	    !rec.system_comment && !rec.extra && !rec.tres_alloc_str && !rec.wckey)

@@ -16,6 +16,23 @@
 #define RES_ADD 0x20000000u             /* these flags and those it has; not these */
 #define RES_REMOVE 0x40000000u
 
+/* Is the request about parts of clusters, not about resources as a whole? */
+static bool about_parts(const struct slurmdb_res_cond *c)
+{
+	return c->cluster_list_count || c->allowed_list_count || c->percent_list_count;
+}
+
+static bool allowed_wanted(const struct slurmdb_res_cond *c, int64_t allowed)
+{
+	const char *const *list = c->percent_list_count ? c->percent_list : c->allowed_list;
+	uint32_t count = c->percent_list_count ? c->percent_list_count : c->allowed_list_count;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (list[i] && strtoll(list[i], NULL, 10) == allowed)
+			return true;
+	return !count;
+}
+
 /* Clusters' parts, and what is given away in all. */
 static void parts_load(struct request *r, struct slurmdb_res_rec *rec,
 		       const struct slurmdb_res_cond *c)
@@ -34,7 +51,7 @@ static void parts_load(struct request *r, struct slurmdb_res_rec *rec,
 		rec->allocated += (uint32_t)query_col(&q, 1);
 		for (uint32_t i = 0; c && i < c->cluster_list_count; i++)
 			wanted |= streq(c->cluster_list[i], query_text(&q, 0));
-		if (!wanted)
+		if (!wanted || (c && !allowed_wanted(c, query_col(&q, 1))))
 			continue;
 		if (n == cap) {
 			cap = cap ? cap * 2 : 4;
@@ -311,19 +328,19 @@ enum err res_modify(struct request *r)
 		bool made;
 
 		e = res_row_change(r, v, &m->rec);
-		if (!m->cond.cluster_list_count)
+		if (!about_parts(&m->cond))
 			answer_name(r, res_text(v, NULL, r->mem));
 		for (uint32_t k = 0; k < v->clus_res_list_count && !e; k++) {
 			const struct slurmdb_clus_res_rec *p = &v->clus_res_list[k];
 
-			if (m->cond.cluster_list_count && allowed != NO_VAL) {
+			if (about_parts(&m->cond) && allowed != NO_VAL) {
 				e = part_set(r, v, p->cluster, allowed, &made);
 				answer_name(r, res_text(v, p->cluster, r->mem));
 			}
-			if (!m->cond.cluster_list_count)
+			if (!about_parts(&m->cond))
 				answer_name(r, res_text(v, p->cluster, r->mem));
 			res_tell(r, CHANGE_MODIFY_RES, v, p->cluster,
-				 m->cond.cluster_list_count && allowed != NO_VAL ? allowed
+				 about_parts(&m->cond) && allowed != NO_VAL ? allowed
 										 : p->allowed);
 		}
 		txn_note(r, DBD_MODIFY_RES, NULL, arena_printf(r->mem, "id='%u'", v->id),
@@ -344,7 +361,7 @@ enum err res_remove(struct request *r)
 		struct slurmdb_res_rec *v = &f.v[i];
 		struct query q;
 
-		if (!c->cluster_list_count)
+		if (!about_parts(c))
 			answer_name(r, res_text(v, NULL, r->mem));
 		for (uint32_t k = 0; k < v->clus_res_list_count; k++) {
 			res_tell(r, CHANGE_REMOVE_RES, v, v->clus_res_list[k].cluster, 0);
@@ -353,8 +370,10 @@ enum err res_remove(struct request *r)
 		query_begin(&q, r->db, "DELETE FROM cluster_res WHERE res=");
 		query_int(&q, "", v->id);
 		query_in(&q, "cluster", LIST_OF(c, cluster));
+		query_in(&q, "allowed", LIST_OF(c, allowed));
+		query_in(&q, "allowed", LIST_OF(c, percent));
 		e = query_run(&q);
-		if (c->cluster_list_count || e)
+		if (about_parts(c) || e)
 			continue;
 		query_begin(&q, r->db, "UPDATE res SET deleted=1, mod_time=");
 		query_int(&q, "", r->now);

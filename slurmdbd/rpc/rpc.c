@@ -5,7 +5,6 @@
 #include "slurmdbd/rpc/rpc.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -99,29 +98,6 @@ static void answer_rc(struct request *r, uint32_t rc)
 	m.comment = r->comment;
 	m.ret_info = r->type;
 	answer_body(r, DBD_RC, &m);
-}
-
-void words_add(struct words *w, const char *fmt, ...)
-{
-	va_list ap, again;
-	size_t n;
-
-	va_start(ap, fmt);
-	va_copy(again, ap);
-	n = (size_t)vsnprintf(NULL, 0, fmt, ap);
-	va_end(ap);
-	if (w->len + n + 1 > w->cap) {
-		char *more;
-
-		w->cap = (w->len + n + 1) * 2;
-		more = arena_alloc(w->mem, w->cap);
-		if (w->len)
-			memcpy(more, w->text, w->len);
-		w->text = more;
-	}
-	vsnprintf(w->text + w->len, n + 1, fmt, again);
-	va_end(again);
-	w->len += n;
 }
 
 /* ---- who may ----------------------------------------------------------- */

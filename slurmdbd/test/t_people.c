@@ -205,6 +205,15 @@ static uint32_t bob_appoints(const char *acct)
 	return bob_asks(DBD_ADD_USERS, &l);
 }
 
+static uint32_t bob_rewrites_usage(void)
+{
+	struct dbd_modify_job m;
+
+	wire_init(&dbd_modify_job_desc, &m);
+	m.rec.tres_alloc_str = "5=0";
+	return bob_asks(DBD_MODIFY_JOB, &m);
+}
+
 /* sacctmgr looks before it asks for these; a program with libslurm need not. */
 static void coordinator(void)
 {
@@ -214,6 +223,7 @@ static void coordinator(void)
 	ok(bob_places("phys", "alice", "phys") == E_ACCESS_DENIED, "nor make a user again, without her limits");
 	ok(bob_appoints("astro") == E_OK, "he appoints a coordinator below his account");
 	ok(bob_appoints("bio") == E_ACCESS_DENIED, "and none elsewhere");
+	ok(bob_rewrites_usage() == E_ACCESS_DENIED, "he changes nothing that a job is billed for");
 }
 
 static bool step_count(void *arg)
