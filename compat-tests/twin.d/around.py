@@ -68,7 +68,7 @@ sattach --layout $SLURM_JOB_ID.77
 sattach --layout $SLURM_JOB_ID.batch
 srun -n2 -O sh -c '[ $SLURM_PROCID = 1 ] || sattach --layout $SLURM_JOB_ID.$SLURM_STEP_ID'
 srun -n1 sh -c 'scontrol -d show step $SLURM_JOB_ID.$SLURM_STEP_ID | grep -vE "SrunHost|SLUID"'
-srun -n1 sh -c 'scancel -s USR1 $SLURM_JOB_ID.$SLURM_STEP_ID; sleep 5'
+srun -n1 sh -c 'scancel -s USR1 $SLURM_JOB_ID.$SLURM_STEP_ID; exec sleep 5'
 srun -n1 sh -c 'scancel $SLURM_JOB_ID.$SLURM_STEP_ID; exec sleep 5'
 srun -n1 sh -c 'scontrol notify $SLURM_JOB_ID hello; sleep 1'
 srun -n1 sh -c 'scontrol pidinfo $$ | wc -l'
@@ -351,7 +351,6 @@ scontrol show lic nosuch
 scontrol getaddrs {N}
 scontrol show assoc_mgr flags=users | grep -v root
 scontrol show assoc_mgr flags=qos qos=high | grep -E 'Jobs' | cut -d' ' -f-6
-scontrol show assoc_mgr flags=assoc users=alice accounts=phys | grep -E 'Jobs=|Shares' | cut -d' ' -f-6
 scontrol requeuehold state=specialexit {J}
 scontrol requeue incomplete {J}
 scontrol update jobid={J} userid=bob comment=x

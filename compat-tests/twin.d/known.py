@@ -78,6 +78,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found)?", "(.*Invalid job id specified)?",
           "a controller without any job says the first, one with a record of a refused submission the second"),
     Known(ANY, "State=DOWN", r"^job \S+ ExitCode$", "0:1", "0:0", "it was requeued: stock still hears how its script ended", "PENDING"),
+    Known(ANY, "sacct .* -R ", "^command out$", ANY, r".*\|PENDING.*", "stock tells the accounts why a job waits only when it starts"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",
@@ -353,6 +354,8 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, "--gres=shard:5", "JobState", "PENDING", "", "no GPU has so many parts: stock takes the job, and lets it wait for ever"),
+    Apart(ANY, r"-t 0:30.* --signal=B:USR1@60", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",
           "where GPUs have cores stock takes one socket of a node for it, and waits"),
     Apart(ANY, r"(?=.*shard).*--exclusive", "JobState", "PENDING", "RUNNING", "stock wants all GPUs and all their parts, and waits for ever"),

@@ -50,6 +50,7 @@ static const char *part_tres(const struct core *c, const struct part *p, struct 
 #define NO_REASON_IS_ROOT ONLY(24_11)   /* reason_uid of a node without reason */
 
 #define UNTYPED_IS_NULL   UNTIL(26_05)  /* "gpu:(null):1(IDX:0)" */
+#define WHOLE_HAS_DASH    SINCE(26_05)  /* "shard:0(-/4,0/4)" */
 #define SHARING_HAS_IDX   SINCE(23_11)  /* GPUs of which parts may be given */
 
 /* Of devices whose place or type the node tells, numbers are shown. */
@@ -88,17 +89,21 @@ const char *fill_devices(struct arena *mem, uint64_t devs)
 	return copy;
 }
 
-/* "0/4,3/4": parts of each device. */
-static const char *part_list(const struct node *n, uint32_t g, struct arena *mem)
+/* "0/4,3/4": parts of each device; "-/4" of one that a job has whole. */
+static const char *part_list(const struct core *c, const struct node *n, uint32_t g,
+			     enum wire_version v, struct arena *mem)
 {
 	const char *text = "";
+	uint64_t whole = 0;
 
+	for (uint32_t k = 0; WHOLE_HAS_DASH >> v & 1 && k < c->gres_type_count; k++)
+		whole |= streq(c->gres_name[k], "gpu") ? n->gres[k].devs_used : 0;
 	for (uint32_t i = 0; i < n->devices->place_count; i++) {
 		const struct gres_place *p = &n->devices->place[i];
 
 		if (p->type == g)
-			text = arena_printf(mem, "%s%s%llu/%llu", text, *text ? "," : "",
-					    (unsigned long long)p->parts_used,
+			text = arena_printf(mem, "%s%s%s/%llu", text, *text ? "," : "", p->devs & whole ? "-" :
+					    arena_printf(mem, "%llu", (unsigned long long)p->parts_used),
 					    (unsigned long long)p->parts);
 	}
 	return text;
@@ -116,7 +121,7 @@ static const char *gres_used_one(const struct core *c, const struct node *n, uin
 		return arena_printf(mem, "%s:%llu", c->gres_type[g], used);
 	if (x->shared)
 		return arena_printf(mem, "%s%s:%llu(%s)", c->gres_type[g], null, used,
-				    part_list(n, g, mem));
+				    part_list(c, n, g, v, mem));
 	return arena_printf(mem, "%s%s:%llu(IDX:%s)", c->gres_type[g], null, used,
 			    x->devs_used & x->devs ?
 			    fill_devices(mem, x->devs_used & x->devs) : "N/A");

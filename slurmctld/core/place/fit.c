@@ -613,6 +613,10 @@ static void share_whole(const struct core *c, const struct requirements *r, cons
 		struct gres_need none = {0};
 		const struct gres_need *g = r->gres ? &r->gres[t] : &none;
 
+		/* parts that were asked for without a type are of the node's first */
+		if (r->gres && n->gres[t].shared && !gres_on_node(g, s->tasks, r->cfg_sockets) &&
+		    t == gres_type_on(c, n, t, 0))
+			g = &r->gres[gres_bare(c, t)];
 		s->gres[t] = whole_gres(c, r, n, t, gres_on_node(g, s->tasks, r->cfg_sockets));
 		if (r->blocked_gres && s->gres[t] > gres_left(n, t, v->used))
 			s->gres[t] = gres_left(n, t, v->used);

@@ -124,7 +124,7 @@ enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct s
 {
 	const struct job_share *s = &q->alloc->share[k];
 	uint32_t per = step_core_cpus(q, k), have = cores_alloc(q, k), tasks = out->tasks[i], want;
-	uint32_t got = 0, per_task;
+	uint32_t got = 0, per_task, least;
 	bool all = q->whole || q->external;
 	struct cores_near near;
 
@@ -138,13 +138,20 @@ enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct s
 	if (!want)
 		want = 1;
 	per_task = tasks ? (want + tasks - 1) / tasks : 1;
+	least = (tasks * (q->cpt ? q->cpt : 1) + per - 1) / per;
+	if (!all || !least || least > want)
+		least = want;
 	near_devices(q, out, i, k, &near);
 	for (int pass = 0; pass < 3 && got < want; pass++) {
 		q->near = pass == 0 ? near.all : pass == 1 ? near.any : NULL;
 		if (pass < 2 && !q->near)
 			continue;
-		if (pass == 2 && near.any && q->job->bitflags & GRES_ENFORCE_BIND)
+		/* a bound step keeps to near cores, unless the job has too few: it would wait for ever */
+		if (pass == 2 && near.any && q->job->bitflags & GRES_ENFORCE_BIND && !q->external &&
+		    bitset_count_and(near.any, q->alloc->cores) >= least) {
+			want = least;
 			break;
+		}
 		if ((q->msg->task_dist & 0xf0) == 0x20)
 			got += pick_block(q, s, want - got, all, out->cores);
 		else

@@ -248,6 +248,7 @@ static void retyped(bool restart)
 		"NodeName=g2 CPUs=4 RealMemory=4000 Gres=gpu:c:2,shard:8\n" TAIL;
 	const char *how = restart ? "restart" : "reconfigure";
 	struct core_event ev = { .kind = EV_RECONFIG };
+	struct job_desc_msg *alone;
 	struct record typed[4];
 	struct world w;
 	uint32_t a, b, parts;
@@ -275,6 +276,14 @@ static void retyped(bool restart)
 	   "other types after a %s: GPUs that are in use or reserved are not given again", how);
 	b = run(&w, "g2", "gres/shard:c:2");
 	ok(devs(&w, parts, "shard") == 0x1 && devs(&w, b, "shard") == 0x2, "nor are parts");
+	finish(&w, parts, "g2");
+	finish(&w, b, "g2");
+	alone = desc(&w, true);
+	alone->tres_per_node = "gres/shard:2";
+	alone->shared = JOB_SHARED_NONE;
+	b = submit(&w, alone);
+	sched(&w);
+	ok(devs(&w, b, "shard") == 0x1, "a job that has a node alone gets parts without naming their type");
 	finish(&w, a, "g1");
 	ok(devs(&w, run(&w, "g1", "gres/gpu:1"), "gpu") == 0x4, "the GPU is free when its job has ended");
 	world_end(&w);
