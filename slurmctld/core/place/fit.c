@@ -644,8 +644,9 @@ static void share_gres(struct core *c, const struct requirements *r, const struc
 		got = r->whole ? gres_asked_sum(c, t, s->gres) :
 			gres_give(c, r, of, k, want, v, cores, s, false);
 		left[k] -= got < left[k] ? got : left[k];
-		if (!s->split && gres_may_split(c, c->node[s->node], t))
-			s->split = arena_zalloc(mem, GRES_DEVICES_MAX * sizeof(*s->split));
+		for (uint32_t own = 0; !s->split && own < c->gres_type_count; own++)
+			if (gres_may_split(c, c->node[s->node], own) && gres_asked_by(c, own, t))
+				s->split = arena_zalloc(mem, GRES_DEVICES_MAX * sizeof(*s->split));
 	}
 }
 
