@@ -419,7 +419,7 @@ static void item_merge(struct arena *mem, struct gres_list *l, const struct conf
 	}
 }
 
-/* Parts have the type of the GPUs, where these have a single one. */
+/* Shards and mps of a node have the type of its GPUs, where these have a single one. */
 static void parts_typed(struct gres_list *l)
 {
 	char *type = NULL;

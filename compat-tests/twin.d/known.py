@@ -88,8 +88,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"nodename=\w+,nosuch", r"^node \S+ Comment$", ".+", "", "stock changes the nodes before the unknown one, ours none"),
     Known(ANY, r"(?i)defmemper", r"^job \S+ (MinMemory(CPU|Node)|ReqTRES)$", r"\S*", r"\S*",
           "stock shows the new default when it next looks for nodes", "PENDING"),
-    Known(ANY, "show account withassoc where user=", "^command out$", ANY, ANY, "26.05 also lists the accounts that the user has not"),
-    Known(ANY, "show problems", "^command out$", ANY, ".*Account has no users.*", "stock counts users who were deleted"),
     Known(ANY, "sacct -a -nP", "^command out$", r".*\|PENDING.*", r".*(j\d+\|PENDING)\n\1.*",
           "tasks that wait with aftercorr have records of their own on both: stock tells the accounts later"),
     Known(ANY, "delete user", "^command (err|out)$", ".*No error|Nothing deleted", "(.*Access/permission denied.*)?",
@@ -303,6 +301,9 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle("^command out$", r"(?m)^\w+\|[^|\n]*\|[^|\n]*\|{20,}$|\n", "26.05 also lists the accounts that the user has not",
+         "show account withassoc where user="),
+    Idle("^command out$", r"\w+\|\w+\|\|Account has no users|\n", "stock counts users who were deleted", "show problems"),
     Idle(r"^job \S+ (JOB_GRES|on \S+ GRES)$", ":a100", "stock leaves out the type of parts, and one that the node has got since", "shard|^set NodeName=.* Gres="),
     Idle("^command err$", r"\n?sacctmgr: error: Getting response to message type: DBD_FINI", "stock's service may hang up first", "sacctmgr"),
     Idle("^command err$", r"error: _get_single_usable_gres [^\n]*\n?", "stock's node tells that tasks share a GPU", "srun"),

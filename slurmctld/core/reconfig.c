@@ -263,10 +263,10 @@ static void parts_follow(struct core *c, bool quiet)
 	for (uint32_t i = 0; i < c->part_count; i++) {
 		struct part *p = c->part[i];
 
-		if (quiet && p->nodesets)       /* one that scontrol has named may have grown */
+		if (quiet && p->nodesets)       /* a node set that scontrol named may have grown */
 			(void)node_names_parse(c, p->nodesets, p->nodes, NULL, NULL);
 		bitset_foreach(k, p->nodes)
-			if (c->node[k]->keep)   /* it is gone */
+			if (c->node[k]->keep)   /* the node is configured no more */
 				bitset_clear(p->nodes, k);
 		part_count(c, p);
 		if (!p->deleted && p->flags & PART_FLAG_DEFAULT)

@@ -14,7 +14,8 @@
 
 #define REFUSED_MAX 5
 
-/* A record in the service's own words; false: it has none for it, or the row is damaged. */
+/* A record in the service's own words; false: its release has no such record, or the row is
+ * damaged. */
 static bool record_pack(struct dbd *d, struct dbd_conn *k, const struct outbox_record *r,
 			bool alone, struct wire_out *o)
 {

@@ -253,7 +253,7 @@ static enum err accounts_place(struct request *r, const struct dbd_add_accounts 
 			if (e)
 				return e;
 			(*placed)++;
-			if (!added.len)         /* as stock: no title after one that was there */
+			if (!added.len)         /* as stock: no title after "Already existing" */
 				words_add(&added, " Associations =\n");
 			words_add(&added, "  C = %-10s A = %-20s\n", rec.cluster, rec.acct);
 		}

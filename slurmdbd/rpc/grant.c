@@ -7,7 +7,7 @@
 #include "slurmdbd/rpc/limits.h"
 #include "wire/proto/assoc.h"
 
-/* Does he coordinate the account (*above), and has it every QOS that m names or adds? */
+/* Does the sender coordinate the account (*above), and has it every QOS that m names or adds? */
 static bool within(struct request *r, const char *cluster, const char *account,
 		   const struct slurmdb_assoc_rec *m, struct slurmdb_assoc_rec *above)
 {

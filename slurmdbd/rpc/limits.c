@@ -208,7 +208,7 @@ bool limits_change(struct query *q, const struct limit *t, const void *rec, cons
 			if (v == NO_VAL)
 				continue;
 			if (v == INFINITE && !strcmp(t->column, "usage_factor"))
-				v = 1;  /* a QOS always has one */
+				v = 1;  /* a QOS always has a usage factor */
 			query_add(q, ", ");
 			query_add(q, t->column);
 			if (v == INFINITE)
@@ -232,12 +232,10 @@ bool limits_change(struct query *q, const struct limit *t, const void *rec, cons
 	return any;
 }
 
-/* INFINITE64: the text does not name it. */
-static uint64_t tres_count(const char *text, uint32_t id)
+/* The count of a resource among entries; INFINITE64: they do not name it. */
+static uint64_t entries_count(const struct entry *v, unsigned n, uint32_t id)
 {
-	struct entry v[TRES_MAX];
-
-	for (unsigned n = entries_add(v, 0, text); n--;)
+	while (n--)
 		if (v[n].id == id)
 			return v[n].count;
 	return INFINITE64;
@@ -245,12 +243,14 @@ static uint64_t tres_count(const char *text, uint32_t id)
 
 static bool tres_raised(const char *change, const char *now, const char *above)
 {
-	struct entry v[TRES_MAX];
+	struct entry said[TRES_MAX], own[TRES_MAX], parent[TRES_MAX];
+	unsigned owns = entries_add(own, 0, now), parents = entries_add(parent, 0, above);
 
-	for (unsigned n = entries_add(v, 0, change); n--;) {
-		uint64_t want = v[n].count == INFINITE64 ? tres_count(above, v[n].id) : v[n].count;
+	for (unsigned n = entries_add(said, 0, change); n--;) {
+		uint64_t want = said[n].count == INFINITE64 ? entries_count(parent, parents, said[n].id) :
+				said[n].count;
 
-		if (want != INFINITE64 && want > tres_count(now, v[n].id))
+		if (want != INFINITE64 && want > entries_count(own, owns, said[n].id))
 			return true;
 	}
 	return false;

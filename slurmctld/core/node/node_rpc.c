@@ -189,10 +189,13 @@ static enum err change_gres(struct core *c, char **names, uint32_t count, const 
 	for (uint32_t i = 0; i < count; i++) {
 		struct node *n = node_find(c, names[i]);
 
-		for (uint32_t t = 0; t < c->gres_type_count; t++)
-			if (units[t])   /* parts have their type without being told */
-				n->gres[conf_gres_shared(c->gres_name[t]) && gres_is_bare(c, t) ?
-					gres_type_on(c, n, t, 0) : t].total = units[t];
+		for (uint32_t t = 0; t < c->gres_type_count; t++) {
+			/* "shard:8" means the node's shards, which may have the type of its GPUs */
+			bool untyped = conf_gres_shared(c->gres_name[t]) && gres_is_bare(c, t);
+
+			if (units[t])
+				n->gres[untyped ? gres_type_on(c, n, t, 0) : t].total = units[t];
+		}
 		node_set_str(&n->gres_text, text);
 	}
 	return E_OK;

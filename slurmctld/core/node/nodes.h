@@ -56,7 +56,7 @@ void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_
 /* Are there programs to suspend and resume nodes with? */
 bool power_enabled(const struct core *c);
 /* After the configuration, or a partition, changed. */
-void power_setup(struct core *c, bool keep);    /* keep: what is excluded stays as it is */
+void power_setup(struct core *c, bool keep);    /* keep: SuspendExc* stay as scontrol set them */
 void power_free(struct core *c);
 /* Switch nodes on and off, as far as it is due. */
 void power_run(struct core *c, struct effects *out);

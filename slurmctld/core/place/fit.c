@@ -613,7 +613,7 @@ static void share_whole(const struct core *c, const struct requirements *r, cons
 		struct gres_need none = {0};
 		const struct gres_need *g = r->gres ? &r->gres[t] : &none;
 
-		/* parts that were asked for without a type are of the node's first */
+		/* shards that were asked for without a type come from the node's first type */
 		if (r->gres && n->gres[t].shared && !gres_on_node(g, s->tasks, r->cfg_sockets) &&
 		    t == gres_type_on(c, n, t, 0))
 			g = &r->gres[gres_bare(c, t)];

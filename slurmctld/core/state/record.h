@@ -42,7 +42,7 @@ void record_own_steps_over(struct core *c, struct job *j);
 
 /* The node can no longer be used, or can again, or has another size. */
 void record_node(struct core *c, const struct node *n);
-/* Which machine of a cloud it is, when that has been said. */
+/* Tell the accounts a node's InstanceId and InstanceType, if it has one of them. */
 void record_instance(struct core *c, const struct node *n);
 
 /* A reservation is new, was changed, or (gone) ends. */

@@ -126,7 +126,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 bool job_launch_failed(const struct core *c, struct job *j);
 /* Write JS_TRES_REQ after the job's size changed. */
 void job_note_tres(struct core *c, struct job *j);
-/* The billing of what it was given; NO_VAL: nothing yet. */
+/* The billing of what a job was given; NO_VAL: it has not started. */
 double job_billing(const struct job *j);
 /* "NO", "YES", "USER": as the OverSubscribe of a job is shown. */
 const char *job_share_text(const struct job *j);
@@ -314,7 +314,8 @@ void part_build_all(struct core *c);
 struct part *part_new(struct core *c, const char *name);
 /* Take over what the configuration says of it. */
 void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp);
-/* Only what it says otherwise than p->conf did, so that changes by scontrol stay. */
+/* Take over only what the partition's new line says otherwise than its old one: changes by
+ * scontrol stay. */
 void part_follow_edits(struct core *c, struct part *p, const struct conf_part *cp);
 /* NULL is a no-op. */
 void part_free(struct part *p);
