@@ -150,6 +150,21 @@ def last_hour_again():
     return hour
 
 
+def beside_root():
+    """Root's sqlite makes the files beside the database, and only then hands them to its owner."""
+    if STOCK:
+        return
+    for end in ("-wal", "-shm"):
+        c.kill("slurmdbd")
+        path = c.path("log", "slurm_acct_db.sqlite" + end)
+        os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
+        dbd.start_dbd()
+        time.sleep(.25)
+        shutil.chown(path, "slurm")
+        dbd.wait()
+        check(f"sacctmgr -i add account beside{end}", f"it starts while {end} is root's for a moment", c=c, out=None)
+
+
 def counted():
     """A long job that ended a moment ago is old enough to go, and counts before."""
     if STOCK:
@@ -163,6 +178,7 @@ def counted():
     sql("INSERT INTO job (db_index, cl, jobid, uid, gid, jobname, state, submit, eligible, start, end, tres_alloc_str)"
         " SELECT 99999, id, 99999, 0, 0, 'long', 3, ?, ?, ?, ?, '1=2' FROM cluster", old, old, old, hour - 600)
     dbd.start_dbd()
+    dbd.wait()
     ok(wait_for(lambda: not sql("SELECT 1 FROM job WHERE jobid=99999"), 30), "an old job is removed")
     same(sql("SELECT alloc_secs FROM cluster_usage WHERE period=0 AND tres=1 AND start=?", hour - 3600), [(6000,)],
          "its last hour was counted before")
@@ -203,4 +219,4 @@ def script():
     ok(c.kill("slurmdbd", wait=40), "does not keep the service from ending")
 
 
-main(start, busy, no_room, script, counted, full_disk, damaged)
+main(start, busy, no_room, script, beside_root, counted, full_disk, damaged)

@@ -19,6 +19,8 @@
 #define TEXT_KEPT 8192 /* longer ones are of one request, and take much memory */
 #define ROOM_LEAST (8u << 20)
 #define BUSY_MS 20000 /* another process holds the file */
+#define OPEN_TRIES 40
+#define OPEN_PAUSE_MS 50
 #define WATCH_STEPS 2000000 /* of the database's machine: some hundredths of a second */
 
 /* ---- handles ----------------------------------------------------------- */
@@ -81,12 +83,28 @@ static void memory_uncounted(void)
 	sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
 }
 
+/* The first statements open the files beside the database.  Where a program of root's makes these
+ * at the same moment, they are root's until sqlite has handed them to the database's owner. */
+static bool handle_prepare(sqlite3 *h, bool writer)
+{
+	const char *settings =
+	    writer ? "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA foreign_keys=OFF; PRAGMA"
+		     " temp_store=MEMORY; PRAGMA wal_autocheckpoint=4000; PRAGMA cache_size=-4000"
+		   : "PRAGMA temp_store=FILE; PRAGMA query_only=1; SELECT count(*) FROM sqlite_master;"
+		     " PRAGMA cache_size=-2000";
+	int code;
+
+	sqlite3_busy_timeout(h, BUSY_MS);
+	sqlite3_extended_result_codes(h, 1);
+	for (int n = 1; (code = sqlite3_exec(h, settings, NULL, NULL, NULL) & 0xff) == SQLITE_CANTOPEN &&
+			writer && n < OPEN_TRIES; n++)
+		sqlite3_sleep(OPEN_PAUSE_MS);
+	return code == SQLITE_OK;
+}
+
 /* upgrade: a writer's. */
 static struct db *open_as(const char *path, bool writer, bool upgrade, struct err_text *why)
 {
-	static const char settings[] =
-	    "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA foreign_keys=OFF;PRAGMA"
-	    " temp_store=MEMORY; PRAGMA wal_autocheckpoint=4000;";
 	struct db *db = mem_zalloc(sizeof *db);
 	int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | (writer ? SQLITE_OPEN_CREATE : 0);
 	static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -95,21 +113,8 @@ static struct db *open_as(const char *path, bool writer, bool upgrade, struct er
 	pthread_once(&once, memory_uncounted);
 	if (writer && db_file_new(path) == (enum err)EEXIST)
 		files_private(path);
-	if (sqlite3_open_v2(path, &db->h, flags, NULL) != SQLITE_OK)
+	if (sqlite3_open_v2(path, &db->h, flags, NULL) != SQLITE_OK || !handle_prepare(db->h, writer))
 		e = open_failed(why, path, db->h);
-	if (!e) {
-		sqlite3_busy_timeout(db->h, BUSY_MS);
-		sqlite3_extended_result_codes(db->h, 1);
-		/* parts of a path in an association are found by letter, not by case */
-		if (sqlite3_exec(db->h,
-				 writer ? settings
-					: "PRAGMA temp_store=FILE; PRAGMA "
-					  "query_only=1; SELECT count(*) FROM sqlite_master",
-				 NULL, NULL, NULL) != SQLITE_OK ||
-		    sqlite3_exec(db->h, writer ? "PRAGMA cache_size=-4000" : "PRAGMA cache_size=-2000",
-				 NULL, NULL, NULL) != SQLITE_OK)
-			e = open_failed(why, path, db->h);
-	}
 	if (!e && upgrade) {
 		e = schema_upgrade(db, path, why);
 		if (e == E_FAIL && !why->text[0])
