@@ -27,6 +27,8 @@ struct core_view {
 	const struct bitset *part_used; /* cores used by jobs of the same partition, where it
 					 * limits them; NULL: none, or it does not */
 };
+/* Memory that jobs may have of the node. */
+uint64_t node_memory(const struct node *n);
 void node_view(struct core *c, const struct requirements *r, const struct node *n,
 	       enum fit_view view, struct core_view *v);
 /* CPUs of the node that the request could use; 0: none. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Between fit.c, choose.c and offer.c: what each node would give to a request for gres. */
+ * Between fit.c, choose.c, allot.c and offer.c: what each node would give to a request for gres. */
 #ifndef SLURMCTLD_CORE_PLACE_OFFER_H
 #define SLURMCTLD_CORE_PLACE_OFFER_H
 
@@ -79,5 +79,9 @@ void cores_open(const struct requirements *r, const struct node *n, const struct
 /* choose.c: choose from s->cand; NULL when it cannot be done.  In scratch. */
 struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_view view,
 			    struct offers *of);
+/* allot.c: fill in what the chosen nodes give. */
+enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
+		  const struct offers *of, const struct bitset *nodes, struct arena *mem,
+		  struct placement *out);
 
 #endif

@@ -1,0 +1,533 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * What each of the chosen nodes gives to a job: tasks, cores, gres and memory. */
+#include "slurmctld/core/place/offer.h"
+
+/* Tasks and CPUs per node, for nodes with so many CPUs to take: one task
+ * each, then what is left of cores begun, then a core's worth in turn. */
+struct spread {
+	struct core *c;
+	const struct requirements *r;
+	struct job_share *share;
+	uint32_t count;
+	struct cand *cand;
+	uint32_t tid, max;
+};
+
+static bool spread_task(struct spread *d, uint32_t i)
+{
+	struct job_share *s = &d->share[i];
+	const struct cand *k = &d->cand[s->node];
+	uint32_t cpt = d->r->cpt;
+
+	if (d->tid >= d->max || k->cap < s->cpus + cpt || s->tasks >= k->tasks ||
+	    (d->r->tpn && s->tasks >= d->r->tpn))
+		return false;
+	s->tasks++;
+	s->cpus = (uint16_t)(s->cpus + cpt);
+	d->tid++;
+	return true;
+}
+
+static void spread_first(struct spread *d)
+{
+	for (uint32_t i = 0; i < d->count; i++) {
+		struct job_share *s = &d->share[i];
+		uint32_t cap = d->cand[s->node].cap;
+
+		if (d->tid >= d->max)
+			break;
+		s->tasks = 1;
+		s->cpus = (uint16_t)(d->r->cpt < cap ? d->r->cpt : cap);
+		d->tid++;
+	}
+}
+
+static void spread_plane(struct spread *d)
+{
+	bool moved = true;
+
+	while (d->tid < d->max && moved) {
+		moved = false;
+		for (uint32_t i = 0; i < d->count; i++)
+			for (uint32_t k = 0; k < d->r->plane && spread_task(d, i); k++)
+				moved = true;
+	}
+}
+
+static void spread_rounds(struct spread *d)
+{
+	bool moved = true;
+
+	while (d->tid < d->max && moved) {
+		moved = false;
+		for (uint32_t i = 0; i < d->count; i++) {
+			uint32_t tpc = node_tpc(d->c->node[d->share[i].node]);
+			uint32_t n = tpc / d->r->cpt ? tpc / d->r->cpt : 1;
+
+			while (n-- && spread_task(d, i))
+				moved = true;
+		}
+	}
+}
+
+static void spread_tasks(struct spread *d)
+{
+	const struct requirements *r = d->r;
+
+	if (r->plane && (r->job->task_dist & DIST_NODE_MASK) == DIST_PLANE) {
+		spread_plane(d);
+		return;
+	}
+	spread_first(d);
+	if (r->overcommit)
+		return;
+	for (uint32_t i = 0; i < d->count; i++) {
+		uint32_t tpc = node_tpc(d->c->node[d->share[i].node]);
+		uint32_t fill = d->share[i].cpus % tpc / r->cpt;
+
+		while (fill-- && spread_task(d, i))
+			;
+	}
+	spread_rounds(d);
+}
+
+/* Whole nodes: tasks in turn over all CPUs. */
+static void spread_whole(struct spread *d)
+{
+	const struct requirements *r = d->r;
+	bool moved = true;
+
+	for (uint32_t i = 0; i < d->count; i++) {
+		d->share[i].tasks = 1;
+		d->tid++;
+	}
+	while (d->tid < d->max && moved) {
+		moved = false;
+		for (uint32_t i = 0; i < d->count && d->tid < d->max; i++) {
+			struct job_share *s = &d->share[i];
+
+			if ((uint32_t)(s->tasks + 1) * r->cpt > d->c->node[s->node]->cpus)
+				continue;
+			s->tasks++;
+			d->tid++;
+			moved = true;
+		}
+	}
+}
+
+/* Tasks and CPUs that the devices of each node allow. */
+static void spread_limit(struct spread *d, const struct offers *of, bool hard)
+{
+	for (uint32_t i = 0; of && i < d->count; i++) {
+		uint32_t node = d->share[i].node;
+		struct offer *o = of->now[node];
+		uint64_t most = hard ? o->tasks : UINT32_MAX;
+
+		for (uint32_t k = 0; k < of->count; k++)
+			if (of->need[k].task) {
+				uint64_t room = o->gres[k].units / of->need[k].task;
+
+				most = room < most || k == 0 ? room : most;
+			}
+		d->cand[node].cap = offer_settle(d->r, d->c->node[node], o);
+		d->cand[node].tasks = most < NO_VAL ? (uint32_t)most : UINT32_MAX;
+	}
+}
+
+/* False: there is no room for all of them. */
+static bool spread_all(struct spread *d, const struct offers *of)
+{
+	if (d->r->whole) {
+		spread_whole(d);
+		return true;
+	}
+	spread_limit(d, of, true);
+	spread_tasks(d);
+	if (d->tid < d->max && of && !d->r->overcommit) {       /* far from the devices, then */
+		spread_limit(d, of, false);
+		spread_rounds(d);
+	}
+	return d->tid >= d->max || d->r->overcommit;
+}
+
+static uint32_t placement_tasks(const struct requirements *r, const struct offers *of, uint32_t nodes)
+{
+	uint32_t cpus = nodes * (r->tpn ? r->tpn : 1);
+
+	if (r->tpn && (of || !r->tasks_set))    /* with gres each node has room for as many */
+		return r->tpn * nodes;
+	if (r->tasks_set)
+		return r->tasks;
+	if (cpus < r->min_cpus)
+		cpus = r->min_cpus;
+	if (cpus < nodes * r->pn_cpus)
+		cpus = nodes * r->pn_cpus;
+	if (of && cpus < of->job_cpus)
+		cpus = of->job_cpus;
+	cpus /= r->cpt;
+	return cpus ? cpus : 1;
+}
+
+static bool wants_parts(const struct core *c, const struct requirements *r)
+{
+	for (uint32_t t = 0; r->gres && t < c->gres_type_count; t++)
+		if (conf_gres_shared(c->gres_name[t]) &&
+		    (r->gres[t].node || r->gres[t].task || r->gres[t].socket || r->gres[t].job))
+			return true;
+	return false;
+}
+
+/* All that is there, but for what must be asked for by name; no GPUs to whom
+ * wants parts of one. */
+static uint64_t whole_gres(const struct core *c, const struct requirements *r, const struct node *n,
+			   uint32_t t, uint64_t want)
+{
+	const struct node_gres *g = &n->gres[t];
+
+	if (g->shared || g->explicit_only || g->away)
+		return want;
+	return streq(c->gres_name[t], "gpu") && wants_parts(c, r) ? 0 : g->total;
+}
+
+static uint64_t gres_left(const struct node *n, uint32_t t, const uint64_t *used)
+{
+	uint64_t u = used ? used[t] : n->gres[t].used;
+
+	return n->gres[t].total > u ? n->gres[t].total - u : 0;
+}
+
+/* Of what the whole job asks for: as much as there is, but one for each node that follows, and no
+ * more than its cores come with. */
+static uint64_t part_of_job(const struct offers *of, uint32_t k, const struct job_share *s,
+			    uint64_t left, uint32_t later)
+{
+	uint64_t want = left > later ? left - later : 1, have = of->now[s->node]->gres[k].units;
+
+	want = want < have ? want : have;
+	if (of->cpus[k] && (of->by_user || of->tasks_per_gpu) && want > s->cpus / of->cpus[k])
+		want = s->cpus / of->cpus[k];
+	return want ? want : 1;
+}
+
+/* So many more units of a kind.  How many there were.  rest: wherever they are. */
+static uint64_t gres_give(struct core *c, const struct requirements *r, const struct offers *of,
+			  uint32_t k, uint64_t want, const struct gres_view *v,
+			  const struct bitset *cores, struct job_share *s, bool rest)
+{
+	uint32_t t = of->type[k];
+	uint64_t before = gres_asked_sum(c, t, s->gres), got = 0;
+
+	if (want && (v->live || r->by_number))
+		got = (rest ? devices_more : devices_take)(c, r, t, want, v, cores, s);
+	if (want > got && !(got && of->now[s->node]->gres[k].placed))
+		gres_take(c, c->node[s->node], t, want - got, v, s->gres);
+	return gres_asked_sum(c, t, s->gres) - before;
+}
+
+static void share_whole(const struct core *c, const struct requirements *r, const struct gres_view *v,
+			struct job_share *s)
+{
+	const struct node *n = c->node[s->node];
+
+	for (uint32_t t = 0; t < c->gres_type_count; t++) {
+		struct gres_need none = {0};
+		const struct gres_need *g = r->gres ? &r->gres[t] : &none;
+
+		/* shards that were asked for without a type come from the node's first type */
+		if (r->gres && n->gres[t].shared && !gres_on_node(g, s->tasks, r->cfg_sockets) &&
+		    t == gres_type_on(c, n, t, 0))
+			g = &r->gres[gres_bare(c, t)];
+		s->gres[t] = whole_gres(c, r, n, t, gres_on_node(g, s->tasks, r->cfg_sockets));
+		if (r->blocked_gres && s->gres[t] > gres_left(n, t, v->used))
+			s->gres[t] = gres_left(n, t, v->used);
+	}
+}
+
+/* left: what the whole job still wants, by kind. */
+static void share_gres(struct core *c, const struct requirements *r, const struct offers *of,
+		       const struct bitset *cores, struct job_share *s, const struct gres_view *v,
+		       uint64_t *left, uint32_t later, struct arena *mem)
+{
+	if (!of && !r->whole)
+		return;
+	s->gres = arena_zalloc(mem, (c->gres_type_count + 1) * sizeof(*s->gres));
+	s->devs = arena_zalloc(mem, (c->gres_type_count + 1) * sizeof(*s->devs));
+	if (r->whole)
+		share_whole(c, r, v, s);
+	for (uint32_t k = 0; of && k < of->count; k++) {
+		const struct gres_need *g = &of->need[k];
+		uint32_t t = of->type[k];
+		uint64_t want = gres_on_node(g, s->tasks, r->cfg_sockets), got;
+
+		if (!r->whole && !want)
+			want = part_of_job(of, k, s, left[k], later);
+		got = r->whole ? gres_asked_sum(c, t, s->gres) :
+			gres_give(c, r, of, k, want, v, cores, s, false);
+		left[k] -= got < left[k] ? got : left[k];
+		for (uint32_t own = 0; !s->split && own < c->gres_type_count; own++)
+			if (gres_may_split(c, c->node[s->node], own) && gres_asked_by(c, own, t))
+				s->split = arena_zalloc(mem, GRES_DEVICES_MAX * sizeof(*s->split));
+	}
+}
+
+/* What one node could not have beside its cores another one gives, whatever its cores are. */
+static void share_rest(struct core *c, struct requirements *r, const struct offers *of,
+		       enum fit_view view, const struct bitset *cores, struct job_share *share,
+		       uint32_t count, uint64_t *left)
+{
+	for (uint32_t k = 0; of && !r->whole && k < of->count; k++)
+		for (uint32_t i = 0; i < count && left[k] && !of->need[k].task; i++) {
+			struct core_view v;
+			uint64_t got;
+
+			node_view(c, r, c->node[share[i].node], view, &v);
+			got = gres_give(c, r, of, k, left[k], &v.gres, cores, &share[i], true);
+			left[k] -= got < left[k] ? got : left[k];
+		}
+}
+
+/* Units of one kind that bring memory along: of a whole node all that it has of the name. */
+static uint64_t units_with_mem(const struct core *c, const struct requirements *r,
+			       const struct offers *of, uint32_t k, const struct job_share *s)
+{
+	if (!r->whole)
+		return gres_asked_sum(c, of->type[k], s->gres);
+	for (uint32_t i = 0; i < k; i++)
+		if (of->need[i].mem_per && gres_same_name(c, of->type[i], of->type[k]))
+			return 0;       /* counted already */
+	return gres_sum(c, of->type[k], s->gres);
+}
+
+static uint64_t share_mem(const struct core *c, const struct requirements *r,
+			  const struct offers *of, const struct node *n, const struct job_share *s)
+{
+	uint64_t per_gres = 0;
+
+	if (!r->mem_counts)
+		return 0;
+	for (uint32_t k = 0; of && k < of->count; k++)
+		per_gres += of->need[k].mem_per * units_with_mem(c, r, of, k, s);
+	if (per_gres)
+		return per_gres;
+	if (!r->mem)
+		return node_memory(n);
+	if (!r->mem_per_cpu)
+		return r->mem;
+	return r->mem * s->cpus;
+}
+
+/* A job has what it asked for, or does not start: whatever the choice of nodes thought. */
+static bool share_enough(const struct core *c, const struct requirements *r, const struct offers *of,
+			 const struct job_share *s, const struct core_view *v)
+{
+	for (uint32_t k = 0; of && k < of->count; k++) {
+		const struct gres_need *g = &of->need[k];
+		uint64_t want = g->node > g->task * s->tasks ? g->node : g->task * s->tasks;
+
+		if (gres_asked_sum(c, of->type[k], s->gres) < want)
+			return false;
+	}
+	return !r->mem_counts || (r->whole && !v->jobs) || v->mem_used + s->mem_mb <= v->mem_total;
+}
+
+/* Of the CPUs of its cores a job that wants fewer threads of each has so many. */
+static uint16_t threads_used(const struct requirements *r, const struct node *n, uint16_t cpus)
+{
+	uint32_t tpc = node_tpc(n);
+
+	if (!r->use_threads || r->use_threads >= tpc || !(r->cr_type & (CR_CORE | CR_SOCKET)))
+		return cpus;
+	return (uint16_t)(cpus / tpc * r->use_threads);
+}
+
+/* Only the cores of the offer are to be had. */
+static void view_offer(struct core *c, const struct offer *o, struct core_view *v)
+{
+	struct bitset *used = arena_alloc(&c->placer->mem, bitset_sizeof(o->cores->bits));
+
+	bitset_init(used, o->cores->bits);
+	bitset_set_all(used);
+	bitset_and_not(used, o->cores);
+	v->used = used;
+	v->used_cores = bitset_count(used);
+}
+
+/* CPUs to take of a node. */
+static uint32_t share_cpus(const struct requirements *r, const struct offers *of,
+			   const struct job_share *s, uint32_t cap)
+{
+	uint32_t cpus = s->cpus, floor = r->pn_cpus;
+
+	/* --mincpus says which nodes will do; tasks say how much is taken of them */
+	if (r->tasks_set)
+		floor = r->mem_cpus > r->cpt ? r->mem_cpus : r->cpt;
+	if (of && !r->mem_cpus && s->cpus)
+		floor = of->now[s->node]->least < cap ? of->now[s->node]->least : cap;
+	if (cpus < floor)
+		cpus = floor;
+	if (of && cpus > cap)
+		cpus = cap;
+	return r->overcommit && cpus < cap ? cap : cpus;
+}
+
+static uint32_t share_cores(const struct job_share *s, const struct bitset *cores)
+{
+	uint32_t n = 0;
+
+	for (uint32_t k = 0; k < s->cores; k++)
+		n += bitset_test(cores, s->core_off + k);
+	return n;
+}
+
+/* Cores and gres of one node.  False: there are not so many cores. */
+static bool share_fill(struct core *c, struct requirements *r, enum fit_view view,
+		       const struct offers *of, struct job_share *s, uint64_t *left, uint32_t later,
+		       struct arena *mem, struct placement *out)
+{
+	const struct node *n = c->node[s->node];
+	uint32_t cpus = share_cpus(r, of, s, c->placer->cand[s->node].cap);
+	struct core_view v;
+
+	node_view(c, r, n, view, &v);
+	if (of && !r->whole)
+		view_offer(c, of->now[s->node], &v);
+	s->cpus = (uint16_t)cores_pick(r, n, &v, cpus, out->cores, s->core_off);
+	/* charged are whole cores, and what it leaves of whole nodes */
+	out->total_cpus += r->whole ? core_spec_cpus_left(n) : s->cpus;
+	s->cpus = threads_used(r, n, s->cpus);
+	share_gres(c, r, of, out->cores, s, &v.gres, left, later, mem);
+	return share_cores(s, out->cores) * node_tpc(n) >= s->cpus;
+}
+
+/* Of the many nodes of a wide job most are like the one before, and are to give the same.  cpus: what
+ * the tasks of that one wanted. */
+static bool share_repeats(const struct cand *cand, const struct job_share *s, uint16_t cpus)
+{
+	const struct cand *a = &cand[s[-1].node], *b = &cand[s->node];
+
+	return a->last == b->last && a->cap == b->cap && s->cpus == cpus && s->tasks == s[-1].tasks;
+}
+
+static void share_repeat(struct job_share *s, struct bitset *cores)
+{
+	s->cpus = s[-1].cpus;
+	for (uint32_t k = 0; k < s->cores; k++)
+		if (bitset_test(cores, s[-1].core_off + k))
+			bitset_set(cores, s->core_off + k);
+}
+
+/* Cores and gres of all nodes. */
+static bool shares_fill(struct core *c, struct requirements *r, enum fit_view view,
+			const struct offers *of, struct job_share *share, uint32_t count, uint64_t *left,
+			struct arena *mem, struct placement *out)
+{
+	uint32_t charged = 0;
+	uint16_t wanted = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		uint32_t before = out->total_cpus;
+
+		if (i && !of && !r->whole && share_repeats(c->placer->cand, &share[i], wanted)) {
+			share_repeat(&share[i], out->cores);
+			out->total_cpus += charged;
+			continue;
+		}
+		wanted = share[i].cpus;
+		if (!share_fill(c, r, view, of, &share[i], left, count - 1 - i, mem, out))
+			return false;
+		charged = out->total_cpus - before;
+	}
+	return true;
+}
+
+/* The rest, when all nodes have their parts. */
+static bool share_finish(struct core *c, struct requirements *r, enum fit_view view,
+			 const struct offers *of, struct job_share *s, struct placement *out)
+{
+	const struct node *n = c->node[s->node];
+	struct core_view v;
+
+	if (!of && !r->whole) {
+		s->mem_mb = share_mem(c, r, of, n, s);
+		return true;
+	}
+	node_view(c, r, n, view, &v);
+	if ((view == FIT_NOW || r->by_number) && !devices_number(c, r, &v.gres, out->cores, s))
+		return false;
+	s->mem_mb = share_mem(c, r, of, n, s);
+	return share_enough(c, r, of, s, &v);
+}
+
+enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
+		  const struct offers *of, const struct bitset *nodes, struct arena *mem,
+		  struct placement *out)
+{
+	uint32_t count = bitset_count(nodes), at = 0, off = 0;
+	struct job_share *share = arena_zalloc(mem, (count + 1) * sizeof(*share));
+	struct spread d = {.c = c, .r = r, .share = share, .count = count,
+			   .cand = c->placer->cand, .max = placement_tasks(r, of, count)};
+	uint64_t *left = arena_zalloc(&c->placer->mem, (c->gres_type_count + 1) * sizeof(*left));
+
+	bitset_foreach(i, nodes) {
+		share[at].node = i;
+		share[at].core_off = off;
+		share[at].cores = (uint16_t)c->node[i]->cores;
+		off += c->node[i]->cores;
+		at++;
+	}
+	if (r->must_tasks) {
+		spread_limit(&d, of, true);
+		for (uint32_t i = 0; i < count; i++) {
+			share[i].tasks = r->must_tasks[share[i].node];
+			share[i].cpus = (uint16_t)d.cand[share[i].node].cap;
+		}
+	} else if (!spread_all(&d, of)) {
+		return E_NODES_BUSY;
+	}
+	for (uint32_t k = 0; of && k < of->count; k++)
+		left[k] = of->need[k].job;
+	memset(out, 0, sizeof(*out));
+	out->cores = arena_zalloc(mem, bitset_sizeof(off));
+	bitset_init(out->cores, off);
+	if (!shares_fill(c, r, view, of, share, count, left, mem, out))
+		return E_NODES_BUSY;
+	share_rest(c, r, of, view, out->cores, share, count, left);
+	for (uint32_t k = 0; of && k < of->count; k++)
+		if (left[k])
+			return E_NODES_BUSY;
+	for (uint32_t i = 0; i < count; i++)
+		if (!share_finish(c, r, view, of, &share[i], out))
+			return E_NODES_BUSY;
+	out->node_count = count;
+	out->share = share;
+	out->whole_node = r->whole;
+	out->part = c->part[r->part->index];
+	return E_OK;
+}
+
+void placement_copy(struct core *c, struct arena *mem, const struct placement *p,
+		    struct placement *out)
+{
+	size_t gres = (c->gres_type_count + 1) * sizeof(uint64_t);
+	size_t devs = (c->gres_type_count + 1) * sizeof(uint64_t);
+	size_t split = GRES_DEVICES_MAX * sizeof(uint64_t);
+	size_t size = p->node_count * sizeof(*p->share);
+
+	*out = *p;
+	out->share = memcpy(arena_alloc(mem, size + 1), p->share, size);
+	out->cores = arena_zalloc(mem, bitset_sizeof(p->cores->bits));
+	bitset_init(out->cores, p->cores->bits);
+	bitset_copy(out->cores, p->cores);
+	for (uint32_t i = 0; i < p->node_count; i++) {
+		if (p->share[i].gres)
+			out->share[i].gres = memcpy(arena_alloc(mem, gres), p->share[i].gres,
+						    gres);
+		if (p->share[i].devs)
+			out->share[i].devs = memcpy(arena_alloc(mem, devs), p->share[i].devs,
+						    devs);
+		if (p->share[i].split)
+			out->share[i].split = memcpy(arena_alloc(mem, split), p->share[i].split,
+						     split);
+	}
+}

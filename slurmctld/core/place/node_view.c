@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * See node_view.h: what counts as used on a node, for one request. */
+#include "slurmctld/core/place/node_view.h"
+
+uint64_t node_memory(const struct node *n)
+{
+	return n->real_memory_mb > n->mem_spec_limit_mb ?
+		n->real_memory_mb - n->mem_spec_limit_mb : 0;
+}
+
+/* Cores reserved for others count as used.  Which cores a load has is not
+ * known: those of the reserved that are in use now are taken to be in it, and
+ * with a reservation of one's own all that can be. */
+static void view_blocked(struct core *c, const struct requirements *r, const struct node *n,
+		      enum fit_view view, struct core_view *v)
+{
+	const struct bitset *blocked = r->blocked_cores ? r->blocked_cores[n->index] : NULL;
+	struct bitset *used;
+	uint32_t count;
+
+	if (!blocked)
+		return;
+	count = bitset_count(blocked);
+	if (view == FIT_LOAD) {
+		uint32_t both = 0;
+
+		for (uint32_t i = 0; i < n->cores; i++)
+			both += bitset_test(blocked, i) && (r->own ||
+							    bitset_test(n->cores_used, i));
+		v->used_cores += count - (both < v->used_cores ? both : v->used_cores);
+		if (v->used_cores > n->cores)
+			v->used_cores = n->cores;
+		return;
+	}
+	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+	bitset_init(used, n->cores);
+	for (uint32_t i = 0; i < n->cores; i++)
+		if (bitset_test(blocked, i) || (v->used && bitset_test(v->used, i)))
+			bitset_set(used, i);
+	v->used = used;
+	v->used_cores = bitset_count(used);
+}
+
+/* MaxCPUsPerSocket: cores of a socket beyond those that the partition's jobs may
+ * have together are as good as used. */
+static void view_socket_limit(struct core *c, const struct requirements *r, const struct node *n,
+			      struct core_view *v)
+{
+	uint32_t cps = n->cores_per_socket, max = r->part->max_cpus_per_socket;
+	struct bitset *used;
+
+	if (max == INFINITE || max == NO_VAL || r->cr_type & CR_SOCKET)
+		return;
+	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+	bitset_init(used, n->cores);
+	for (uint32_t s = 0; s < n->sockets; s++) {
+		uint32_t left = max / node_tpc(n);
+
+		for (uint32_t k = s * cps; k < (s + 1) * cps; k++)
+			left -= left && bitset_test(v->part_used, k);
+		for (uint32_t k = s * cps; k < (s + 1) * cps; k++) {
+			if (bitset_test(v->used, k) || !left)
+				bitset_set(used, k);
+			else
+				left--;
+		}
+	}
+	v->used = used;
+}
+
+static void view_all(struct core *c, const struct requirements *r, const struct node *n,
+		     enum fit_view view, struct core_view *v)
+{
+	struct placer *s = c->placer;
+
+	memset(v, 0, sizeof(*v));
+	v->mem_total = node_memory(n);
+	v->gres.live = view == FIT_NOW;
+	v->gres.closed = r->blocked_gres && r->blocked_gres[n->index] ?
+		r->blocked_gres[n->index]->devs : NULL;
+	if (view == FIT_EMPTY) {
+		v->gres.used = s->zero_gres;
+		return;
+	}
+	if (view == FIT_LOAD) {
+		const struct load *l = &s->load[n->index];
+		uint32_t tpc = node_tpc(n);
+
+		v->used_cores = (l->cpus + tpc - 1) / tpc;
+		v->mem_used = l->mem;
+		v->jobs = l->jobs;
+		v->gres.used = l->gres;
+		return;
+	}
+	v->used = share_view(c, r, n);
+	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE)
+		v->part_used = share_part_cores(c, r->part, n);
+	v->used_cores = bitset_count(v->used);
+	view_socket_limit(c, r, n, v);
+	v->mem_used = n->mem_alloc_mb;
+	v->jobs = node_jobs_there(n);
+	if (s->extra_counts && s->extra) {
+		const struct load *x = &s->extra[n->index];
+
+		v->reserved_cpus = x->cpus;
+		v->mem_used += x->mem;
+		v->jobs += x->jobs;
+		v->gres.used = x->gres;         /* sum of both, made by the caller */
+	}
+}
+
+/* Specialized cores are as good as used, but nobody runs there. */
+static void view_spec(struct core *c, const struct requirements *r, const struct node *n,
+		      enum fit_view view, struct core_view *v)
+{
+	uint16_t own = r->job->rare->core_spec;
+	struct bitset *spec, *used;
+
+	if (own == NO_VAL16 && !n->conf->core_spec_cnt && !n->conf->cpu_spec_list)
+		return;
+	spec = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+	bitset_init(spec, n->cores);
+	core_spec_of_job(n, own, spec);
+	v->spec = spec;
+	v->spec_cores = bitset_count(spec);
+	if (own != NO_VAL16 && own & CORE_SPEC_THREAD && n->cpus > n->cores)
+		v->spec_threads = own & ~CORE_SPEC_THREAD;
+	if (view == FIT_LOAD)
+		return;
+	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+	bitset_init(used, n->cores);
+	for (uint32_t k = 0; k < n->cores; k++)
+		if (bitset_test(spec, k) || (v->used && bitset_test(v->used, k)))
+			bitset_set(used, k);
+	v->used = used;
+}
+
+/* Gres that is reserved for others counts as used. */
+static void view_gres(struct core *c, const struct requirements *r, const struct node *n,
+		      struct core_view *v)
+{
+	const struct gres_kept *kept = r->blocked_gres ? r->blocked_gres[n->index] : NULL;
+	uint64_t *used;
+
+	if (!kept)
+		return;
+	used = arena_alloc(&c->placer->mem, (c->gres_type_count + 1) * sizeof(*used));
+	for (uint32_t t = 0; t < c->gres_type_count; t++) {
+		used[t] = v->gres.used ? v->gres.used[t] : n->gres[t].used;
+		used[t] += kept->units[t] + gres_shut(c, n, t, used[t], r->own, &v->gres);
+	}
+	v->gres.used = used;
+}
+
+/* Of the cores kept for jobs with GPUs this one has those of as many GPUs as it may get. */
+static void view_gpu_cores(struct core *c, const struct requirements *r, const struct node *n,
+			   enum fit_view view, struct core_view *v)
+{
+	struct bitset *used;
+	uint8_t *gpu_of;
+	uint64_t mine;
+
+	if (!n->conf->restricted_cores_per_gpu || r->whole)
+		return;
+	gpu_of = arena_alloc(&c->placer->mem, n->cores + 1);
+	if (!gpu_cores(c, n, gpu_of))
+		return;
+	mine = gres_gpus_for(c, r, n, v, gpu_of);
+	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+	bitset_init(used, n->cores);
+	if (v->used)
+		bitset_copy(used, v->used);
+	for (uint32_t k = 0; k < n->cores; k++) {
+		if (gpu_of[k] == GPU_CORE_FREE || mine >> gpu_of[k] & 1)
+			continue;
+		if (view == FIT_LOAD)           /* knows numbers of cores only */
+			v->spec_cores++;
+		bitset_set(used, k);
+	}
+	if (view != FIT_LOAD)
+		v->used = used;
+}
+
+void node_view(struct core *c, const struct requirements *r, const struct node *n,
+	       enum fit_view view, struct core_view *v)
+{
+	view_all(c, r, n, view, v);
+	view_spec(c, r, n, view, v);
+	view_blocked(c, r, n, view, v);
+	view_gres(c, r, n, v);
+	view_gpu_cores(c, r, n, view, v);
+}
