@@ -365,8 +365,9 @@ void ctld_launch_failed(struct daemon *d, uint32_t job_id, uint32_t code)
 	struct ctld_call *c;
 	struct job_requeue_msg *m;
 
-	if (code == E_D_CREDENTIAL_REVOKED) {   /* it was ended in between */
-		kill_start(d, job_id);
+	/* The controller has ended this run in between, and may have put the job back into its queue. */
+	if (code == E_D_CREDENTIAL_REVOKED) {
+		log_info("job %u was ended before its script began", job_id);
 		return;
 	}
 	if (spool_fault(code)) {
