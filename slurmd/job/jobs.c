@@ -221,6 +221,7 @@ static void step_end(struct daemon *d, const struct step *s, const struct req *q
 	if (!at_once && end_word(state, how, &word)) {
 		a = ask_new(d, STEPD_TIMELIMIT, 0);
 		a->q.signal = word;
+		a->q.text = how == HOW_TIMELIMIT && m ? arena_strdup(&a->mem, m->details) : NULL;
 	} else {
 		a = ask_new(d, STEPD_TERMINATE, 0);
 		a->q.signal = at_once ? SIGKILL : 0;

@@ -15,6 +15,7 @@
 
 #include "slurmd/job/children.h"
 #include "slurmd/job/plugins.h"
+#include "slurmd/site/gres.h"
 #include "wire/base/log.h"
 #include "wire/base/sluid.h"
 #include "wire/base/strbuf.h"
@@ -227,8 +228,8 @@ static void put_user(struct env *e, const struct prep_job *j)
 }
 
 /* The devices of one name of gres that the job has here: of the message, or, where a launch
- * runs the prolog, of the credential.  NULL: none that has a number. */
-static struct bitset *job_devices(const struct prep_job *j, const char *name, uint32_t here)
+ * runs the prolog, of the credential.  NULL: none that has a number.  Adds what it has of them to *units. */
+static struct bitset *job_devices(const struct prep_job *j, const char *name, uint32_t here, uint64_t *units)
 {
 	struct bitset *all = NULL, *b;
 
@@ -240,6 +241,8 @@ static struct bitset *job_devices(const struct prep_job *j, const char *name, ui
 		    !(g ? g->has_bit_alloc : r->has_bit_alloc) || here >= (g ? g->node_cnt : r->node_cnt))
 			continue;
 		b = g ? g->gres_bit_alloc[here] : r->gres_bit_alloc[here];
+		if (here < (g ? g->gres_cnt_node_alloc_count : r->gres_cnt_node_alloc_count))
+			*units += g ? g->gres_cnt_node_alloc[here] : r->gres_cnt_node_alloc[here];
 		if (!all)
 			all = b ? bitset_dup(b) : NULL;
 		else if (b && all->bits == b->bits)
@@ -279,10 +282,14 @@ static void put_gres(struct env *e, const struct site *s, const struct prep_job 
 			here = k;
 	for (uint32_t k = 0; k < s->node->gres_count && here != UINT32_MAX; k++) {
 		const char *name = s->node->gres_list[k].name;
-		struct bitset *bits = conf_gres_first(s->node, k) ? job_devices(j, name, here) : NULL;
+		uint64_t units = 0;
+		struct bitset *bits = conf_gres_first(s->node, k) ? job_devices(j, name, here, &units) : NULL;
 
-		if (bits)
-			put_devices(e, s, name, bits);
+		if (bits)       /* parts of GPUs come with the GPUs that they are of */
+			put_devices(e, s, conf_gres_shared(name) ? "gpu" : name, bits);
+		if (bits && units && !strcasecmp(name, "mps"))
+			prolog_put(e, "CUDA_MPS_ACTIVE_THREAD_PERCENTAGE", "%llu",
+				   (unsigned long long)gres_mps_percent(s->node, bitset_next(bits, 0), units));
 		bitset_free(bits);
 	}
 }

@@ -54,20 +54,13 @@ static void step_limit(struct req *q, enum node_job_how how)
 	const struct kill_job_msg *m = q->body;
 	struct step *s = steps_find(q->d, m->step_id.job_id, m->step_id.step_id,
 				    m->step_id.step_het_comp);
-	char when[32];
-	time_t now = time(NULL);
-	struct tm tm;
 	struct ask *a;
 
 	req_answer_rc(q, 0);
 	if (!s)
 		return;
-	strftime(when, sizeof when, "%Y-%m-%dT%H:%M:%S", localtime_r(&now, &tm));
 	a = ask_new(q->d, STEPD_TIMELIMIT, q->who.uid);
 	a->q.signal = how == HOW_TIMELIMIT ? 0 : 1;
-	a->q.text = arena_printf(&a->mem, "*** STEP %u.%u ON %s CANCELLED AT %s DUE TO %s ***",
-				 s->job_id, s->step_id, q->site->name, when,
-				 how == HOW_TIMELIMIT ? "TIME LIMIT" : "PREEMPTION");
 	ask_add(a, s);
 	ask_start(a);
 }

@@ -91,6 +91,37 @@ static uint64_t parts_of(const struct conf_node *n, const char *kind, const char
 	return count;
 }
 
+/* The file of the GPU with this number, or NULL; all GPUs are counted in *devices. */
+static const char *gpu_file(const struct conf_node *n, uint32_t number, struct arena *mem, uint32_t *devices)
+{
+	const char *file = NULL;
+
+	for (uint32_t k = 0; k < n->gres_count; k++) {
+		const struct conf_gres *g = &n->gres_list[k];
+		uint32_t files = is_gpu(g) ? file_count(g) : 0, all;
+		char **names;
+
+		if (number >= *devices && number - *devices < files && !hostlist_expand(g->file, mem, &names, &all, NULL))
+			file = g->flags & CONF_GRES_MULT ? g->file : names[number - *devices];
+		*devices += files;
+	}
+	return file;
+}
+
+uint64_t gres_mps_percent(const struct conf_node *n, uint32_t gpu, uint64_t parts)
+{
+	const struct conf_gres *rec = NULL;
+	struct arena mem = { 0 };
+	uint32_t devices = 0;
+	const char *file = gpu_file(n, gpu, &mem, &devices);
+	uint64_t all = file ? parts_of(n, "mps", file, gpu, devices, &rec) : 0;
+
+	arena_fini(&mem);
+	if (!all || parts >= all)
+		return 100;
+	return parts * 100 >= all ? parts * 100 / all : 1;
+}
+
 static void add_parts(const struct site *s, const struct conf_gres *device, const char *file,
 		      uint32_t at, uint32_t devices, struct gres_conf_info *info)
 {

@@ -12,6 +12,8 @@
 void gres_pack(const struct site *s, struct wire_out *out);
 /* Are the devices there?  Waits for those that are not. */
 bool gres_check(const struct site *s);
+/* CUDA_MPS_ACTIVE_THREAD_PERCENTAGE of a job that has so many parts of the GPU with this number. */
+uint64_t gres_mps_percent(const struct conf_node *n, uint32_t gpu, uint64_t parts);
 /* "-G": one line a record. */
 void gres_print(const struct site *s);
 

@@ -135,9 +135,12 @@ static void do_timelimit(struct step *s, const struct stepd_request *q)
 {
 	static const uint32_t words[] = { WSIG_TIME_LIMIT, WSIG_PREEMPTED, WSIG_NODE_FAIL,
 					  WSIG_REQUEUED };
+	bool said = s->cancel_said;
 
 	if (q->signal < 4)
 		life_say_cancelled(s, words[q->signal]);
+	if (!said && s->cancel_said && q->text && q->flags & KILL_FULL_JOB)
+		log_error("*** REASON: %s ***", q->text);
 	life_terminate(s, false);
 }
 

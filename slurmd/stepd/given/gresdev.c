@@ -47,6 +47,8 @@ static void have_add(struct gres_have *h, uint32_t plugin, const struct bitset *
 	h->numbered &= bits || !units;
 	if (plugin == conf_gres_id("shard"))
 		h->shards += units;
+	if (plugin == conf_gres_id("mps"))
+		h->mps += units;
 }
 
 bool gres_of_job(const struct step *s)

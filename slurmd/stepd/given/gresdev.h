@@ -11,7 +11,7 @@ struct task;
 
 struct gres_have {
 	uint32_t *v, count;             /* numbers, ascending; of GPUs those with parts given too */
-	uint64_t shards;
+	uint64_t shards, mps;
 	bool missed;                    /* gres_part(): the binding names none of them */
 	bool numbered;                  /* false: it has more than its credential has numbers of */
 };

@@ -9,18 +9,19 @@
 #include <string.h>
 #include <strings.h>
 
+#include "slurmd/site/gres.h"
 #include "slurmd/stepd/given/gresdev.h"
 #include "slurmd/stepd/task/gresenv.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
 #include "wire/proto/step.h"
 
-static bool node_has_gpus(const struct step *s)
+static bool node_has(const struct step *s, const char *gres)
 {
 	const struct conf_node *n = &s->here;
 
 	for (uint32_t i = 0; i < n->gres_count; i++)
-		if (strcasecmp(n->gres_list[i].name, "gpu") == 0)
+		if (strcasecmp(n->gres_list[i].name, gres) == 0)
 			return true;
 	return false;
 }
@@ -117,6 +118,17 @@ static void others_env(struct step *s)
 	}
 }
 
+/* Where a node has no mps the variable is the user's own. */
+static void mps_env(struct step *s, const struct gres_have *h)
+{
+	static const char name[] = "CUDA_MPS_ACTIVE_THREAD_PERCENTAGE";
+
+	if (h->mps && h->count)
+		envv_set(&s->env, name, "%llu", (unsigned long long)gres_mps_percent(&s->here, h->v[0], h->mps));
+	else if (node_has(s, "mps"))
+		envv_unset(&s->env, name);
+}
+
 void gres_env_node(struct step *s)
 {
 	struct gres_have h;
@@ -124,13 +136,14 @@ void gres_env_node(struct step *s)
 	if (s->kind == KIND_EXTERN)
 		return;
 	others_env(s);
-	if (!node_has_gpus(s))
+	if (!node_has(s, "gpu"))
 		return;
 	variables_set(s, "gpu", &s->env, NULL, NULL);
 	envv_unset(&s->env, "SLURM_GPUS_ON_NODE");
 	envv_unset(&s->env, "SLURM_SHARDS_ON_NODE");
 	envv_unset(&s->env, "SLURM_STEP_GPUS");
 	h = gres_have(s, "gpu");
+	mps_env(s, &h);
 	if (h.shards)
 		envv_set(&s->env, "SLURM_SHARDS_ON_NODE", "%llu", (unsigned long long)h.shards);
 	if (h.count) {
@@ -145,7 +158,7 @@ void gres_env_task(const struct step *s, const struct task *t, struct envv *e)
 {
 	struct gres_have all, h;
 
-	if (!node_has_gpus(s))
+	if (!node_has(s, "gpu"))
 		return;
 	all = gres_have(s, "gpu");
 	h = gres_have(s, "gpu");
