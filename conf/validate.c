@@ -592,6 +592,9 @@ static void amounts_check(struct parse *p)
 	if (fault)
 		PROBLEM(p, accountingstoragetres, true, "AccountingStorageTRES=%s %s",
 			ORIGIN(p, accountingstoragetres)->text, fault);
+	if (c->jobcomptype && strstr(c->jobcomptype, "script") && (!c->jobcomploc || !*c->jobcomploc))
+		PROBLEM(p, jobcomptype, false, "JobCompType=%s has no effect without a program in JobCompLoc",
+			c->jobcomptype);
 }
 
 static void ports_fill(struct parse *p)

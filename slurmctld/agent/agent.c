@@ -443,6 +443,14 @@ static bool ends_in_silence(uint16_t type)
 	       type == REQUEST_RECONFIGURE_WITH_CONFIG || type == REQUEST_REBOOT_NODES;
 }
 
+static void client_pinged(struct send *s, enum err e)
+{
+	struct core_event ev = { .kind = EV_CLIENT_PINGED, .job_id = s->e->job_id, .step_id = s->e->step_id, .result = e };
+
+	if (s->e->kind == EFF_CLIENT_PING)
+		commit_run(s->agent->ctld, &ev, NULL);
+}
+
 void send_finish(struct send *s, enum err e)
 {
 	send_hang_up(s);
@@ -455,12 +463,7 @@ void send_finish(struct send *s, enum err e)
 	/* Refused without a word: perhaps it does not know this release. */
 	if (e == E_COMMUNICATIONS_RECEIVE_ERROR && next_guess(s))
 		return;
-	if (s->e->kind == EFF_CLIENT_PING && e == E_COMMUNICATIONS_CONNECTION_ERROR) {
-		struct core_event ev = { .kind = EV_CLIENT_GONE, .job_id = s->e->job_id,
-				    .step_id = s->e->step_id };
-
-		commit_run(s->agent->ctld, &ev, NULL);
-	}
+	client_pinged(s, e);
 	if (e == E_COMMUNICATIONS_RECEIVE_ERROR && ends_in_silence(s->e->type))
 		e = E_OK;
 	if (s->count) {
@@ -555,6 +558,7 @@ void send_answered(struct send *s)
 		if (s->count > 1)
 			answers_of_others(s, &f);
 	}
+	client_pinged(s, E_OK);
 	release(s);
 }
 

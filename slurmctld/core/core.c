@@ -245,6 +245,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	}
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_line_settle(c, c->node[i], out);
+	jobs_hold_unlicensed(c, out);
 	depend_start(c, out);
 	all = effects_bitset(out, c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++)
@@ -255,7 +256,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		if (c->part[i] && c->part[i]->allow_groups && !c->part[i]->deleted)
 			effects_add(out, EFF_GROUPS)->part = i;
 	c->ping_at = now;
-	c->sweep_at = now + SWEEP_SEC;
+	c->sweep_at = now + inactive_period(c, SWEEP_SEC);
 	c->gang_waiting = 1;
 	c->reboot_waiting = true;
 	c->wants_sched = true;
@@ -436,18 +437,6 @@ static void core_do_rpc(struct core *c, const struct core_event *ev, struct effe
 		effect_reply_rc(out, ev, E_NOT_SUPPORTED);
 }
 
-static void client_gone(struct core *c, const struct core_event *ev, struct effects *out)
-{
-	struct job *j = job_find(c, ev->job_id);
-
-	if (!j || !job_is_running(j) || j->batch || j->steps || !c->conf->inactivelimit ||
-	    c->now - j->time_last_active < c->conf->inactivelimit)
-		return;
-	effect_log(out, 3, "JobId=%u: its srun or salloc is gone, InactiveLimit", j->id);
-	job_reason(c, j, FAIL_INACTIVE_LIMIT, NULL);
-	job_end(c, j, JOB_TIMEOUT, out);
-}
-
 static void core_schedule(struct core *c, bool slice, struct effects *out)
 {
 	c->wants_sched = false;
@@ -477,13 +466,15 @@ static void end_used_up(struct core *c, struct effects *out)
 	for (struct job *j = c->job_first; j; j = j->next)
 		share_count_job(c, j);
 	for (struct job *j = c->job_first; j; j = next) {
+		struct err_text why;
+
 		next = j->next;
-		if (!job_is_running(j) || !assoc_is_used_up(c, j))
+		if (!job_is_running(j) || !assoc_is_used_up(c, j, &why))
 			continue;
 		effect_log(out, 3,
 			   "JobId=%u timed out, the job is at or exceeds the minutes of its "
-			   "account or QOS", j->id);
-		job_timed_out(c, j, out);
+			   "account or QOS: %s", j->id, why.text);
+		job_timed_out(c, j, why.text, out);
 	}
 }
 
@@ -535,8 +526,8 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_NODE_RESULT:
 		node_result(c, ev, out);
 		break;
-	case EV_CLIENT_GONE:
-		client_gone(c, ev, out);
+	case EV_CLIENT_PINGED:
+		inactive_pinged(c, ev, out);
 		break;
 	case EV_RECONFIG:
 		reconfig_apply(c, ev, out);

@@ -382,6 +382,8 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	power_setup(c, ev->quiet || c->conf->reconfigflags & KEEP_POWER_SAVE);
 	sched_nodes_changed(c);
 	queue_again(c);
+	if (!ev->quiet || !streq(old->licenses, c->conf->licenses))
+		jobs_hold_unlicensed(c, out);
 	nodes_taken_out(c, old, out);
 	conf_unref(old);
 	c->last_conf_update = c->last_node_update = c->now;

@@ -294,16 +294,6 @@ void page_nodes(struct http_call *k)
 
 /* ---- the queue ---------------------------------------------------------- */
 
-static const char *reason_text(uint32_t reason)
-{
-	static const char *const text[] = {
-#define REASON(number, words) [number] = words,
-#include "slurmctld/show/reasons.def"
-	};
-
-	return reason < sizeof text / sizeof *text && text[reason] ? text[reason] : "?";
-}
-
 enum view_choice queue_choose(const struct core *c, const void *object, void *arg)
 {
 	const struct http_call *k = arg;
@@ -401,7 +391,7 @@ struct json_object *job_json(const struct job_info_members *j, const char *id,
 	put_text(o, "partition", j->partition);
 	put_text(o, "state", job_state_text(j->job_state));
 	if (j->state_reason)
-		put_text(o, "reason", reason_text(j->state_reason));
+		put_text(o, "reason", job_reason_text(j->state_reason));
 	put_text(o, "nodes", j->nodes);
 	put_number(o, "nnodes", j->num_nodes);
 	put_number(o, "cpus", j->num_cpus);

@@ -225,7 +225,7 @@ static const char *detail_one(const struct core *c, const struct job_share *s, u
 					    (unsigned long long)share_parts(s, t, bits_first(p->devs)) : 0,
 					    (unsigned long long)p->parts);
 	}
-	return arena_printf(mem, "%s:%llu(%s)", c->gres_type[t], units, text ? text : "");
+	return arena_printf(mem, "%s:%llu(%s)", c->gres_name[t], units, text ? text : "");
 }
 
 /* Which devices on which node, while it has them; how many in all, also later. */
@@ -240,13 +240,16 @@ static void fill_gres_detail(const struct core *c, const struct job_alloc *a, bo
 		const char *text = NULL;
 
 		for (uint32_t g = 0; a->share[i].gres && g < c->gres_type_count; g++) {
+			/* parts of GPUs are named without their type */
+			uint32_t as = conf_gres_shared(c->gres_name[g]) ? gres_bare(c, g) : g;
+
 			if (!a->share[i].gres[g])
 				continue;
 			text = arena_printf(mem, "%s%s%s", text ? text : "", text ? "," : "",
 					    detail_one(c, &a->share[i], g, mem));
 			if (!c->node[a->share[i].node]->gres[g].no_consume)
-				total[g] += a->share[i].gres[g];
-			any = has_type[g] = true;
+				total[as] += a->share[i].gres[g];
+			any = has_type[as] = true;
 		}
 		m->gres_detail_str[i] = text;
 	}
@@ -436,9 +439,7 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	m->system_comment = remark_shown(j, mem);
 	if (show_flags & SHOW_DETAIL && !m->system_comment)
 		m->system_comment = sched_why(c, j);
-	m->std_out_told = m->std_out;
-	if (!m->std_out && j->batch)
-		m->std_out_told = j->array_job_id ? "slurm-%A_%a.out" : "slurm-%j.out";
+	m->std_out_told = m->std_out ? m->std_out : job_std_out(j);
 	m->partition = !job_is_pending(j) && j->part ? j->part->name : job_str(j, JS_PARTITION);
 	if (job_is_completing(j) && j->alloc) {
 		m->nodes = show_nodes(c, j->alloc->completing, mem);

@@ -24,9 +24,6 @@
 
 #define GROUPS_MAX 1024
 #define EARLY_MAX 256
-/* An array of thousands of tasks may ask for a mail for each. */
-#define MAILS_MAX 32            /* at a time */
-#define MAILS_WAIT 20000        /* more are not sent */
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
@@ -53,11 +50,25 @@ struct program {
 	atomic_bool killed;             /* the thread does not start it then */
 };
 
+/* Programs of which thousands may be due at once, when an array ends: so many run at a time, in their
+ * order, and so many wait. */
+static const struct lane_kind {
+	enum run_kind kind;
+	unsigned run, wait;
+	const char *what;
+} lane_kinds[] = { { RUN_MAIL, 32, 20000, "mail" }, { RUN_RECORD, 1, 200000, "record of JobCompLoc" } };
+#define LANES (sizeof lane_kinds / sizeof *lane_kinds)
+
+struct lane {
+	const struct lane_kind *is;
+	struct program *first, **last;  /* not begun yet */
+	unsigned running, waiting;
+};
+
 struct programs {
 	struct ctld *ctld;
 	struct program *first;          /* running */
-	struct program *mail, **mail_last;      /* not begun yet */
-	unsigned mails, mails_wait;     /* of the first sort and of the second */
+	struct lane lane[LANES];
 	struct program *queued;         /* the thread has not answered for them */
 	struct { pid_t pid; int status; } early[EARLY_MAX];
 	unsigned early_at;
@@ -115,16 +126,19 @@ static void names_add(struct program *k)
 {
 	struct passwd pw, *u = NULL;
 	struct group gr, *g = NULL;
+	bool record = k->kind == RUN_RECORD;
 	char buf[4096];
 
+	if (record && getenv("TZ"))
+		k->env[k->envs++] = arena_printf(&k->mem, "TZ=%s", getenv("TZ"));
 	if (!getpwuid_r(k->env_uid, &pw, buf, sizeof buf, &u) && u) {
-		k->env[k->envs++] = arena_printf(&k->mem, "SLURM_JOB_USER=%s", pw.pw_name);
+		k->env[k->envs++] = arena_printf(&k->mem, "%s=%s", record ? "USERNAME" : "SLURM_JOB_USER", pw.pw_name);
 		if (k->kind == RUN_MAIL && !k->argv[3])
 			k->argv[3] = arena_printf(&k->mem, k->mail_domain ? "%s@%s" : "%s",
 						  pw.pw_name, k->mail_domain);
 	}
 	if (!getgrgid_r(k->env_gid, &gr, buf, sizeof buf, &g) && g)
-		k->env[k->envs++] = arena_printf(&k->mem, "SLURM_JOB_GROUP=%s", gr.gr_name);
+		k->env[k->envs++] = arena_printf(&k->mem, "%s=%s", record ? "GROUPNAME" : "SLURM_JOB_GROUP", gr.gr_name);
 }
 
 /* A file without a name, for us and root: the program may start others as
@@ -210,18 +224,26 @@ static void programs_submit(struct programs *p, struct program *k)
 	pool_submit(p->ctld->slow, &k->work);
 }
 
-static void mail_ended(struct programs *p)
+static struct lane *lane_of(struct programs *p, enum run_kind kind)
 {
-	struct program *k = p->mail;
+	for (size_t i = 0; i < LANES; i++)
+		if (p->lane[i].is->kind == kind)
+			return &p->lane[i];
+	return NULL;
+}
 
-	p->mails--;
-	if (!k)
+static void lane_next(struct programs *p, struct lane *l)
+{
+	struct program *k = l->first;
+
+	if (!k) {
+		l->running--;
 		return;
-	p->mail = k->next;
-	if (!p->mail)
-		p->mail_last = &p->mail;
-	p->mails_wait--;
-	p->mails++;
+	}
+	l->first = k->next;
+	if (!l->first)
+		l->last = &l->first;
+	l->waiting--;
 	programs_submit(p, k);
 }
 
@@ -245,8 +267,8 @@ static void programs_ended(struct program *k, int status)
 		log_debug("%s ended job_id=%u", k->argv[0], k->job_id);
 	if (k->run && !c->ending)
 		commit_run(c, &ev, NULL);
-	if (k->kind == RUN_MAIL)
-		mail_ended(k->all);
+	if (lane_of(k->all, k->kind))
+		lane_next(k->all, lane_of(k->all, k->kind));
 	program_free(k);
 }
 
@@ -304,15 +326,18 @@ static char **list_copy(struct arena *mem, const char *const *v, size_t room, si
 
 static void programs_queue(struct programs *p, struct program *k)
 {
-	if (k->kind != RUN_MAIL || p->mails < MAILS_MAX) {
-		p->mails += k->kind == RUN_MAIL;
+	struct lane *l = lane_of(p, k->kind);
+
+	if (!l || l->running < l->is->run) {
+		if (l)
+			l->running++;
 		programs_submit(p, k);
-	} else if (p->mails_wait < MAILS_WAIT) {
-		*p->mail_last = k;
-		p->mail_last = &k->next;
-		p->mails_wait++;
+	} else if (l->waiting < l->is->wait) {
+		*l->last = k;
+		l->last = &k->next;
+		l->waiting++;
 	} else {
-		log_error("JobId=%u: no mail, %u wait to be sent", k->job_id, p->mails_wait);
+		log_error("JobId=%u: no %s, %u wait to be sent", k->job_id, l->is->what, l->waiting);
 		program_free(k);
 	}
 }
@@ -328,6 +353,7 @@ void programs_start(struct programs *p, const struct effect *e)
 	k->work.run = programs_run;
 	k->work.done = programs_done;
 	k->all = p;
+	k->mem = ARENA_SMALL;
 	k->file_fd = -1;
 	k->kind = e->run_kind;
 	k->job_id = e->job_id;
@@ -342,6 +368,8 @@ void programs_start(struct programs *p, const struct effect *e)
 	k->env = list_copy(&k->mem, e->env, 4, &k->envs);
 	if (!e->env)
 		k->env[k->envs++] = DEFAULT_PATH;
+	if (!e->env && p->ctld->opt.conf_path)
+		k->env[k->envs++] = arena_printf(&k->mem, "SLURM_CONF=%s", p->ctld->opt.conf_path);
 	k->file = arena_strdup(&k->mem, e->file);
 	k->file_var = arena_strdup(&k->mem, e->file_var);
 	watch_init(&k->timer, p->ctld->loop, -1, on_timeout, k);
@@ -386,7 +414,8 @@ struct programs *programs_new(struct ctld *c)
 	struct programs *p = mem_zalloc(sizeof *p);
 
 	p->ctld = c;
-	p->mail_last = &p->mail;
+	for (size_t i = 0; i < LANES; i++)
+		p->lane[i] = (struct lane){ .is = &lane_kinds[i], .last = &p->lane[i].first };
 	return p;
 }
 
@@ -403,11 +432,13 @@ void programs_free(struct programs *p)
 			kill(-k->pid, SIGKILL);
 		program_free(k);
 	}
-	while (p->mail) {
-		struct program *k = p->mail;
+	for (struct lane *l = p->lane; l < p->lane + LANES; l++)
+		while (l->first) {
+			struct program *k = l->first;
 
-		p->mail = k->next;
-		program_free(k);
-	}
+			log_error("JobId=%u: no %s, slurmctld ends", k->job_id, l->is->what);
+			l->first = k->next;
+			program_free(k);
+		}
 	free(p);
 }

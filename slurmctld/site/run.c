@@ -102,12 +102,8 @@ static void comp_done(struct work *w)
 
 void run_jobcomp(struct ctld *c, const char *line)
 {
-	const char *type = c->conf->jobcomptype;
-	struct comp_work *k;
+	struct comp_work *k = mem_zalloc(sizeof *k);
 
-	if (!type || !strstr(type, "filetxt") || !line)
-		return;
-	k = mem_zalloc(sizeof *k);
 	k->work.run = comp_run;
 	k->work.done = comp_done;
 	k->path = mem_strdup(c->conf->jobcomploc ? c->conf->jobcomploc

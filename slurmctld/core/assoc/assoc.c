@@ -502,6 +502,8 @@ static void accounts_build(struct core *c, const struct accounts_lists *l)
 	licenses_build(c, a, l);
 	a->limits_aging = aging_is_limited(a);
 	a->limits_minutes = minutes_are_limited(a);
+	if (a->limits_minutes && c->used_up_at == NEVER)
+		c->used_up_at = c->now;
 	sums_keep(c, old);
 	set_free(old);
 }

@@ -241,8 +241,8 @@ uint32_t assoc_min_prio(const struct core *c, const struct job *j);
 /* Are there limits that a running job may reach? */
 bool assoc_minutes_limited(const struct core *c);
 /* Has a running job used up its minutes (MaxTRESMins), or its account or QOS theirs (GrpTRESMins,
- * GrpWall)?  It ends then. */
-bool assoc_is_used_up(const struct core *c, const struct job *j);
+ * GrpWall)?  It ends then, and why names the limit. */
+bool assoc_is_used_up(const struct core *c, const struct job *j, struct err_text *why);
 /* The time limit of a job that asks for none, where its QOS, partition's QOS or association limit
  * it; INFINITE: they do not. */
 uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const struct part *p);

@@ -592,24 +592,25 @@ uint32_t assoc_min_prio(const struct core *c, const struct job *j)
 
 /* ---- while it runs ----------------------------------------------------- */
 
-static bool sum_is_used(const struct gate *g, const uint64_t *mins, uint32_t wall,
-			const struct usage_sum *s, const struct job_charge *k, bool takes,
-			uint64_t *hidden, bool *no_wall)
+static bool sum_is_used(const struct gate *g, const uint64_t *mins, uint32_t wall, const struct usage_sum *s,
+			bool takes, uint64_t *hidden, bool *no_wall, const char *kind, const char *name,
+			struct err_text *why)
 {
-	bool over = false;
-
 	if (!*no_wall && limit_is(wall)) {
 		*no_wall = takes;
-		over = s->wall / 60 >= wall;
+		if (s->wall / 60 >= wall)
+			return err_set(why, E_FAIL, "%s %s has used up its GrpWall of %u minutes", kind, name, wall);
 	}
 	for (uint32_t t = 0; mins && t < g->c->tres_count; t++) {
 		if (mins[t] == NO_LIMIT || *hidden & limit_bit(t))
 			continue;
 		if (takes)
 			*hidden |= limit_bit(t);
-		over |= charge_of(k, t) && s->tres && s->tres[t] / 60 >= (long double)mins[t];
+		if (charge_of(g->j->charge, t) && s->tres && s->tres[t] / 60 >= (long double)mins[t])
+			return err_set(why, E_FAIL, "%s %s has used up its GrpTRESMins of %s=%llu", kind, name,
+				       g->c->tres[t], (unsigned long long)mins[t]);
 	}
-	return over;
+	return false;
 }
 
 bool assoc_minutes_limited(const struct core *c)
@@ -620,7 +621,7 @@ bool assoc_minutes_limited(const struct core *c)
 }
 
 /* MaxTRESMins, where it was lowered or the job's time limit was raised since the start. */
-static bool job_is_used_up(const struct gate *g)
+static bool job_is_used_up(const struct gate *g, struct err_text *why)
 {
 	uint64_t min = (uint64_t)(g->c->now - g->j->start_time - g->j->run->tot_sus_sec) / 60, hidden = 0;
 
@@ -634,15 +635,16 @@ static bool job_is_used_up(const struct gate *g)
 				continue;
 			hidden |= limit_bit(t);
 			if (charge_of(g->j->charge, t) * min >= limit[t] && charge_of(g->j->charge, t))
-				return true;
+				return err_set(why, E_FAIL, "the job has used up its MaxTRESMins of %s=%llu", g->c->tres[t],
+					       (unsigned long long)limit[t]);
 		}
 	}
 	return false;
 }
 
-bool assoc_is_used_up(const struct core *c, const struct job *j)
+bool assoc_is_used_up(const struct core *c, const struct job *j, struct err_text *why)
 {
-	bool over = false, no_wall = false;
+	bool no_wall = false;
 	uint64_t hidden = 0;
 	struct gate g;
 
@@ -651,14 +653,14 @@ bool assoc_is_used_up(const struct core *c, const struct job *j)
 	if (g.safe)             /* it had enough when it started; what is set since is for others */
 		return false;
 	for (int i = 0; i < 2; i++)
-		if (g.qos[i])
-			over |= sum_is_used(&g, g.qos[i]->limit[LIMIT_GRP_MINS],
-					    g.qos[i]->rec->grp_wall, &g.qos[i]->sum, j->charge, true,
-					    &hidden, &no_wall);
+		if (g.qos[i] && sum_is_used(&g, g.qos[i]->limit[LIMIT_GRP_MINS], g.qos[i]->rec->grp_wall, &g.qos[i]->sum,
+					    true, &hidden, &no_wall, "QOS", g.qos[i]->rec->name, why))
+			return true;
 	for (const struct assoc *a = g.assoc; a; a = a->parent)
-		over |= sum_is_used(&g, a->limit[LIMIT_GRP_MINS], a->rec->grp_wall, &a->sum,
-				    j->charge, false, &hidden, &no_wall);
-	return over || job_is_used_up(&g);
+		if (sum_is_used(&g, a->limit[LIMIT_GRP_MINS], a->rec->grp_wall, &a->sum, false, &hidden, &no_wall,
+				a->rec->user ? "the user in account" : "account", a->rec->acct, why))
+			return true;
+	return job_is_used_up(&g, why);
 }
 
 /* ---- submission -------------------------------------------------------- */

@@ -308,10 +308,10 @@ void cred_fill_job(struct core *c, struct effects *out, const struct job *j, str
 	cr->job_core_spec = j->rare->core_spec;
 	cr->job_account = text(out, j, JS_ACCOUNT);
 	cr->job_comment = text(out, j, JS_COMMENT);
-	cr->job_constraints = text(out, j, JS_FEATURES);
+	cr->job_constraints = arena_strdup(&out->mem, job_features_had(c, j));
 	cr->job_end_time = j->run->end_time;
 	cr->job_extra = text(out, j, JS_EXTRA);
-	cr->job_oversubscribe = j->shared;
+	cr->job_oversubscribe = job_shared(j);
 	cr->job_exclusive = job_exclusive(j);
 	cr->job_partition = j->part ? arena_strdup(&out->mem, j->part->name) :
 		text(out, j, JS_PARTITION);
@@ -321,7 +321,7 @@ void cred_fill_job(struct core *c, struct effects *out, const struct job *j, str
 	cr->job_start_time = j->start_time;
 	cr->job_std_err = text(out, j, JS_STD_ERR);
 	cr->job_std_in = text(out, j, JS_STD_IN);
-	cr->job_std_out = text(out, j, JS_STD_OUT);
+	cr->job_std_out = arena_strdup(&out->mem, job_std_out(j));
 	cr->job_x11 = j->rare->x11;
 	cr->ctime = c->now;
 	cr->job_ntasks = j->num_tasks;

@@ -7,6 +7,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
@@ -50,7 +51,8 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
 	step_id_fill(j, NO_VAL, &m->step_id);
 	m->het_job_id = j->rare->het_job_id;
-	m->job_state = j->state;
+	/* its output says why a job is back in the queue */
+	m->job_state = j->state | (job_is_pending(j) && record_state_back(j) == JOB_NODE_FAIL ? JOB_NODE_FAIL : 0);
 	m->job_uid = j->uid;
 	m->job_gid = j->gid;
 	m->nodes = effects_hostlist(c, out, j->alloc->nodes);
@@ -59,7 +61,7 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));
 	e = effect_nodes(c, out, type, m);
 	bitset_foreach(i, nodes) {
-		if ((c->node[i]->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
+		if (!node_hears(c->node[i]))
 			continue;
 		effect_node_add(e, c->node[i]);
 		any = true;
@@ -165,82 +167,14 @@ void array_task_ended(struct core *c, struct job *j)
 	}
 }
 
-static const char *or_empty(const char *s)
-{
-	return s ? s : "";
-}
-
-static const char *limit_text(struct effects *out, const struct job *j)
-{
-	if (j->time_limit_min == NO_VAL)
-		return "Partition_Limit";
-	if (j->time_limit_min == INFINITE)
-		return "UNLIMITED";
-	return arena_printf(&out->mem, "%u", j->time_limit_min);
-}
-
-/* A user's words for a file of lines: no control characters, which would begin
- * another line or look like our marks. */
-static const char *completed_word(struct effects *out, const char *text)
-{
-	char *copy = arena_strdup(&out->mem, text ? text : "");
-
-	for (char *p = copy; *p; p++)
-		if ((unsigned char)*p < ' ' || *p == 0x7f)
-			*p = '?';
-	return copy;
-}
-
-/* " ArrayJobId=5 ArrayTaskId=2", or those of a part of a heterogeneous job. */
-static const char *completed_whole(const struct job *j, struct effects *out)
-{
-	const char *array = j->array_job_id && j->array_task_id != NO_VAL ?
-		arena_printf(&out->mem, " ArrayJobId=%u ArrayTaskId=%u", j->array_job_id,
-			     j->array_task_id) : "";
-
-	return j->rare->het_job_id ? arena_printf(&out->mem, "%s HetJobId=%u HetJobOffset=%u", array,
-					    j->rare->het_job_id, j->rare->het_job_offset) : array;
-}
-
-/* The line of jobcomp/filetxt; what only the shell knows (names, the zone of
- * times) is marked: the character 1, u uid, g gid or t time, and 1 again. */
-static void completed_line(struct core *c, struct job *j, uint32_t state, struct effects *out)
-{
-	const char *nodes = job_str(j, JS_NODES);
-	struct effect *e;
-
-	if (!c->conf->jobcomptype)
-		return;
-	e = effects_add(out, EFF_COMPLETED);
-	e->text = arena_printf(&out->mem,
-		"JobId=%u UserId=\001u%u\001(%u) GroupId=\001g%u\001(%u) Name=%s JobState=%s Partition=%s "
-		"TimeLimit=%s StartTime=\001t%lld\001 EndTime=\001t%lld\001 NodeList=%s NodeCnt=%u ProcCnt=%u "
-		"WorkDir=%s ReservationName=%s Tres=%s Account=%s QOS=%s WcKey=%s Cluster=%s "
-		"SubmitTime=\001t%lld\001 EligibleTime=\001t%lld\001%s DerivedExitCode=%u:%u ExitCode=%u:%u ",
-		j->id, j->uid, j->uid, j->gid, j->gid, completed_word(out, job_str(j, JS_NAME)),
-		job_state_text(state), or_empty(job_str(j, JS_PARTITION)),
-		limit_text(out, j), (long long)j->start_time, (long long)j->run->end_time,
-		nodes ? nodes : "(null)", j->run->total_nodes, j->run->total_cpus,
-		completed_word(out, job_str(j, JS_WORK_DIR)), or_empty(job_str(j, JS_RESERVATION)),
-		or_empty(job_str(j, JS_TRES_ALLOC)), completed_word(out, job_str(j, JS_ACCOUNT)),
-		or_empty(job_str(j, JS_QOS)), completed_word(out, job_str(j, JS_WCKEY)),
-		or_empty(c->conf->clustername), (long long)j->submit_time,
-		(long long)j->eligible_time, completed_whole(j, out), j->run->derived_ec >> 8 & 0xff, j->run->derived_ec & 0x7f,
-		j->run->exit_code >> 8 & 0xff, j->run->exit_code & 0x7f);
-}
-
 static bool is_held(const struct job *j)
 {
 	return j->reason == WAIT_HELD || j->reason == WAIT_HELD_USER;
 }
 
 /* The running part of a job is over: state is what it becomes. */
-static void run_ended(struct core *c, struct job *j, uint32_t state, uint16_t message,
-		      struct effects *out)
+static void run_over(struct core *c, struct job *j, uint32_t state, struct effects *out)
 {
-	/* No node daemon was told of it yet. */
-	bool unheard = j->state & JOB_CONFIGURING;
-
 	if (job_base(j) == JOB_SUSPENDED) {
 		job_run(j)->tot_sus_sec += c->now - j->run->suspend_time;
 		job_run(j)->end_time = j->run->suspend_time;
@@ -263,6 +197,13 @@ static void run_ended(struct core *c, struct job *j, uint32_t state, uint16_t me
 	alloc_complete(c, j);
 	j->keeps_turn = j->array_job_id != 0;
 	job_move(c, j, state | JOB_COMPLETING);
+}
+
+/* After that its nodes are cleaned.  unheard: no node daemon was told of it yet. */
+static void run_clean(struct core *c, struct job *j, uint16_t message, bool unheard, struct effects *out)
+{
+	if (!j->alloc)
+		return;
 	prep_end(c, j, out);
 	if (!unheard)
 		job_terminate_nodes(c, j, message, out);
@@ -284,7 +225,10 @@ static void end_with(struct core *c, struct job *j, uint32_t state, uint16_t mes
 	assert(!job_is_finished(j));
 	count_end(c, state & JOB_STATE_BASE);
 	if (ran) {
-		run_ended(c, j, state, message, out);
+		bool unheard = j->state & JOB_CONFIGURING;
+
+		run_over(c, j, state, out);
+		run_clean(c, j, message, unheard, out);
 	} else {
 		j->start_time = job_run(j)->end_time = c->now;
 		job_str_set(j, JS_SCHED_NODES, NULL);
@@ -294,8 +238,8 @@ static void end_with(struct core *c, struct job *j, uint32_t state, uint16_t mes
 	}
 	if ((state & JOB_STATE_BASE) == JOB_COMPLETE)
 		past_job_ran(c, j);
-	mail_ended(c, j, state, false, out);
-	completed_line(c, j, state, out);
+	mail_ended(c, j, state, out);
+	jobcomp_note(c, j, state, out);
 	depend_wake(c, j, out);
 	if (!ran)
 		het_pending_ended(c, j, state, out);
@@ -313,7 +257,7 @@ void job_end_preempted(struct core *c, struct job *j, struct effects *out)
 	end_with(c, j, JOB_PREEMPTED, REQUEST_KILL_PREEMPTED, out);
 }
 
-void job_timed_out(struct core *c, struct job *j, struct effects *out)
+void job_timed_out(struct core *c, struct job *j, const char *why, struct effects *out)
 {
 	struct srun_timeout_msg *m = effects_body(out, SRUN_TIMEOUT);
 
@@ -323,8 +267,9 @@ void job_timed_out(struct core *c, struct job *j, struct effects *out)
 	job_tell_srun(c, j, SRUN_TIMEOUT, m, out);
 	if (job_retry_timeout(c, j, out))
 		return;
-	job_reason(c, j, FAIL_TIMEOUT, NULL);
+	job_reason(c, j, FAIL_TIMEOUT, why);
 	end_with(c, j, JOB_TIMEOUT, REQUEST_KILL_TIMELIMIT, out);
+	job_reason(c, j, FAIL_TIMEOUT, NULL);   /* its nodes were told; clients show TimeLimit */
 }
 
 static bool number_listed(const char *list, uint32_t n)
@@ -478,7 +423,8 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		 struct effects *out)
 {
 	bool ran = job_is_running(j) || job_base(j) == JOB_SUSPENDED;
-	bool finished = job_is_finished(j);
+	bool finished = job_is_finished(j), unheard = j->state & JOB_CONFIGURING;
+	int64_t submit_time = record_new_time(c, j);    /* while it is known when the job last became smaller */
 	uint32_t keep = flags & JOB_SPECIAL_EXIT;
 	uint32_t base = flags & JOB_STATE_BASE;
 	uint16_t message = base == JOB_PREEMPTED ? REQUEST_KILL_PREEMPTED :
@@ -506,16 +452,19 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		return;
 	}
 	if (ran) {
-		run_ended(c, j, JOB_PENDING | keep, message, out);
-		mail_ended(c, j, JOB_PENDING, true, out);
+		run_over(c, j, JOB_PENDING | keep, out);
+		mail_requeued(c, j, record_state_back(j), out);
+		jobcomp_note(c, j, record_state_back(j), out);
 	}
+	job_run(j)->restart_cnt++;      /* by it epilogs know that the job comes again */
+	if (ran)
+		run_clean(c, j, message, unheard, out);
 	resv_draw_in(c, j, 0);
 	if (finished) {
 		job_past(j, NULL);
 		if (!j->alloc)
 			job_forget_nodes(j);
 	}
-	job_run(j)->restart_cnt++;
 	job_run(j)->launched = false;
 	if (!finished)
 		job_run(j)->exit_code = job_run(j)->derived_ec = 0;
@@ -525,7 +474,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_run(j)->used_cpu_ms = 0;
 	j->start_time = job_run(j)->end_time = job_run(j)->preempt_time = 0;
 	job_run(j)->suspend_time = job_run(j)->tot_sus_sec = job_run(j)->pre_sus_sec = 0;
-	j->submit_time = record_new_time(c, j);
+	j->submit_time = submit_time;
 	job_rare(j)->begin_time = begin_again(c, j, delay_sec);
 	j->eligible_time = j->rare->begin_time;
 	j->accrue_time = j->rare->begin_time;
@@ -543,6 +492,25 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	depend_refresh(c, j, out);
 	if (keep)                       /* afternotok does not wait for its nodes */
 		depend_wake(c, j, out);
+}
+
+void jobs_hold_unlicensed(struct core *c, struct effects *out)
+{
+	unsigned allowed = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, allow_zero_lic)) ? LICENSES_BEYOND : 0;
+
+	for (struct job *j = c->job_first; j; j = j->next) {
+		const char *want = job_str(j, JS_LICENSES);
+
+		/* licenses of a server come with the accounts, which may not be there yet */
+		if (!want || !job_is_pending(j) || !j->priority || strchr(want, '@') || licenses_valid(c, want, allowed))
+			continue;
+		j->priority = 0;
+		job_reason(c, j, WAIT_HELD, arena_printf(&out->mem, "License request '%s' is no longer valid, holding job", want));
+		effect_log(out, 2, "JobId=%u is held: the cluster no longer has the licenses %s", j->id, want);
+		job_dirty(c, j);
+		if (j->listed)
+			sched_job_changed(c, j);
+	}
 }
 
 void job_purge(struct core *c, struct job *j, struct effects *out)

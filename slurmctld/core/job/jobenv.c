@@ -3,32 +3,11 @@
  * The environment of programs that run at the controller for a job.  What
  * only the shell knows, names of user and group, it adds. */
 #include <stdlib.h>
-#include <sys/wait.h>
 
-#include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/job/jobenv_i.h"
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/resv.h"
-
-#define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-#define NAMES_MAX 64
-
-struct env {
-	struct effects *out;
-	const char **v;
-	size_t n, cap;
-};
-
-static void add(struct env *e, const char *name, const char *value)
-{
-	if (value && e->n < e->cap)
-		e->v[e->n++] = arena_printf(&e->out->mem, "%s=%s", name, value);
-}
-
-static void add_number(struct env *e, const char *name, long long v)
-{
-	if (e->n < e->cap)
-		e->v[e->n++] = arena_printf(&e->out->mem, "%s=%lld", name, v);
-}
+#include "wire/base/sluid.h"
 
 /* "4(x2),2" */
 const char *job_cpus_per_node(struct effects *out, const struct job *j)
@@ -98,6 +77,10 @@ static void add_het(struct env *e, struct core *c, const struct job *j)
 
 static void add_ids(struct env *e, struct core *c, const struct job *j)
 {
+	char sluid[SLUID_TEXT];
+
+	if (j->sluid)
+		add(e, "SLURM_JOB_SLUID", sluid_text(j->sluid, sluid));
 	add(e, "SLURM_CLUSTER_NAME", c->conf->clustername);
 	add_number(e, "SLURM_JOB_ID", j->id);
 	add_number(e, "SLURM_JOBID", j->id);
@@ -112,13 +95,9 @@ static void add_ids(struct env *e, struct core *c, const struct job *j)
 
 static void add_end(struct env *e, const struct job *j)
 {
-	int status = (int)j->run->exit_code;
-
 	add_number(e, "SLURM_JOB_EXIT_CODE", j->run->exit_code);
 	add_number(e, "SLURM_JOB_DERIVED_EC", j->run->derived_ec);
-	add(e, "SLURM_JOB_EXIT_CODE2",
-	    arena_printf(&e->out->mem, "%d:%d", WIFEXITED(status) ? WEXITSTATUS(status) : 0,
-			 WIFSIGNALED(status) ? WTERMSIG(status) : 0));
+	add(e, "SLURM_JOB_EXIT_CODE2", status_text(e->out, j->run->exit_code));
 }
 
 static void add_array(struct env *e, struct core *c, const struct job *j, bool granted)
@@ -131,6 +110,13 @@ static void add_array(struct env *e, struct core *c, const struct job *j, bool g
 		e->v[e->n++] = v[i];
 }
 
+static const char *exclusive_text(const struct job *j)
+{
+	static const char *const word[] = { "NO", "NODE", "USER", "MCS", "TOPO" };
+
+	return word[job_exclusive(j)];
+}
+
 const char **job_environment(struct core *c, struct effects *out, const struct job *j,
 			     bool has_ended)
 {
@@ -139,8 +125,8 @@ const char **job_environment(struct core *c, struct effects *out, const struct j
 		{ "SLURM_JOB_QOS", JS_QOS }, { "SLURM_WCKEY", JS_WCKEY },
 		{ "SLURM_JOB_NODELIST", JS_NODES }, { "SLURM_JOB_LICENSES", JS_LICENSES },
 		{ "SLURM_JOB_COMMENT", JS_COMMENT },
-		{ "SLURM_JOB_EXTRA", JS_EXTRA }, { "SLURM_JOB_CONSTRAINTS", JS_FEATURES },
-		{ "SLURM_JOB_STDIN", JS_STD_IN }, { "SLURM_JOB_STDOUT", JS_STD_OUT },
+		{ "SLURM_JOB_EXTRA", JS_EXTRA },
+		{ "SLURM_JOB_STDIN", JS_STD_IN },
 		{ "SLURM_JOB_STDERR", JS_STD_ERR }, { "SLURM_JOB_WORK_DIR", JS_WORK_DIR },
 		{ "SLURM_JOB_SELINUX_CONTEXT", JS_SELINUX_CONTEXT },
 		{ "SLURM_JOB_DEPENDENCY", JS_DEPENDENCY },
@@ -155,7 +141,10 @@ const char **job_environment(struct core *c, struct effects *out, const struct j
 		add(&e, texts[i].name, job_str(j, texts[i].s));
 	add(&e, "SLURM_JOB_PARTITION", j->part ? j->part->name : job_str(j, JS_PARTITION));
 	add(&e, "SLURM_JOB_RESERVATION", resv_name_at(c, j));
+	add(&e, "SLURM_JOB_CONSTRAINTS", job_features_had(c, j));
+	add(&e, "SLURM_JOB_STDOUT", job_std_out(j));
 	add(&e, "SLURM_JOB_OVERSUBSCRIBE", job_share_text(j));
+	add(&e, "SLURM_JOB_EXCLUSIVE", exclusive_text(j));
 	add_number(&e, "SLURM_JOB_RESTART_COUNT", j->run->restart_cnt);
 	add_number(&e, "SLURM_JOB_START_TIME", j->start_time);
 	add_number(&e, "SLURM_JOB_END_TIME", j->run->end_time);
@@ -223,12 +212,11 @@ static const char *cpu_freq_text(struct effects *out, const struct job *j)
 
 static void add_batch(struct env *e, struct core *c, const struct job *j)
 {
-	static const char *const exclusive[] = { "NO", "NODE", "USER", "MCS", "TOPO" };
 	static const char *const over[] = { "NO", "YES", "OK" };
 
 	add(e, "SLURM_JOB_NAME", job_str(j, JS_NAME));
 	add(e, "SLURM_JOB_OVERSUBSCRIBE", over[job_oversubscribe(j)]);
-	add(e, "SLURM_JOB_EXCLUSIVE", exclusive[job_exclusive(j)]);
+	add(e, "SLURM_JOB_EXCLUSIVE", exclusive_text(j));
 	if (j->open_mode)
 		add(e, "SLURM_OPEN_MODE", j->open_mode == OPEN_MODE_APPEND ? "a" : "t");
 	add(e, "SLURM_JOB_DEPENDENCY", job_str(j, JS_DEPENDENCY));

@@ -76,6 +76,14 @@ void job_notify_alloc(struct core *c, struct job *j, struct effects *out);
 /* For programs at the controller; ended by NULL, in the effects' arena. */
 const char **job_environment(struct core *c, struct effects *out, const struct job *j,
 			     bool has_ended);
+/* finish.c: jobs that wait for licenses which slurm.conf no longer has, or not so many, are held. */
+void jobs_hold_unlicensed(struct core *c, struct effects *out);
+/* inactive.c: ask the clients of idle allocations whether they live, every so many seconds; what came of it. */
+void inactive_ping(struct core *c, struct effects *out);
+int64_t inactive_period(const struct core *c, int64_t most);
+void inactive_pinged(struct core *c, const struct core_event *ev, struct effects *out);
+/* jobcomp.c: a run of the job has ended in this state, or goes on with fewer nodes (JOB_RESIZING). */
+void jobcomp_note(struct core *c, struct job *j, uint32_t state, struct effects *out);
 /* Add what an allocation's answer carries of the environment. */
 void job_environment_add(struct core *c, struct effects *out, const struct job *j, bool granted,
 			 const char ***env, uint32_t *count);
@@ -170,8 +178,8 @@ void array_task_ended(struct core *c, struct job *j);
 void job_end_status(struct core *c, struct job *j, uint32_t status, struct effects *out);
 /* It made room for another job: its user is told so. */
 void job_end_preempted(struct core *c, struct job *j, struct effects *out);
-/* Its time limit is reached. */
-void job_timed_out(struct core *c, struct job *j, struct effects *out);
+/* Its time is up.  why: for its output, where it is not its own limit that ends it; or NULL. */
+void job_timed_out(struct core *c, struct job *j, const char *why, struct effects *out);
 /* Back to the queue.  flags: JOB_REQUEUE_HOLD, JOB_SPECIAL_EXIT or 0. */
 void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
 		 struct effects *out);
@@ -272,9 +280,10 @@ bool mail_address_valid(const char *list);
 void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out);
 /* The job started. */
 void mail_started(struct core *c, const struct job *j, struct effects *out);
-/* It ended; again: it goes back to the queue. */
-void mail_ended(struct core *c, const struct job *j, uint32_t state, bool again,
-		struct effects *out);
+/* It has ended in this state. */
+void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
+/* A run has ended in this state, and the job waits again. */
+void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Parts of the time limit: when the next is due, and the letters due now. */
 int64_t mail_time_due(const struct job *j);
 void mail_time(struct core *c, struct job *j, struct effects *out);

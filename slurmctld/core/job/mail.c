@@ -63,18 +63,6 @@ static const char *mail_word(uint16_t type)
 	return "unknown";
 }
 
-static const char *mail_span(struct arena *mem, int64_t sec)
-{
-	if (sec < 0)
-		sec = 0;
-	if (sec >= 86400)
-		return arena_printf(mem, "%lld-%02d:%02d:%02d", (long long)(sec / 86400),
-				    (int)(sec / 3600 % 24), (int)(sec / 60 % 60),
-				    (int)(sec % 60));
-	return arena_printf(mem, "%02d:%02d:%02d", (int)(sec / 3600), (int)(sec / 60 % 60),
-			    (int)(sec % 60));
-}
-
 /* What a message is made of, and its environment with room for more. */
 struct letter {
 	struct arena *mem;
@@ -96,13 +84,13 @@ static const char *mail_times(struct letter *l, const struct core *c, const stru
 	const char *s;
 
 	if (type == MAIL_BEGIN) {
-		s = mail_span(l->mem, j->start_time - j->submit_time);
+		s = span_text(l->mem, j->start_time - j->submit_time);
 		add(l, "SLURM_JOB_QUEUED_TIME", s);
 		return arena_printf(l->mem, ", Queued time %s", s);
 	}
 	if (type == MAIL_INVALID_DEPEND || !j->start_time || !end)
 		return "";
-	s = mail_span(l->mem, j->run->suspend_time ? end - j->run->suspend_time + j->run->pre_sus_sec :
+	s = span_text(l->mem, j->run->suspend_time ? end - j->run->suspend_time + j->run->pre_sus_sec :
 		 end - j->start_time);
 	add(l, "SLURM_JOB_RUN_TIME", s);
 	return arena_printf(l->mem, ", Run time %s", s);
@@ -186,7 +174,7 @@ static const char *mail_body(struct arena *mem, const struct core *c, const stru
 	if (!j->start_time || ran < 0 || !j->run->total_cpus)
 		return NULL;
 	limit = j->time_limit_min == INFINITE || j->time_limit_min == NO_VAL ? "no time limit" :
-		mail_span(mem, (int64_t)j->time_limit_min * 60);
+		span_text(mem, (int64_t)j->time_limit_min * 60);
 	if (asked)
 		wanted = arena_printf(mem, "%lluM memory %s, ", (unsigned long long)asked,
 				      j->pn_min_memory & MEM_PER_CPU ? "a CPU" : "a node");
@@ -198,7 +186,7 @@ static const char *mail_body(struct arena *mem, const struct core *c, const stru
 	if (c->conf->jobacctgathertype && j->run->used_mem_mb)
 		most = arena_printf(mem, "%uM memory at most on a node, ", j->run->used_mem_mb);
 	return arena_printf(mem, "asked: %u CPUs, %s%s\nused: %s%s%s\n", j->run->total_cpus, wanted, limit,
-			    cpus, most, mail_span(mem, ran));
+			    cpus, most, span_text(mem, ran));
 }
 
 static void mail_send(struct core *c, const struct job *j, uint16_t type, struct effects *out)
@@ -240,6 +228,14 @@ void mail_event(struct core *c, const struct job *j, uint16_t type, struct effec
 		mail_send(c, j, type, out);
 }
 
+/* The record that speaks for all tasks of an array is the one with its id. */
+static const struct job *speaker(const struct core *c, const struct job *j)
+{
+	const struct job *all = as_array(j) ? job_find(c, j->array_job_id) : NULL;
+
+	return all ? all : j;
+}
+
 void mail_started(struct core *c, const struct job *j, struct effects *out)
 {
 	if (!(j->rare->mail_type & MAIL_BEGIN))
@@ -249,18 +245,16 @@ void mail_started(struct core *c, const struct job *j, struct effects *out)
 		     t = job_array_next(t))
 			if (t != j && !job_is_pending(t))
 				return;
-	mail_event(c, j, MAIL_BEGIN, out);
+	mail_event(c, speaker(c, j), MAIL_BEGIN, out);
 }
 
-void mail_ended(struct core *c, const struct job *j, uint32_t state, bool again,
-		struct effects *out)
+void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out)
 {
-	uint32_t base = state & JOB_STATE_BASE;
-	bool failed = base >= JOB_FAILED && (base != JOB_PREEMPTED || !again);
+	bool failed = (state & JOB_STATE_BASE) >= JOB_FAILED;
 
-	if (!(j->rare->mail_type & (MAIL_END | MAIL_FAIL | MAIL_REQUEUE)))
+	if (!(j->rare->mail_type & (MAIL_END | MAIL_FAIL)))
 		return;
-	if (as_array(j) && !again)
+	if (as_array(j))
 		for (const struct job *t = job_array_first(c, j->array_job_id); t;
 		     t = job_array_next(t)) {
 			if (t != j && !job_is_finished(t))
@@ -268,12 +262,23 @@ void mail_ended(struct core *c, const struct job *j, uint32_t state, bool again,
 			failed |= WIFEXITED((int)t->run->exit_code) &&
 				WEXITSTATUS((int)t->run->exit_code);
 		}
-	if (again)
-		mail_event(c, j, MAIL_REQUEUE, out);
-	else if (failed && j->rare->mail_type & MAIL_FAIL)
-		mail_event(c, j, MAIL_FAIL, out);
-	else if (base >= JOB_COMPLETE)
+	if (failed && j->rare->mail_type & MAIL_FAIL)
+		mail_event(c, speaker(c, j), MAIL_FAIL, out);
+	else
 		mail_event(c, j, MAIL_END, out);
+}
+
+void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out)
+{
+	struct job was = *j;
+
+	if (state == JOB_NODE_FAIL || state == JOB_PREEMPTED) {
+		was.state = state;
+		if (!as_array(j))
+			mail_event(c, &was, state == JOB_NODE_FAIL && j->rare->mail_type & MAIL_FAIL ? MAIL_FAIL : MAIL_END,
+				   out);
+	}
+	mail_event(c, &was, MAIL_REQUEUE, out);
 }
 
 /* ---- parts of the time limit ------------------------------------------- */

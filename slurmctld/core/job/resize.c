@@ -64,8 +64,7 @@ static void step_leave(struct core *c, struct job *j, struct step *s, const stru
 		hit |= left;
 		if (left)
 			bitset_set(s->done, i);
-		/* nobody listens on a failed node */
-		if (left ? !failed : all)
+		if (left ? node_hears(c->node[s->node[i]]) : all)
 			bitset_set(tell, s->node[i]);
 	}
 	if (hit) {
@@ -128,6 +127,8 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 		bitset_free(cut);
 		return;
 	}
+	if (!c->stepmgr)
+		jobcomp_note(c, j, JOB_RESIZING, out);
 	record_job_resizing(c, j);
 	steps_leave(c, j, cut, failed, out);
 	/* a step manager speaks of steps only */

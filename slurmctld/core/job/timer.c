@@ -183,7 +183,7 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 		if (j->run->preempt_time && c->now >= j->run->end_time)
 			job_preempt_due(c, j, out);
 		else if (!configuring && c->now >= job_limit_end(c, j))
-			job_timed_out(c, j, out);
+			job_timed_out(c, j, NULL, out);
 		else if (time_due(j->rare->deadline, c->now)) {
 			job_reason(c, j, FAIL_DEADLINE, NULL);
 			job_end(c, j, JOB_DEADLINE, out);

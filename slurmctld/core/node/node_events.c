@@ -36,9 +36,15 @@ static uint32_t base(const struct node *n)
 
 void node_job_fail(struct core *c, struct job *j, const struct node *n, struct effects *out)
 {
-	job_str_set(j, JS_FAILED_NODE, n->name);
-	if (!j->run->exit_code)
-		job_run(j)->exit_code = 1;
+	struct job *l = het_leader(c, j);
+
+	for (struct job *k = l ? l : j; k; k = l ? k->ties->het_next : NULL) {  /* all components fail with it */
+		if (job_is_finished(k) && k != j)
+			continue;
+		job_str_set(k, JS_FAILED_NODE, n->name);
+		if (!k->run->exit_code)
+			job_run(k)->exit_code = 1;
+	}
 	if (j->batch && het_may_requeue(c, j)) {
 		effect_log(out, 3, "requeue job JobId=%u due to failure of node %s", j->id,
 			   n->name);
@@ -472,32 +478,13 @@ void reboot_idle(struct core *c, struct effects *out)
 		nodes_reboot(c, set, NULL, out);
 }
 
-/* InactiveLimit: does the srun or salloc of an idle allocation still live? */
-static void ping_clients(struct core *c, struct effects *out)
-{
-	for (struct job *j = c->job_first; j && c->conf->inactivelimit; j = j->next) {
-		struct effect *e;
-
-		if (!job_is_running(j) || j->batch || j->steps || !j->other_port ||
-		    c->now - j->time_last_active < c->conf->inactivelimit)
-			continue;
-		e = effects_add(out, EFF_CLIENT_PING);
-		e->type = SRUN_PING;
-		e->addr = j->peer;
-		e->addr.port = j->other_port;
-		e->client_version = j->start_protocol;
-		e->job_id = j->id;
-		e->step_id = NO_VAL;
-	}
-}
-
 void sweep_run(struct core *c, struct effects *out)
 {
 	if (c->now < c->sweep_at || c->shutting_down)
 		return;
-	c->sweep_at = c->now + SWEEP_SEC;
+	c->sweep_at = c->now + inactive_period(c, SWEEP_SEC);
 	reboot_overdue(c);
-	ping_clients(c, out);
+	inactive_ping(c, out);
 	if (!c->conf->groupupdatetime || c->now < c->groups_at)
 		return;
 	c->groups_at = c->now + c->conf->groupupdatetime;
@@ -589,6 +576,12 @@ static void ping_answer(struct core *c, struct node *n, const struct core_event 
 	node_touch(c, n);
 }
 
+static bool ends_job(uint16_t type)
+{
+	return type == REQUEST_TERMINATE_JOB || type == REQUEST_KILL_TIMELIMIT || type == REQUEST_KILL_PREEMPTED ||
+		type == REQUEST_ABORT_JOB;
+}
+
 void node_result(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	struct node *n = ev->node < c->node_count ? c->node[ev->node] : NULL;
@@ -608,7 +601,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		node_silent(c, n);
 	} else {
 		node_responded(c, n, out);
-		if (ev->sent_type != REQUEST_NODE_REGISTRATION_STATUS && may_return(c, n))
+		if (ev->sent_type != REQUEST_NODE_REGISTRATION_STATUS && !ends_job(ev->sent_type) && may_return(c, n))
 			node_ask_later(c, n, c->now);
 		if (ev->reply_version_known && !n->version_known) {
 			n->version = ev->reply_version;
@@ -629,16 +622,11 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		    ev->result == E_COMMUNICATIONS_CONNECTION_ERROR && !ev->reply_type)
 			job_lost_node(c, j, n, out);
 		break;
-	case REQUEST_TERMINATE_JOB:
-	case REQUEST_KILL_TIMELIMIT:
-	case REQUEST_KILL_PREEMPTED:
-	case REQUEST_ABORT_JOB:
+	default:
 		/* Nothing of the job is left there: no epilog will report. */
-		if (j && j->alloc && !silent && code == KILL_JOB_ALREADY_COMPLETE &&
+		if (ends_job(ev->sent_type) && j && j->alloc && !silent && code == KILL_JOB_ALREADY_COMPLETE &&
 		    ev->step_id == NO_VAL)
 			job_node_clean(c, j, n, out);
-		break;
-	default:
 		break;
 	}
 }

@@ -184,7 +184,7 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 		if (seen)
 			continue;
 		here = j && j->alloc && bitset_test(j->alloc->nodes, n->index);
-		if (!j || (!here && (job_is_running(j) || job_is_pending(j)))) {
+		if (!j || (!here && !job_is_finished(j))) {
 			effect_log(out, 2, "Orphan JobId=%u reported on node %s", id, n->name);
 			abort_there(c, n, j, id, REQUEST_ABORT_JOB, out);
 		} else if (job_is_completing(j) && here) {

@@ -105,6 +105,8 @@ static uint32_t power_tokens(const struct core *c, struct power_rate *r, uint32_
 	if (!max)
 		max = 1;
 	period = 60000000 / per_minute;
+	if (!r->since)
+		r->count = max;
 	if (!r->since || c->now_usec < r->since)
 		r->since = c->now_usec;
 	got = (c->now_usec - r->since) / period;
@@ -699,7 +701,7 @@ void power_change(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 		node_kill_jobs(c, n, out);
 		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_POWERING_UP);
 	} else if (want & NODE_STATE_POWER_DRAIN) {
-		node_drain(c, n, "POWER_DOWN_ASAP", uid);
+		node_drain(c, n, n->reason ? arena_strdup(&out->mem, n->reason) : "POWER_DOWN_ASAP", uid);
 	}
 	if ((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
 		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_POWERING_UP);

@@ -302,3 +302,23 @@ enum err feature_prefer_valid(struct core *c, const char *expr)
 							   ignore_prefer_validation)) ?
 		E_OK : E_INVALID_PREFER;
 }
+
+const char *job_features_had(struct core *c, const struct job *j)
+{
+	const char *prefer = job_str(j, JS_PREFER);
+	struct feat_expr f;
+	bool met = false;
+
+	if (!prefer || !*prefer || !j->alloc || feature_parse(c, prefer, &f, NULL) != E_OK)
+		return job_str(j, JS_FEATURES);
+	for (uint32_t a = 0; a < f.alt_count; a++)
+		met |= bitset_subset(j->alloc->nodes, f.alt[a]);
+	for (uint32_t k = 0; k < f.need_count; k++) {
+		uint32_t have = 0;
+
+		bitset_foreach(i, j->alloc->nodes)
+			have += bitset_test(f.need[k].nodes, i);
+		met &= have >= f.need[k].count;
+	}
+	return met ? prefer : job_str(j, JS_FEATURES);
+}

@@ -214,6 +214,8 @@ uint32_t request_limit_min(const struct core *c, const struct job *j, const stru
  * set; without brackets one. */
 enum err feature_parse(struct core *c, const char *expr, struct feat_expr *out,
 		       struct err_text *why);
+/* What the job's nodes were chosen for: its --prefer if they are such, else its --constraint; NULL neither. */
+const char *job_features_had(struct core *c, const struct job *j);
 /* --prefer: E_INVALID_PREFER, unless ignore_prefer_validation lets it name what no node has. */
 enum err feature_prefer_valid(struct core *c, const char *expr);
 /* --batch beside --constraint: E_BATCH_CONSTRAINT unless it is a part of it. */

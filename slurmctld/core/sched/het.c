@@ -95,7 +95,10 @@ bool het_place(struct core *c, struct het *h, het_try *one, void *arg)
 void het_start(struct core *c, const struct sched_ops *ops, struct effects *out,
 	       const struct het *h, bool backfill)
 {
-	for (uint32_t i = 0; i < h->count; i++) {
+	/* The leader comes last: its PrologSlurmctld is told the nodes of all. */
+	for (uint32_t n = 1; n <= h->count; n++) {
+		uint32_t i = n % h->count;
+
 		ops->start(c, h->job[i], &h->pl[i], backfill, out);
 		sched_follow(c);
 		fit_started(c, &h->pl[i]);

@@ -12,7 +12,7 @@ static bool node_down(const struct node *n)
 {
 	uint32_t base = n->state & NODE_STATE_BASE;
 
-	return base == NODE_STATE_DOWN || base == NODE_STATE_UNKNOWN ||
+	return base == NODE_STATE_DOWN || base == NODE_STATE_UNKNOWN || base == NODE_STATE_FUTURE ||
 		(n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_NO_RESPOND |
 			     NODE_STATE_INVALID_REG));
 }

@@ -18,7 +18,7 @@ enum event_kind {
 	EV_SCHED,       /* run the scheduler (the shell sends it when core_wants_sched()) */
 	EV_SCHED_SLICE, /* continue a long backfill pass */
 	EV_NODE_RESULT, /* an effect of kind EFF_NODES ended for one node */
-	EV_CLIENT_GONE, /* nobody listens at a client's port (srun died) */
+	EV_CLIENT_PINGED,       /* result: what has come of an EFF_CLIENT_PING */
 	EV_RECONFIG,    /* new configuration loaded */
 	EV_GROUPS,      /* AllowGroups resolved: uids per partition */
 	EV_SACKD,       /* the caller's host has a sackd that listens at the caller's port */
@@ -30,7 +30,7 @@ enum event_kind {
 };
 
 /* What a program at the controller is for. */
-enum run_kind { RUN_PLAIN, RUN_MAIL, RUN_PROLOG, RUN_EPILOG, RUN_POWER };
+enum run_kind { RUN_PLAIN, RUN_MAIL, RUN_PROLOG, RUN_EPILOG, RUN_POWER, RUN_RECORD };
 
 /* Who asks.  Decided by the credential; roles by the configuration. */
 struct caller {
@@ -119,7 +119,7 @@ enum effect_kind {
 	EFF_RUN_KILL,   /* kill PrologSlurmctld of job_id */
 	EFF_DEBUG_LEVEL,/* log level: level (enum log_level as slurm numbers it, 0..9) */
 	EFF_DEBUG_FLAGS,/* DebugFlags: flags_plus, flags_minus */
-	EFF_CLIENT_PING /* as EFF_CLIENT, and EV_CLIENT_GONE when nobody listens */
+	EFF_CLIENT_PING /* as EFF_CLIENT, and EV_CLIENT_PINGED follows */
 };
 
 enum journal_table { TAB_META, TAB_JOB, TAB_NODE, TAB_PART, TAB_RESV, TAB_TRIGGER, TAB_CRONTAB,

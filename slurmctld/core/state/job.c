@@ -195,6 +195,8 @@ const char *job_state_text(uint32_t state)
 		"NODE_FAIL", "PREEMPTED", "BOOT_FAIL", "DEADLINE", "OUT_OF_MEMORY",
 	};
 
+	if (state == JOB_RESIZING)
+		return "RESIZING";
 	state &= JOB_STATE_BASE;
 	return state < JOB_STATE_END ? names[state] : "UNKNOWN";
 }

@@ -265,3 +265,32 @@ uint16_t job_oversubscribe(const struct job *j)
 		return OVER_YES;
 	return most > 1 && job_shared(j) != JOB_SHARED_NONE ? OVER_OK : OVER_NO;
 }
+
+const char *job_reason_text(uint32_t reason)
+{
+	static const char *const text[] = {
+#define REASON(number, words) [number] = words,
+#include "slurmctld/core/state/reasons.def"
+	};
+
+	return reason < sizeof text / sizeof *text && text[reason] ? text[reason] : "?";
+}
+
+const char *job_std_out(const struct job *j)
+{
+	if (job_str(j, JS_STD_OUT) || !j->batch)
+		return job_str(j, JS_STD_OUT);
+	return j->array_job_id ? "slurm-%A_%a.out" : "slurm-%j.out";
+}
+
+const char *span_text(struct arena *mem, int64_t sec)
+{
+	if (sec < 0)
+		sec = 0;
+	if (sec >= 86400)
+		return arena_printf(mem, "%lld-%02d:%02d:%02d", (long long)(sec / 86400),
+				    (int)(sec / 3600 % 24), (int)(sec / 60 % 60),
+				    (int)(sec % 60));
+	return arena_printf(mem, "%02d:%02d:%02d", (int)(sec / 3600), (int)(sec / 60 % 60),
+			    (int)(sec % 60));
+}

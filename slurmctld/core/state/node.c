@@ -419,3 +419,9 @@ void power_wanted(struct core *c)
 
 /* CPUs that make up a core: a node configured with as many CPUs as cores has
  * one, whatever its threads. */
+
+bool node_hears(const struct node *n)
+{
+	return (n->state & NODE_STATE_BASE) != NODE_STATE_DOWN ||
+		!(n->state & (NODE_STATE_NO_RESPOND | NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_UP));
+}

@@ -110,6 +110,9 @@ void node_move(struct core *c, struct node *n, uint32_t new_state);
 void node_dirty(struct core *c, struct node *n);
 /* CpuBind: an admin's word, else slurm.conf's. */
 uint32_t node_cpu_bind(const struct node *n);
+/* Is the node to be told that work of its own ends?  One that somebody has set DOWN still has processes, and
+ * an epilog to run, though nobody waits for its report.  One that does not answer is told when it registers. */
+bool node_hears(const struct node *n);
 /* Recompute ALLOCATED/MIXED/IDLE and COMPLETING from what runs there. */
 void node_settle(struct core *c, struct node *n);
 /* Set or clear (NULL) the reason with who and when. */

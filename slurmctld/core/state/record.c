@@ -165,7 +165,7 @@ static const char *record_std_out(struct core *c, const struct job *j)
 
 	if (text || !j->batch)
 		return text;
-	text = j->array_job_id ? "slurm-%A_%a.out" : "slurm-%j.out";
+	text = job_std_out(j);
 	return wire_version_in(wire_version_nearest(j->start_protocol), SINCE(25_11)) ? text :
 		arena_printf(&c->record_mem, "%s/%s", dir ? dir : "", text);
 }
@@ -327,7 +327,7 @@ static void record_suspend(struct core *c, struct job *j)
 }
 
 /* How a life ends after which the job waits again: 1 is the exit code of one that lost its node. */
-static uint32_t state_back(const struct job *j)
+uint32_t record_state_back(const struct job *j)
 {
 	if (j->run->state_back)
 		return j->run->state_back;
@@ -342,21 +342,29 @@ static void record_back(struct core *c, struct job *j)
 	for (struct step *s = j->steps; s; s = s->next)
 		record_step_end(c, j, s);
 	record_own_steps_over(c, j);
-	record_job_end(c, j, state_back(j), j->run->end_time);
+	record_job_end(c, j, record_state_back(j), j->run->end_time);
 	job_run(j)->db_index = 0;
 	job_run(j)->resize_time = 0;
+}
+
+const char *record_started_by(const struct job *j)
+{
+	uint32_t by = j->run->db_flags;
+
+	return by & DB_SUBMIT ? "SchedSubmit" : by & DB_SCHED ? "SchedMain" : by & DB_BACKFILL ? "SchedBackfill" : NULL;
 }
 
 void record_job_moved(struct core *c, struct job *j, uint32_t from)
 {
 	uint32_t to = job_base(j);
 
-	if (!c->records || from == to)
-		return;
-	if (to == JOB_RUNNING && from == JOB_PENDING) {
+	if (to == JOB_RUNNING && from == JOB_PENDING)
 		job_run(j)->db_flags = (j->run->db_flags & ~DB_STARTED_MASK) |
 			(j->bitflags & BACKFILL_SCHED ? DB_BACKFILL :
 			 c->alloc_reply_job == j->id ? DB_SUBMIT : DB_SCHED);
+	if (!c->records || from == to)
+		return;
+	if (to == JOB_RUNNING && from == JOB_PENDING) {
 		job_run(j)->own_steps = 0;
 		record_job_start(c, j);
 	} else if (to == JOB_SUSPENDED || to == JOB_RUNNING) {
@@ -463,8 +471,8 @@ void record_step_end(struct core *c, struct job *j, struct step *s)
 		return;
 	s->recorded = false;
 	wire_init(&dbd_step_complete_desc, &m);
-	/* nobody reported: it was ended with its job */
-	m.exit_code = s->exit_code == NO_VAL ? (s->state == JOB_RUNNING ? 0 : 9) : s->exit_code;
+	/* nobody reported: it was ended with its job, or is about to get SIGTERM because that is requeued */
+	m.exit_code = s->exit_code != NO_VAL ? s->exit_code : s->state != JOB_RUNNING ? 9 : job_is_pending(j) ? 15 : 0;
 	m.state = (uint16_t)(s->exit_code == NO_VAL && s->state == JOB_RUNNING ? JOB_CANCELLED :
 			     s->state);
 	m.start_time = s->start_time;
@@ -478,6 +486,18 @@ void record_step_end(struct core *c, struct job *j, struct step *s)
 static uint8_t own_bit(uint32_t step_id)
 {
 	return step_id == STEP_BATCH ? OWN_BATCH : step_id == STEP_EXTERN ? OWN_EXTERN : 0;
+}
+
+/* A job that leaves threads of its cores unused is charged with them, and so is its script. */
+static uint64_t batch_cpus(const struct core *c, const struct job *j, const struct job_share *s)
+{
+	uint32_t used = 0, cores = 0;
+
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		used += j->alloc->share[i].cpus;
+	for (uint32_t k = 0; used < j->run->total_cpus && k < s->cores; k++)
+		cores += bitset_test(j->alloc->cores, s->core_off + k);
+	return cores ? cores * node_tpc(c->node[s->node]) : s->cpus;
 }
 
 void record_own_step_start(struct core *c, struct job *j, uint32_t step_id)
@@ -495,6 +515,7 @@ void record_own_step_start(struct core *c, struct job *j, uint32_t step_id)
 	m.nodes = job_str(j, batch ? JS_BATCH_HOST : JS_NODES);
 	m.node_cnt = batch ? 1 : j->run->total_nodes;
 	m.total_tasks = m.node_cnt;
+	m.time_limit = INFINITE;
 	m.start_time = j->start_time;
 	m.step_id.step_id = step_id;
 	v = arena_zalloc(&c->record_mem, c->tres_count * sizeof(*v));
@@ -503,7 +524,7 @@ void record_own_step_start(struct core *c, struct job *j, uint32_t step_id)
 		const struct job_share *s = job_batch_share(c, j);
 
 		memset(v, 0, c->tres_count * sizeof(*v));
-		v[TRES_CPU] = s->cpus;
+		v[TRES_CPU] = batch_cpus(c, j, s);
 		v[TRES_MEM] = s->mem_mb;
 		v[TRES_NODE] = 1;
 		for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++)

@@ -18,6 +18,10 @@ bool record_wanted(const struct conf *conf);
 /* The job's state changed from the base state `from`, and all that its record tells is set:
  * started, suspended, resumed, ended, or back in the queue.  Called by job_move() alone. */
 void record_job_moved(struct core *c, struct job *j, uint32_t from);
+/* The state in which a run has ended whose job is back in the queue. */
+uint32_t record_state_back(const struct job *j);
+/* Which scheduler started the job, in the words of sacct's Flags; NULL: none did. */
+const char *record_started_by(const struct job *j);
 /* What users or admins may change was changed: compared with the last record and told if it
  * differs.  Called for every changed job at the end of an event. */
 void record_job_follow(struct core *c, struct job *j);

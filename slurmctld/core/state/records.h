@@ -128,6 +128,8 @@ bool job_launch_failed(const struct core *c, struct job *j);
 void job_note_tres(struct core *c, struct job *j);
 /* The billing of what a job was given; NO_VAL: it has not started. */
 double job_billing(const struct job *j);
+/* So many seconds as "1-02:03:04". */
+const char *span_text(struct arena *mem, int64_t sec);
 /* "NO", "YES", "USER": as the OverSubscribe of a job is shown. */
 const char *job_share_text(const struct job *j);
 /* A string of several lines or words as a vector in the effects' arena. */

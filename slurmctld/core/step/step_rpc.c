@@ -551,6 +551,8 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 		s->time_limit_min = m->time_limit;
 		s->kill_time = m->time_limit == INFINITE ? 0 :
 			s->start_time + (int64_t)m->time_limit * 60;
+		if (s->recorded)
+			record_step_start(c, j, s);     /* once more, with this limit */
 		any = true;
 	}
 	if (!any && manager_pass(c, j, REQUEST_UPDATE_JOB_STEP, m, out))
