@@ -117,7 +117,7 @@ class Dbd:
             if r.returncode == 0:
                 return
             if time.monotonic() > end or not self.c.pid("slurmdbd"):
-                raise slcluster.ClusterError("slurmdbd does not answer: " + r.stderr[-300:])
+                raise slcluster.ClusterError(f"slurmdbd ({self.release}) does not answer: " + r.stderr[-300:])
             time.sleep(.3)
 
     def start(self):

@@ -275,7 +275,8 @@ def shared(name="", c=None):
 
 def slurp(path, timeout=0):
     """What a file holds; waits for it to be there and not empty."""
-    wait_for(lambda: os.path.exists(path) and os.path.getsize(path), timeout, rarely=0)
+    if timeout:
+        wait_for(lambda: os.path.exists(path) and os.path.getsize(path), timeout, rarely=0)
     try:
         with open(path, errors="replace") as f:
             return f.read()

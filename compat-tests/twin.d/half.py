@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """One of the two clusters: stock daemons of a release, or ours.  Clients, and what jobs find on their
 nodes, are of that release on both."""
+import glob
 import os
 import re
 import shutil
@@ -14,10 +15,11 @@ import sight
 import site_of_both as site
 import slcluster
 import sldbd
+import traces
 
 OLD_MAX = 80            # jobs of earlier rounds that slurmctld may know
 UNKNOWN = "799999"      # the id of a job that never was
-NO_COMMAND = re.compile(r"(end|in|restart|set|edit) ")
+NO_COMMAND = re.compile(r"(end|in|restart|kill|set|edit) ")
 
 
 class Said(NamedTuple):
@@ -52,12 +54,12 @@ class Half(slcluster.Cluster):
             os.symlink("/dev/null", self.path("dev", f"x{n}"))
         self.create(daemons, node_lines=site.node_lines(slcluster.ADDR), part_lines=site.partitions(release),
                     gres=site.GRES, conf={**slcluster.QUICK, **sldbd.ACCT, **site.CONF, "FirstJobId": str(site.FIRST_ID)})
-        self.last_id = site.FIRST_ID
+        self.last_id, self.dbd = site.FIRST_ID, sldbd.Dbd(self, daemons)
         self.meta["nodes"] = dict.fromkeys(site.NAMES, daemons)
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
         for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV),
-                           ("prolog.sh", site.PROLOG)):
+                           ("prolog.sh", site.PROLOG), ("hook.sh", site.HOOK)):
             with open(self.path("shared", name), "w") as f:
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)
@@ -105,9 +107,8 @@ class Half(slcluster.Cluster):
 
     def up(self) -> None:
         """All daemons, and the people of the accounts."""
-        dbd = sldbd.Dbd(self, self.daemons)
-        dbd.level = "info"
-        dbd.start()
+        self.dbd.level = "info"
+        self.dbd.start()
         self.sacctmgr("add cluster linux\n" + site.PEOPLE)
         self.start(nodes=list(site.NAMES), clients=[self.release], wait=90)
         limit = time.monotonic() + 30
@@ -141,7 +142,8 @@ class Half(slcluster.Cluster):
 
     def look(self) -> sight.Seen:
         """Everything there is to see."""
-        return self.sight.read(self.run(self.release, ["scontrol", "-a", "-d"], input=sight.ASK, timeout=20).stdout)
+        seen = self.sight.read(self.run(self.release, ["scontrol", "-a", "-d"], input=sight.ASK, timeout=20).stdout)
+        return seen | traces.of_jobs(self.sight, seen, self.path("shared"))
 
     # ------------------------------------------------------------ typing
 
@@ -177,7 +179,10 @@ class Half(slcluster.Cluster):
             return self.tell(self.put(job), self.put(command), answer=True)
         if what in ("set", "edit"):
             return self.configure(rest, what == "edit")
-        return self.restart(rest)
+        if what == "kill":
+            self.kill(rest, signal.SIGKILL)
+            return Said()
+        return self.restart(*rest.split())
 
     def tell(self, job_id: str, text: str, answer: bool = False) -> Said:
         """Give a running job.sh a line."""
@@ -217,14 +222,17 @@ class Half(slcluster.Cluster):
         said = self.run(self.release, ["scontrol", "reconfigure"], timeout=30)
         return Said(said.returncode, said.stdout, said.stderr)
 
-    def restart(self, name: str) -> Said:
+    def restart(self, name: str, *flags: str) -> Said:
         """A daemon ends as its service is stopped, and starts again."""
         if not self.kill(name, wait=20):
             return Said(1, "", f"{name} does not end")
         if name == "slurmctld":
             self.start_ctld()
+        elif name == "slurmdbd":
+            self.dbd.start_dbd()
+            self.dbd.wait()
         else:
-            self.start_node(name)
+            self.start_node(name, *flags)
         limit = time.monotonic() + 60
         while time.monotonic() < limit:
             if self.run(self.release, ["scontrol", "ping"]).stdout.count("UP"):
@@ -236,6 +244,11 @@ class Half(slcluster.Cluster):
 
     def clean(self, changed: bool, limited: bool, conf: dict | None, nodes_too: bool = False) -> bool:
         """Back to an empty cluster; after changes by the administrator slurmctld starts with an empty state."""
+        for path in glob.glob(self.path("shared", "on.*")):
+            os.unlink(path)
+        for name in site.NAMES:
+            if not self.pid(name):
+                self.start_node(name)
         for n in range(80):
             said = self.run(self.release, ["squeue", "-h", "-t", "all", "-o", "%A %T"]).stdout.split()
             live = [i for i, state in zip(said[::2], said[1::2]) if state not in sight.ENDED]

@@ -17,11 +17,11 @@ from known import Differences
 T = TypeVar("T")
 MOST, QUIET = 16.0, 3.0                 # seconds to look: at most, and without a change
 SOON, SURE = .35, 2.5                   # at least, until both have begun to act, and until backfill has
-LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart ")
+LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart |^kill ")
 STEADY = 1.2                            # a difference that is younger is none yet
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
-CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete)|^set |^edit |^restart ")
+CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete|reboot)| on\.|^set |^edit |^restart |^kill ")
 
 
 def either(a: sight.Seen, b: sight.Seen) -> Differences:
@@ -156,7 +156,7 @@ class Pair:
 
     def books(self) -> Differences:
         """What sacct says of the jobs of this round."""
-        ask = ["sacct", "-a", "-X", "-n", "-P", "-S", "now-2hours", "-o",
+        ask = ["sacct", "-a", "-n", "-P", "-S", "now-2hours", "-o",
                "JobID,JobName,State,ExitCode,Timelimit,ReqTRES,AllocTRES,NNodes,Partition,QOS,Account,User"]
 
         def lines(half: Half) -> collections.Counter[str]:
@@ -168,7 +168,7 @@ class Pair:
             a, b = self.both(lines)
             found = {}
             for line in (a - b) | (b - a):
-                key = ("sacct " + re.split(r"[_+|]", line)[0], line.split("|")[0])
+                key = ("sacct " + re.split(r"[_+|.]", line)[0], line.split("|")[0])
                 stock, ours = found.get(key, ("", ""))
                 found[key] = (stock + line, ours) if line in a - b else (stock, ours + line)
             found = self.unknown(found)

@@ -123,6 +123,16 @@ SHARDED = {"GresTypes": "gpu,shard", "gres.conf": "shards", "NodeName=g1": "Gres
 SHARDS = ["-p gpu " + row for row in rows("""
 --gres=shard:{1-4}\n--gres=shard:{1-5}\n--gres=shard\n--gres=shard:2 -N2\n--tres-per-task=gres/shard=1 -n{1-5}\n--gres=shard:1 --exclusive
 --gres=shard:a100:2\n-G{1-3}\n--gres=gpu:1,shard:1""")]
+HOOKED = {"JobCompType": "jobcomp/script",
+          **dict.fromkeys(rows("Prolog Epilog PrologSlurmctld EpilogSlurmctld JobCompLoc MailProg"), "{dir}/shared/hook.sh")}
+MAIL = rows("--mail-type=ALL --mail-type=END,FAIL --mail-type=BEGIN,REQUEUE --mail-type=ALL,ARRAY_TASKS --mail-type=INVALID_DEPEND")
+# What befalls jobs that have steps which stay
+MISHAPS = rows("""
+scontrol update nodename={N} state=down reason=x\nscontrol update nodename=a{1-2} state=down reason=x\nscontrol update nodename=ALL state=resume
+scontrol update nodename=a{1-2} state=resume\nscontrol suspend {J}\nscontrol resume {J}\nscontrol requeue {J}\nscontrol requeuehold {J}
+scancel -s STOP {J}\nscancel -s CONT {J}\nscancel -s INT {J}\nscancel -f -s TERM {J}\nscancel -b -s HUP {J}\nscancel -s KILL {J}\nscancel {J}
+scancel -w a{1-2}\nscontrol update jobid={J} NumNodes=1\nscontrol notify {J} hello\nscancel {J}.0\nscancel -s STOP {J}.0""")
+FRAGILE = rows("-N2\n-N2 -k\n-N3 -k\n-N2 --no-requeue\n-n4\n-N2 -n4 --open-mode=append")
 TREE = {"TopologyPlugin": "topology/tree", "topology.conf": "tree", **{f"NodeName={name}": "Weight=1" for name in NAMES}}
 SWITCHES = rows("""
 -N{1-4}\n-N{2-3} --exclusive\n-n{4-30}\n-N2 -n{2-12}\n-N{2-3} --switches=1\n-N3 --switches=2\n-N2 --switches=1@0:01 --exclusive\n-N2-4

@@ -44,6 +44,8 @@ NodeName=g3 Name=gpu Type=a100 File={dir}/dev/x[0-1] Cores=0-7
 NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3] Cores=8-15
 """,
     ("gres.conf", "shards"): GRES + "NodeName=g[1-2] Name=shard Count=16\n",
+    ("gres.conf", "mixed"): GRES + "NodeName=g3 Name=shard Count=16\n",
+    ("gres.conf", "mps"): GRES + "NodeName=g[1-2] Name=mps Count=400\n",
     ("topology.conf", "tree"): """\
 SwitchName=s0 Nodes=a[1-2]
 SwitchName=s1 Nodes=a3,b[1-2]
@@ -143,4 +145,16 @@ ENV = """\
 PROLOG = """\
 #!/bin/sh
 echo "print of task $SLURM_PROCID"; echo "export A=b c"; echo "unset HOME"; echo other
+"""
+# Every program of the site's that a daemon runs for a job: it leaves what it was told, by job and occasion,
+# and does what the file on.OCCASION says
+HOOK = """\
+#!/bin/bash
+PATH=/usr/bin:/bin
+who=${SLURM_SCRIPT_CONTEXT:-${SLURM_JOB_MAIL_TYPE:+mail}}
+file=${0%/*}/j.${SLURM_JOB_ID:-$JOBID}.told.${who:-jobcomp}${SLURMD_NODENAME:+-$SLURMD_NODENAME}
+[ "$who" = mail ] && file=$file-${SLURM_JOB_MAIL_TYPE%% *}
+{ tr '\\0' '\\n' < /proc/$$/environ; echo "arguments=$*"; } > ${0%/*}/new.$$
+mv ${0%/*}/new.$$ "$file"
+[ ! -e "${0%/*}/on.$who" ] || . "${0%/*}/on.$who"
 """

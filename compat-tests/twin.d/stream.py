@@ -78,7 +78,7 @@ class Stream:
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
         of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter")
-        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task") and not running or of_a_job and not job_states(seen):
+        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
             kind = "end"
@@ -102,9 +102,9 @@ class Stream:
             if kind == "join":
                 return self.fill(" ".join(["alice$ timeout 12 srun", f"--jobid={{{job}}}", *words, "./task.sh"]), seen)
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
-        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind == "ofsteps" else ""
+        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind in ("ofsteps", "mishap") else ""
         text = draw.choice(POOLS[kind])
-        if "-s " in text and kind == "cancel":      # scancel asks stock for minutes to signal one that waits
+        if "-s " in text and kind in ("cancel", "mishap"):      # scancel asks stock for minutes to signal one that waits
             text = text.replace("{J}", "{%s}" % draw.choice([j for j in running if "_" not in j] or ["j0"]))
         typed = TYPED[kind].replace("{ALL}", ",".join({"{%s}" % re.split(r"[_+]", j)[0]: 0 for j in job_states(seen)}))
         if kind == "task":
