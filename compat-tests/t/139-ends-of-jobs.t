@@ -7,12 +7,12 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
 import sldbd  # noqa: E402
-from sltest import (OURS, QUICK, REL, STOCK, check, job, like, main, new_cluster, ok, popen, processes, run, same, sbatch,  # noqa: E402
+from sltest import (OURS, QUICK, REL, STOCK, VER, check, job, like, main, new_cluster, ok, popen, processes, run, same, sbatch,  # noqa: E402
                     shared, skip, slurp, state, wait_end, wait_for, wait_nodes, wait_state)
 
 # own
 # once
-# takes 60
+# takes 70
 QUICK_AGAIN = QUICK["SchedulerParameters"] + ",requeue_delay=1"
 
 
@@ -85,6 +85,21 @@ def recorded():
     c.stop()
 
 
+def nodes_do_not_come():
+    c = cluster_with({"RebootProgram": 'echo "$*" >> rebooted', "SuspendProgram": "", "ResumeProgram": ""}, SuspendTime="6000",
+                     SuspendTimeout="1", ResumeTimeout="5", SlurmctldParameters="reboot_from_controller,power_save_interval=1",
+                     SchedulerParameters=QUICK["SchedulerParameters"] + ",requeue_on_resume_failure")
+    c.kill("c1")
+    run("scontrol update nodename=c1 state=power_down", c=c)
+    wait_for(lambda: "POWERED_DOWN" in run("scontrol show node c1", c=c).out, 30)
+    j = sbatch("-p normal -w c1 --no-requeue -o none", wrap="true", c=c)
+    if OURS or VER >= (23, 11):
+        ok(wait_for(lambda: job(j, c).get("Restarts") == "1", 40), "requeue_on_resume_failure: the job waits again", job(j, c))
+    run("scontrol reboot c[3-4]", c=c)
+    like(slurp(shared("rebooted", c), 40), r"\A(c\[3-4\]|c3,c4)\n\Z", "reboot_from_controller: the program runs once, with the nodes' names")
+    c.stop()
+
+
 def minutes_are_used_up():
     if STOCK:
         return skip("a limit of minutes", "stock counts them every five minutes")
@@ -102,4 +117,4 @@ def minutes_are_used_up():
     like(slurp(shared("used.out", c), 5), r"REASON: account phys has used up its GrpTRESMins of cpu=1 ", "its output names the limit")
 
 
-main(node_is_set_down, requeued_in_its_prolog, inactive, recorded, minutes_are_used_up)
+main(node_is_set_down, requeued_in_its_prolog, inactive, recorded, nodes_do_not_come, minutes_are_used_up)

@@ -173,4 +173,14 @@ r = run("sbatch -H -o /dev/null --wrap true", c=c)
 ok(r.rc == 1 and "Time limit specification required, but not provided" in r.err, "require_timelimit", r)
 j = run("sbatch --parsable -H -t1 -o /dev/null --wrap true", c=c).out.strip()
 same(sorted(job(j, c).get("Partition", "").split(",")), ["normal", "quantum"], "all_partitions")
+c.stop()
+c = new_cluster(conf={"JobSubmitPlugins": "partition,throttle", "SchedulerParameters": "jobs_per_user_per_hour=2"}, start=False,
+                part_lines="PartitionName=low Nodes=c1 Default=YES\nPartitionName=small Nodes=c1 PriorityTier=5 MaxMemPerNode=100\n"
+                           "PartitionName=roots Nodes=c1 PriorityTier=9 RootOnly=YES\n")
+c.start(nodes=["c1"], wait=0)
+for memory, want in (("50", "small"), ("200", "low")):
+    j = sbatch(f"-H -o /dev/null --mem={memory}", wrap="true", c=c, user="alice")
+    same(job(j, c).get("Partition"), want, "partition: the highest tier that would take the job")
+like(run("sbatch -H -o /dev/null --wrap true", c=c, user="alice").err, "Reached jobs per hour limit", "throttle: no third job")
+same(job(sbatch("-H -o /dev/null", wrap="true", c=c, user="root"), c).get("Partition"), "roots", "others have their own number")
 done()

@@ -8,10 +8,13 @@
 #include <libgen.h>
 #include <stdlib.h>
 
+#include "conf/suboptions.h"
+#include "slurmctld/core/state/part_access.h"
 #include "slurmctld/core/submit/submit.h"
 #include "slurmctld/filter/shown.h"
 #include "slurmctld/journal/scripts.h"
 #include "slurmctld/net/conn.h"
+#include "slurmctld/filter/throttle.h"
 #include "slurmctld/net/user_names.h"
 #include "slurmctld/net/rpc.h"
 #include "slurmctld/show/view.h"
@@ -22,10 +25,12 @@
 
 #define PLUGINS_MAX 8
 
-enum plugin { PLUGIN_LUA, PLUGIN_ALL_PARTITIONS, PLUGIN_REQUIRE_TIMELIMIT, PLUGIN_DEFAULTS };
+enum plugin { PLUGIN_LUA, PLUGIN_ALL_PARTITIONS, PLUGIN_REQUIRE_TIMELIMIT, PLUGIN_DEFAULTS, PLUGIN_PARTITION,
+	      PLUGIN_THROTTLE };
 static const char *const plugin_names[] = {
 	[PLUGIN_LUA] = "lua", [PLUGIN_ALL_PARTITIONS] = "all_partitions",
-	[PLUGIN_REQUIRE_TIMELIMIT] = "require_timelimit",
+	[PLUGIN_REQUIRE_TIMELIMIT] = "require_timelimit", [PLUGIN_PARTITION] = "partition",
+	[PLUGIN_THROTTLE] = "throttle",
 	[PLUGIN_DEFAULTS] = "defaults", /* does nothing under Slurm either */
 };
 
@@ -35,6 +40,7 @@ struct filter {
 	unsigned plugins;
 	struct script *script;
 	struct pool *thread;            /* one: the script's */
+	struct throttle throttle;       /* of the thread in which plugins run */
 };
 
 /* ---- start -------------------------------------------------------------- */
@@ -49,7 +55,15 @@ static enum err plugin_add(struct filter *f, const char *name, struct err_text *
 			return E_OK;
 		}
 	return err_set(why, E_FAIL, "JobSubmitPlugins=%s: there is no such plugin here (lua, "
-		       "all_partitions, require_timelimit and defaults are)", name);
+		       "all_partitions, partition, require_timelimit, throttle and defaults are)", name);
+}
+
+static bool filter_has(const struct filter *f, enum plugin plugin)
+{
+	for (unsigned i = 0; i < f->plugins; i++)
+		if (f->plugin[i] == plugin)
+			return true;
+	return false;
 }
 
 static enum err script_start(struct filter *f, struct ctld *c, const struct conf *conf,
@@ -76,14 +90,14 @@ enum err filter_new(struct ctld *c, const struct conf *conf, struct filter **out
 	if (conf->jobsubmitplugins && *conf->jobsubmitplugins) {
 		f = mem_zalloc(sizeof *f);
 		f->refs = 1;
+		f->throttle.per_hour = (uint32_t)conf_sub_number(conf, CONF_SUB(schedulerparameters, jobs_per_user_per_hour));
 		list = mem_strdup(conf->jobsubmitplugins);
 		for (name = strtok_r(list, ",", &save); name && !e; name = strtok_r(NULL, ",", &save))
 			e = plugin_add(f, name, why);
 		free(list);
 	}
-	for (unsigned i = 0; f && i < f->plugins && !e; i++)
-		if (f->plugin[i] == PLUGIN_LUA && !f->script)
-			e = script_start(f, c, conf, why);
+	if (f && !e && filter_has(f, PLUGIN_LUA))
+		e = script_start(f, c, conf, why);
 	if (e)
 		filter_free(f);
 	else
@@ -97,6 +111,7 @@ void filter_free(struct filter *f)
 		return;
 	pool_free(f->thread);
 	script_close(f->script);
+	free(f->throttle.user);
 	free(f);
 }
 
@@ -124,6 +139,7 @@ struct passage {
 	struct job_desc_msg *job;
 	uint32_t jobs;
 	const char **said;              /* to the user, about each of them; NULL nothing */
+	const char **highest;           /* job_submit/partition: for each of them; NULL none */
 	struct answer *others;          /* slurm.jobs; NULL: not read */
 	enum err rc;
 };
@@ -138,6 +154,43 @@ static void all_partitions(struct passage *p, struct job_desc_msg *j)
 			list = list ? arena_printf(k->mem, "%s,%s", list, k->part[i].name) :
 				      k->part[i].name;
 	j->partition = list;
+}
+
+/* Whose job it is: root may name another. */
+static uint32_t owner_of(const struct passage *p, const struct job_desc_msg *j)
+{
+	return j->user_id == NO_VAL || j->user_id == AUTH_NOBODY ? p->call->uid : j->user_id;
+}
+
+static bool memory_suits(const struct part *p, const struct job_desc_msg *j)
+{
+	return j->pn_min_memory == NO_VAL64 || !(p->max_mem & ~MEM_PER_CPU) ||
+		(j->pn_min_memory ^ p->max_mem) & MEM_PER_CPU || j->pn_min_memory <= p->max_mem;
+}
+
+/* Of the partitions that would take the job the first of the highest tier.  In the main thread. */
+static const char *highest_partition(const struct core *c, struct passage *p, const struct job_desc_msg *j)
+{
+	const struct part_user who = { .uid = owner_of(p, j), .admin = p->req->caller.root_or_slurm, .account = j->account,
+				       .alloc_node = p->req->caller.host, .reservation = j->reservation };
+	const struct part *best = NULL;
+
+	for (uint32_t i = 0; i < c->part_count; i++) {
+		const struct part *k = c->part[i];
+
+		if (k && !k->deleted && k->state_up & PARTITION_SUBMIT && (!best || k->priority_tier > best->priority_tier) &&
+		    memory_suits(k, j) && part_may_use(c, k, &who) == E_OK)
+			best = k;
+	}
+	return best ? arena_strdup(&p->req->mem, best->name) : NULL;
+}
+
+static enum err throttle_ask(struct passage *p, const struct job_desc_msg *j)
+{
+	if (p->call->record || throttle_admits(&p->filter->throttle, owner_of(p, j), clock_mono_usec() / 1000000))
+		return E_OK;
+	p->call->user_msg = arena_strdup(p->call->mem, "Reached jobs per hour limit");
+	return E_ACCOUNTING_POLICY;
 }
 
 static enum err time_limit_required(const struct passage *p, const struct job_desc_msg *j)
@@ -187,6 +240,12 @@ static enum err plugin_run(struct passage *p, enum plugin plugin, uint32_t i)
 		break;
 	case PLUGIN_REQUIRE_TIMELIMIT:
 		return time_limit_required(p, j);
+	case PLUGIN_PARTITION:
+		if (!j->partition && !p->call->record)
+			j->partition = p->highest[i];
+		break;
+	case PLUGIN_THROTTLE:
+		return throttle_ask(p, j);
 	case PLUGIN_DEFAULTS:
 		break;
 	}
@@ -348,6 +407,9 @@ bool filter_take(struct ctld *c, struct request *r)
 		p->rc = submit_rights(&r->caller, &job[i], &why);
 		p->said[i] = why.text[0] ? arena_strdup(&r->mem, why.text) : NULL;
 	}
+	p->highest = arena_zalloc(&r->mem, jobs * sizeof *p->highest);
+	for (uint32_t i = 0; !call->record && filter_has(p->filter, PLUGIN_PARTITION) && i < jobs; i++)
+		p->highest[i] = highest_partition(c->core, p, &job[i]);
 	r->caller.vetted = !call->record;
 	if (call->record && reads & SCRIPT_READS_SCRIPTS)
 		changed = shown_job(c->core, job);

@@ -7,6 +7,7 @@
  * and its jobs start again or fail. */
 #include <stdlib.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/proto/misc.h"
@@ -34,6 +35,13 @@ static uint32_t base(const struct node *n)
 
 /* ---- going down -------------------------------------------------------- */
 
+/* The job has not begun, since this node did not come up: the site may have it wait again, whatever it asked for. */
+static bool never_woke(const struct core *c, const struct job *j, const struct node *n)
+{
+	return j->state & JOB_CONFIGURING && n->state & (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_UP) &&
+		conf_sub_set(c->conf, CONF_SUB(schedulerparameters, requeue_on_resume_failure));
+}
+
 void node_job_fail(struct core *c, struct job *j, const struct node *n, struct effects *out)
 {
 	struct job *l = het_leader(c, j);
@@ -45,7 +53,7 @@ void node_job_fail(struct core *c, struct job *j, const struct node *n, struct e
 		if (!k->run->exit_code)
 			job_run(k)->exit_code = 1;
 	}
-	if (j->batch && het_may_requeue(c, j)) {
+	if (j->batch && (het_may_requeue(c, j) || never_woke(c, j, n))) {
 		effect_log(out, 3, "requeue job JobId=%u due to failure of node %s", j->id,
 			   n->name);
 		het_requeue(c, j, 0, job_requeue_delay(c), out);

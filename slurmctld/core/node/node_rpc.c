@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/record.h"
@@ -410,21 +411,39 @@ static void reboot_mark(struct core *c, struct node *n, const struct reboot_msg 
 	node_move(c, n, n->state | NODE_STATE_REBOOT_REQUESTED | (asap ? NODE_STATE_DRAIN : 0));
 }
 
+/* RebootProgram runs on each node, or once here with their names. */
+static void reboot_order(struct core *c, const struct bitset *set, const struct reboot_msg *m, struct effects *out)
+{
+	const char *features = m ? arena_strdup(&out->mem, m->features) : NULL;
+	struct reboot_msg *copy;
+	struct effect *e;
+
+	if (c->conf->rebootprogram && conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, reboot_from_controller))) {
+		const char **argv = arena_zalloc(&out->mem, 4 * sizeof(*argv));
+
+		argv[0] = arena_strdup(&out->mem, c->conf->rebootprogram);
+		argv[1] = effects_hostlist(c, out, set);
+		argv[2] = features;
+		effect_run(out, RUN_POWER, argv)->timeout_sec = c->conf->resumetimeout;
+		return;
+	}
+	copy = effects_body(out, REQUEST_REBOOT_NODES);
+	copy->features = features;
+	copy->next_state = m ? m->next_state : NO_VAL;
+	copy->node_list = effects_hostlist(c, out, set);
+	e = effect_nodes(c, out, REQUEST_REBOOT_NODES, copy);
+	bitset_foreach(i, set)
+		effect_node_add(e, c->node[i]);
+}
+
 /* m: the request, NULL when it was made earlier. */
 void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_msg *m,
 		  struct effects *out)
 {
-	struct reboot_msg *copy = effects_body(out, REQUEST_REBOOT_NODES);
-	struct effect *e;
-
-	copy->features = m ? arena_strdup(&out->mem, m->features) : NULL;
-	copy->next_state = m ? m->next_state : NO_VAL;
-	copy->node_list = effects_hostlist(c, out, set);
-	e = effect_nodes(c, out, REQUEST_REBOOT_NODES, copy);
+	reboot_order(c, set, m, out);
 	bitset_foreach(i, set) {
 		struct node *n = c->node[i];
 
-		effect_node_add(e, n);
 		node_reason_add(c, n, "reboot issued");
 		n->reboot_time = c->now;
 		c->reboots_over = false;
