@@ -237,7 +237,7 @@ static enum err user_place(struct request *r, struct slurmdb_assoc_rec *rec, str
 }
 
 static enum err users_place(struct request *r, const struct dbd_add_users *m, const char *cluster,
-			    struct words *w, bool *any)
+			    struct words *w, bool *any, size_t *skipped)
 {
 	const struct slurmdb_add_assoc_cond *c = &m->cond;
 	const char *whole = NULL;
@@ -248,9 +248,12 @@ static enum err users_place(struct request *r, const struct dbd_add_users *m, co
 
 	for (uint32_t a = 0; a < c->acct_list_count; a++) {
 		if (!assoc_row(r, cluster, c->acct_list[a], NULL, NULL, &found)) {
+			size_t before = w->text ? strlen(w->text) : 0;
+
 			words_add(w, "No account %s on cluster %s, skipping.\n", c->acct_list[a],
 				  cluster);
 			*any = true;    /* stock has no title after that */
+			*skipped += strlen(w->text) - before;
 			continue;
 		}
 		for (uint32_t u = 0; u < c->user_list_count; u++)
@@ -349,6 +352,7 @@ enum err user_add_cond(struct request *r)
 	struct words w = { .mem = r->mem }, unknown = w;
 	const char **cluster;
 	bool assocs = false, wckeys = false;
+	size_t skipped = 0;             /* of the words, those about accounts that are not there */
 	uint32_t n = clusters_asked(r, LIST_OF(&m->cond, cluster), &cluster);
 	enum err e;
 
@@ -369,9 +373,12 @@ enum err user_add_cond(struct request *r)
 	}
 	users_make(r, m, &w);
 	for (uint32_t i = 0; i < n && !e; i++)
-		e = users_place(r, m, cluster[i], &w, &assocs);
-	if (!e && m->cond.acct_list_count && !w.text) /* as stock: wckeys do not come alone then */
+		e = users_place(r, m, cluster[i], &w, &assocs, &skipped);
+	/* as stock: wckeys do not come alone then */
+	if (!e && m->cond.acct_list_count && (!w.text || strlen(w.text) == skipped)) {
+		r->comment = w.text;
 		return E_NO_CHANGE_IN_DATA;
+	}
 	for (uint32_t i = 0; i < n && !e; i++)
 		e = users_wckeys(r, m, cluster[i], &w, &wckeys);
 	if (e)
