@@ -12,7 +12,8 @@ from sltest import (OURS, QUICK, REL, STOCK, VER, check, job, like, main, new_cl
 
 # own
 # once
-# takes 70
+# takes 90
+# limit 400
 QUICK_AGAIN = QUICK["SchedulerParameters"] + ",requeue_delay=1"
 
 
@@ -38,6 +39,30 @@ def node_is_set_down():
     like(slurp(shared(f"out.{j}", c)), "DUE TO NODE FAILURE", "and its output says why")
     ok(wait_for(lambda: len(processes(r"\S*sleep 802", c)) == 1), "with --no-kill the task on the other node alone goes on")
     same(state(kept, c), "RUNNING", "and so does its job")
+    c.stop()
+
+
+def stopped(c, pattern):
+    """Of each such process whether it stands still."""
+    return [") T " in slurp(f"/proc/{pid}/stat") for pid in processes(pattern, c)]
+
+
+def orders_while_it_is_away():
+    c = new_cluster(conf={"MpiDefault": "none"})
+    paused = sbatch("-p normal -w c1 --mem=100 -o none", wrap="sleep 803", c=c)
+    going = sbatch("-p normal -w c1 --mem=100 -o none", wrap="sleep 804", c=c)
+    stepped = sbatch("-p normal -w c1 --mem=100 -o none", wrap="srun sleep 805; sleep 806", c=c)
+    ok(wait_for(lambda: len(processes(r"\S*sleep 80[345]", c)) == 3), "three jobs run on a node")
+    run(f"scontrol suspend {going}", c=c)
+    ok(wait_for(lambda: stopped(c, "sleep 804") == [True]), "a job is suspended")
+    c.kill("c1", 9)
+    for order in (f"scontrol suspend {paused}", f"scontrol resume {going}", f"scancel {stepped}.0"):
+        run(order, c=c)
+    wait_for(lambda: "NOT_RESPONDING" in run("scontrol show node c1", c=c).out, 5)
+    c.start_node("c1")
+    ok(wait_for(lambda: stopped(c, "sleep 803") == [True], 40), "a node's daemon that is back hears of a suspension")
+    ok(wait_for(lambda: stopped(c, "sleep 804") == [False], 40), "that a job was resumed")
+    ok(wait_for(lambda: processes("sleep 806", c), 40), "and that a step was cancelled")
     c.stop()
 
 
@@ -117,4 +142,4 @@ def minutes_are_used_up():
     like(slurp(shared("used.out", c), 5), r"REASON: account phys has used up its GrpTRESMins of cpu=1 ", "its output names the limit")
 
 
-main(node_is_set_down, requeued_in_its_prolog, inactive, recorded, nodes_do_not_come, minutes_are_used_up)
+main(node_is_set_down, orders_while_it_is_away, requeued_in_its_prolog, inactive, recorded, nodes_do_not_come, minutes_are_used_up)

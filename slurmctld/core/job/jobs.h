@@ -300,6 +300,8 @@ void job_preempt_due(struct core *c, struct job *j, struct effects *out);
 bool job_requeue_preempted(struct core *c, struct job *j, struct effects *out);
 /* Suspended for another job, it goes on. */
 void job_go_on(struct core *c, struct job *j, struct effects *out);
+/* The node has missed orders: it is told whether the job stands still, and which of its steps were to end. */
+void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out);
 /* Suspend and resume a running job and its steps; for_good: until somebody resumes it. */
 void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *out);
 void job_resume(struct core *c, struct job *j, struct effects *out);

@@ -381,7 +381,7 @@ void rpc_requeue(struct core *c, const struct core_event *ev, struct effects *ou
 
 /* ---- suspend ----------------------------------------------------------- */
 
-static void tell_suspend(struct core *c, struct job *j, uint16_t op, bool for_good,
+static void tell_suspend(struct core *c, struct job *j, uint16_t op, bool for_good, const struct bitset *nodes,
 			 struct effects *out)
 {
 	struct suspend_int_msg *m = effects_body(out, REQUEST_SUSPEND_INT);
@@ -392,9 +392,24 @@ static void tell_suspend(struct core *c, struct job *j, uint16_t op, bool for_go
 	m->indf_susp = for_good;
 	m->job_core_spec = j->rare->core_spec;
 	e = effect_nodes(c, out, REQUEST_SUSPEND_INT, m);
-	bitset_foreach(i, j->alloc->nodes)
+	bitset_foreach(i, nodes)
 		effect_node_add(e, c->node[i]);
 	e->job_id = j->id;
+}
+
+void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out)
+{
+	struct bitset *there = effects_bitset(out, c->node_count);
+
+	bitset_set(there, n->index);
+	if (job_base(j) == JOB_SUSPENDED)
+		tell_suspend(c, j, SUSPEND_JOB, !j->priority, there, out);
+	else if (job_is_running(j) && j->run->suspend_time)
+		tell_suspend(c, j, RESUME_JOB, false, there, out);
+	for (const struct step *s = j->steps; s; s = s->next)
+		for (uint32_t i = 0; i < s->node_count && (s->req_uid != UINT32_MAX || s->state == JOB_TIMEOUT); i++)
+			if (s->node[i] == n->index)
+				step_signal(c, j, s, SIGKILL, 0, there, out);
 }
 
 void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *out)
@@ -407,7 +422,7 @@ void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *o
 	job_run(j)->suspend_time = c->now;
 	if (for_good)
 		j->priority = 0;
-	tell_suspend(c, j, SUSPEND_JOB, for_good, out);
+	tell_suspend(c, j, SUSPEND_JOB, for_good, j->alloc->nodes, out);
 	alloc_yield_cores(c, j);
 	job_move(c, j, JOB_SUSPENDED | (j->state & ~JOB_STATE_BASE));
 }
@@ -424,7 +439,7 @@ void job_resume(struct core *c, struct job *j, struct effects *out)
 		j->priority = 1;
 		j->priority = sched_priority(c, j);
 	}
-	tell_suspend(c, j, RESUME_JOB, true, out);
+	tell_suspend(c, j, RESUME_JOB, true, j->alloc->nodes, out);
 	job_move(c, j, JOB_RUNNING | (j->state & ~JOB_STATE_BASE));
 	steps_wake(j, out);
 	prep_check(c, j, out);

@@ -616,6 +616,11 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 			n->version_known = true;
 		}
 	}
+	if ((silent || ev->unsent) && (ev->sent_type == REQUEST_SUSPEND_INT || ev->sent_type == REQUEST_TERMINATE_TASKS ||
+				       (ev->sent_type == REQUEST_KILL_TIMELIMIT && ev->step_id != NO_VAL))) {
+		n->missed_orders = true;
+		node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
+	}
 	switch (ev->sent_type) {
 	case REQUEST_PING:
 		ping_answer(c, n, ev);

@@ -255,9 +255,12 @@ static void check_jobs(struct core *c, struct node *n, const registration *m,
 	for (uint32_t i = 0; i < count; i++) {
 		struct job *j = share_job(c, id[i], n);
 
+		if (j && n->missed_orders)
+			job_orders_again(c, j, n, out);
 		if (j)
 			check_missing(c, n, j, m, out);
 	}
+	n->missed_orders = false;
 }
 
 /* ---- state ------------------------------------------------------------- */
