@@ -609,6 +609,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		node_silent(c, n);
 	} else {
 		node_responded(c, n, out);
+		/* A node that was just set DOWN does not return because its jobs end. */
 		if (ev->sent_type != REQUEST_NODE_REGISTRATION_STATUS && !ends_job(ev->sent_type) && may_return(c, n))
 			node_ask_later(c, n, c->now);
 		if (ev->reply_version_known && !n->version_known) {
