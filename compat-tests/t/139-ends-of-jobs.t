@@ -60,9 +60,10 @@ def orders_while_it_is_away():
         run(order, c=c)
     wait_for(lambda: "NOT_RESPONDING" in run("scontrol show node c1", c=c).out, 5)
     c.start_node("c1")
-    ok(wait_for(lambda: stopped(c, "sleep 803") == [True], 40), "a node's daemon that is back hears of a suspension")
-    ok(wait_for(lambda: stopped(c, "sleep 804") == [False], 40), "that a job was resumed")
-    ok(wait_for(lambda: processes("sleep 806", c), 40), "and that a step was cancelled")
+    ok(wait_for(lambda: processes("sleep 806", c), 40), "a node's daemon that is back hears that a step was cancelled")
+    if OURS or VER >= (26, 5):      # 22.05 tells these once
+        ok(wait_for(lambda: stopped(c, "sleep 803") == [True], 40), "that a job was suspended")
+        ok(wait_for(lambda: stopped(c, "sleep 804") == [False], 40), "and that another was resumed")
     c.stop()
 
 
