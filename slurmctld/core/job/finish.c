@@ -51,7 +51,7 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
 	step_id_fill(j, NO_VAL, &m->step_id);
 	m->het_job_id = j->rare->het_job_id;
-	/* its output says why a job is back in the queue */
+	/* by this state the node writes into the job's output that a node has failed */
 	m->job_state = j->state | (job_is_pending(j) && record_state_back(j) == JOB_NODE_FAIL ? JOB_NODE_FAIL : 0);
 	m->job_uid = j->uid;
 	m->job_gid = j->gid;
@@ -199,7 +199,7 @@ static void run_over(struct core *c, struct job *j, uint32_t state, struct effec
 	job_move(c, j, state | JOB_COMPLETING);
 }
 
-/* After that its nodes are cleaned.  unheard: no node daemon was told of it yet. */
+/* Clean the nodes of a job whose run is over.  unheard: no node daemon was told of the job yet. */
 static void run_clean(struct core *c, struct job *j, uint16_t message, bool unheard, struct effects *out)
 {
 	if (!j->alloc)

@@ -178,7 +178,8 @@ void array_task_ended(struct core *c, struct job *j);
 void job_end_status(struct core *c, struct job *j, uint32_t status, struct effects *out);
 /* It made room for another job: its user is told so. */
 void job_end_preempted(struct core *c, struct job *j, struct effects *out);
-/* Its time is up.  why: for its output, where it is not its own limit that ends it; or NULL. */
+/* End the job as TIMEOUT.  why: the limit of its account or QOS that is used up, for the job's output;
+ * NULL: the job's own time limit. */
 void job_timed_out(struct core *c, struct job *j, const char *why, struct effects *out);
 /* Back to the queue.  flags: JOB_REQUEUE_HOLD, JOB_SPECIAL_EXIT or 0. */
 void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
@@ -280,9 +281,9 @@ bool mail_address_valid(const char *list);
 void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out);
 /* The job started. */
 void mail_started(struct core *c, const struct job *j, struct effects *out);
-/* It has ended in this state. */
+/* Send the mail that the job's owner wants when the job has ended in this state. */
 void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
-/* A run has ended in this state, and the job waits again. */
+/* The same when a run has ended in this state, and the job waits again. */
 void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Parts of the time limit: when the next is due, and the letters due now. */
 int64_t mail_time_due(const struct job *j);

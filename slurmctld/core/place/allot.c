@@ -197,8 +197,8 @@ static uint64_t gres_left(const struct node *n, uint32_t t, const uint64_t *used
 	return n->gres[t].total > u ? n->gres[t].total - u : 0;
 }
 
-/* Of what the whole job asks for: as much as there is, but one for each node that follows, and no
- * more than its cores come with. */
+/* One node's part of gres that is asked for the whole job: as much as the node has, less one unit for
+ * each node that follows, and no more than the job's CPUs there come with. */
 static uint64_t part_of_job(const struct offers *of, uint32_t k, const struct job_share *s,
 			    uint64_t left, uint32_t later)
 {
@@ -331,7 +331,7 @@ static bool share_enough(const struct core *c, const struct requirements *r, con
 	return !r->mem_counts || (r->whole && !v->jobs) || v->mem_used + s->mem_mb <= v->mem_total;
 }
 
-/* Of the CPUs of its cores a job that wants fewer threads of each has so many. */
+/* How many of these CPUs a job uses that has asked for fewer threads than a core has. */
 static uint16_t threads_used(const struct requirements *r, const struct node *n, uint16_t cpus)
 {
 	uint32_t tpc = node_tpc(n);
@@ -400,8 +400,8 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	return share_cores(s, out->cores) * node_tpc(n) >= s->cpus;
 }
 
-/* Of the many nodes of a wide job most are like the one before, and are to give the same.  cpus: what
- * the tasks of that one wanted. */
+/* Can this node give the same cores as the node before it?  Most nodes of a wide job can.  cpus: what
+ * the tasks on the node before wanted. */
 static bool share_repeats(const struct cand *cand, const struct job_share *s, uint16_t cpus)
 {
 	const struct cand *a = &cand[s[-1].node], *b = &cand[s->node];

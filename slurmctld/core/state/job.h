@@ -217,7 +217,7 @@ bool job_is_managed(const struct core *c, const struct job *j);
 const char *job_state_text(uint32_t state);
 /* A reason as squeue prints it. */
 const char *job_reason_text(uint32_t reason);
-/* Where its output goes, as a pattern; NULL: it is no batch job, and names no file. */
+/* Where the job's output goes, as a pattern; NULL: it is no batch job, and names no file. */
 const char *job_std_out(const struct job *j);
 
 static inline uint32_t job_base(const struct job *j) { return j->state & JOB_STATE_BASE; }
