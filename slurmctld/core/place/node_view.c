@@ -9,6 +9,18 @@ uint64_t node_memory(const struct node *n)
 		n->real_memory_mb - n->mem_spec_limit_mb : 0;
 }
 
+/* In the view these cores are used, too. */
+static void view_use(struct core *c, const struct node *n, const struct bitset *cores, struct core_view *v)
+{
+	struct bitset *used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+
+	bitset_init(used, n->cores);
+	for (uint32_t k = 0; k < n->cores; k++)
+		if (bitset_test(cores, k) || (v->used && bitset_test(v->used, k)))
+			bitset_set(used, k);
+	v->used = used;
+}
+
 /* Cores reserved for others count as used.  Which cores a load has is not
  * known: those of the reserved that are in use now are taken to be in it, and
  * with a reservation of one's own all that can be. */
@@ -16,7 +28,6 @@ static void view_blocked(struct core *c, const struct requirements *r, const str
 		      enum fit_view view, struct core_view *v)
 {
 	const struct bitset *blocked = r->blocked_cores ? r->blocked_cores[n->index] : NULL;
-	struct bitset *used;
 	uint32_t count;
 
 	if (!blocked)
@@ -33,13 +44,8 @@ static void view_blocked(struct core *c, const struct requirements *r, const str
 			v->used_cores = n->cores;
 		return;
 	}
-	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
-	bitset_init(used, n->cores);
-	for (uint32_t i = 0; i < n->cores; i++)
-		if (bitset_test(blocked, i) || (v->used && bitset_test(v->used, i)))
-			bitset_set(used, i);
-	v->used = used;
-	v->used_cores = bitset_count(used);
+	view_use(c, n, blocked, v);
+	v->used_cores = bitset_count(v->used);
 }
 
 /* MaxCPUsPerSocket: cores of a socket beyond those that the partition's jobs may
@@ -115,7 +121,7 @@ static void view_spec(struct core *c, const struct requirements *r, const struct
 		      enum fit_view view, struct core_view *v)
 {
 	uint16_t own = r->job->rare->core_spec;
-	struct bitset *spec, *used;
+	struct bitset *spec;
 
 	if (own == NO_VAL16 && !n->conf->core_spec_cnt && !n->conf->cpu_spec_list)
 		return;
@@ -126,14 +132,8 @@ static void view_spec(struct core *c, const struct requirements *r, const struct
 	v->spec_cores = bitset_count(spec);
 	if (own != NO_VAL16 && own & CORE_SPEC_THREAD && n->cpus > n->cores)
 		v->spec_threads = own & ~CORE_SPEC_THREAD;
-	if (view == FIT_LOAD)
-		return;
-	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
-	bitset_init(used, n->cores);
-	for (uint32_t k = 0; k < n->cores; k++)
-		if (bitset_test(spec, k) || (v->used && bitset_test(v->used, k)))
-			bitset_set(used, k);
-	v->used = used;
+	if (view != FIT_LOAD)
+		view_use(c, n, spec, v);
 }
 
 /* Gres that is reserved for others counts as used. */
