@@ -122,6 +122,7 @@ struct accounts {
 	struct license_part *license;   /* core->license_parts */
 	bool limits_minutes;            /* ... of what running jobs use up */
 	bool limits_aging;              /* there is a MaxJobsAccrue or one of its relatives */
+	const struct fellows *fellows;  /* NULL but while a heterogeneous job is looked at */
 };
 
 /* Lists of the database; users, associations and wckeys have their uids (NO_VAL: unknown here). */
@@ -232,6 +233,8 @@ uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct p
  * more. */
 uint32_t assoc_most_nodes(const struct core *c, const struct job *j, const struct part *p,
 			  uint32_t *reason);
+/* A limit's reason as squeue spells it. */
+const char *assoc_reason_name(uint32_t reason);
 /* Is it the reason of a limit, which others wait behind only with assoc_limit_stop? */
 bool assoc_is_limit(uint32_t reason);
 /* How many more of such waiting jobs may age now (MaxJobsAccrue, GrpJobsAccrue)? */
@@ -255,6 +258,30 @@ struct limit_hit {
 /* May it be submitted?  *hit says why not. */
 bool assoc_may_submit(const struct core *c, const struct job *j, const struct part *p,
 		      uint32_t count, struct limit_hit *hit);
+
+/* The limit that a submitted job breaks with its fellows though nothing else ran, or 0. */
+uint32_t assoc_never_runs(const struct core *c, const struct job *j, const struct part *p);
+
+/* ---- fellows.c --------------------------------------------------------- */
+struct fellow {
+	const struct job *job;
+	const struct part *part;
+	const uint64_t *tres;           /* NULL: it counts as a job only */
+	const struct placement *place;  /* NULL: nodes are not chosen yet */
+	uint32_t minutes;
+};
+struct fellows {
+	struct fellow *v;
+	uint32_t count;
+};
+struct fellows_use {
+	uint32_t jobs;
+	uint64_t tres, minutes;
+};
+/* From now on limits count these beside any job that is asked about; NULL: no longer. */
+void assoc_fellows_set(struct core *c, const struct fellows *f);
+/* What they add to a group's jobs, and to its use of one resource. */
+struct fellows_use fellows_in(const struct core *c, const struct used *u, uint32_t tres);
 
 /* ---- relative.c -------------------------------------------------------- */
 /* The partition whose QOS it is; NULL: none. */

@@ -210,7 +210,7 @@ static enum err enter_wckey(const struct core *c, struct job *j)
 	return assoc_wckey_open(c, j->uid, key) ? E_OK : E_INVALID_WCKEY;
 }
 
-static const char *reason_name(uint32_t reason)
+const char *assoc_reason_name(uint32_t reason)
 {
 	static const struct { uint32_t reason; const char *name; } all[] = {
 #define REASON_NAME(n, text) { n, text },
@@ -316,9 +316,9 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 		count = 0;
 	if (j->part && !assoc_may_submit(c, j, j->part, count, &hit)) {
 		if (!conf_hints(c->conf))
-			return err_set(why, E_ACCOUNTING_POLICY, "%s", reason_name(hit.reason));
+			return err_set(why, E_ACCOUNTING_POLICY, "%s", assoc_reason_name(hit.reason));
 		return err_set(why, E_ACCOUNTING_POLICY, "%s\nhint: that limit is %llu%s",
-			       reason_name(hit.reason), (unsigned long long)hit.bound, hit.unit);
+			       assoc_reason_name(hit.reason), (unsigned long long)hit.bound, hit.unit);
 	}
 	return E_OK;
 }

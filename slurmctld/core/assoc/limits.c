@@ -71,6 +71,7 @@ struct gate {
 	struct assoc *assoc;
 	struct qos *qos[2], *own;       /* in their order; the job's */
 	bool safe;                      /* only what can run to its end starts */
+	bool alone;                     /* what other jobs use, and have used, is left out */
 	double factor;                  /* LimitFactor of a QOS: for resources of associations */
 	uint32_t minutes;               /* the job's limit, by the usage factor */
 	uint64_t hidden[LIMIT_COUNT];   /* bits of resources; the last bit stands for all others */
@@ -155,9 +156,16 @@ static bool limit_takes(uint32_t v, bool *hidden)
 
 /* ---- before nodes are sought ------------------------------------------- */
 
+static const struct used none;
+
+static uint32_t jobs_of(const struct gate *g, const struct used *u)
+{
+	return (g->alone ? 0 : u->jobs) + fellows_in(g->c, u, 0).jobs;
+}
+
 static bool wall_is_used(const struct gate *g, const struct usage_sum *s, uint32_t limit)
 {
-	uint32_t used = (uint32_t)(s->wall / 60);
+	uint32_t used = g->alone ? 0 : (uint32_t)(s->wall / 60);
 
 	return used >= limit || (g->safe && (uint64_t)used + g->minutes > limit);
 }
@@ -169,13 +177,13 @@ static uint32_t try_qos(struct gate *g, struct qos *q)
 	const struct used *acct = &qos_used_by(q, 0, g->assoc->rec->acct)->used;
 	bool no_acct = g->no_jobs, no_user = g->no_jobs;
 
-	if (limit_takes(r->grp_jobs, &g->no_grp_jobs) && q->used.jobs >= r->grp_jobs)
+	if (limit_takes(r->grp_jobs, &g->no_grp_jobs) && jobs_of(g, &q->used) >= r->grp_jobs)
 		return QOS_GRP_JOB;
 	if (limit_takes(r->grp_wall, &g->no_grp_wall) && wall_is_used(g, &q->sum, r->grp_wall))
 		return QOS_GRP_WALL;
-	if (limit_takes(r->max_jobs_pa, &no_acct) && acct->jobs >= r->max_jobs_pa)
+	if (limit_takes(r->max_jobs_pa, &no_acct) && jobs_of(g, acct) >= r->max_jobs_pa)
 		return QOS_ACCT_JOBS;
-	if (limit_takes(r->max_jobs_pu, &no_user) && user->jobs >= r->max_jobs_pu)
+	if (limit_takes(r->max_jobs_pu, &no_user) && jobs_of(g, user) >= r->max_jobs_pu)
 		return QOS_USER_JOBS;
 	g->no_jobs = no_acct || no_user;
 	if (limit_takes(r->max_wall_pj, &g->no_wall) && g->minutes > r->max_wall_pj &&
@@ -188,19 +196,31 @@ static uint32_t try_assoc(struct gate *g, const struct assoc *a, bool parent)
 {
 	const struct slurmdb_assoc_rec *r = a->rec;
 
-	if (!g->no_grp_jobs && limit_is(r->grp_jobs) && a->used.jobs >= r->grp_jobs)
+	if (!g->no_grp_jobs && limit_is(r->grp_jobs) && jobs_of(g, &a->used) >= r->grp_jobs)
 		return ASSOC_GRP_JOB;
 	if (!g->no_grp_wall && limit_is(r->grp_wall) && wall_is_used(g, &a->sum, r->grp_wall))
 		return ASSOC_GRP_WALL;
 	/* The service passes the others on to the accounts below. */
 	if (parent)
 		return 0;
-	if (!g->no_jobs && limit_is(r->max_jobs) && a->used.jobs >= r->max_jobs)
+	if (!g->no_jobs && limit_is(r->max_jobs) && jobs_of(g, &a->used) >= r->max_jobs)
 		return ASSOC_JOBS;
 	if (!g->no_wall && limit_is(r->max_wall_pj) && g->minutes > r->max_wall_pj &&
 	    g->j->time_limit_min != NO_VAL)
 		return ASSOC_JOB_WALL;
 	return 0;
+}
+
+static uint32_t gate_try(struct gate *g)
+{
+	uint32_t reason = 0;
+
+	for (int i = 0; i < 2 && !reason; i++)
+		if (g->qos[i])
+			reason = try_qos(g, g->qos[i]);
+	for (const struct assoc *a = g->assoc; a && !reason; a = a->parent)
+		reason = try_assoc(g, a, a != g->assoc);
+	return reason;
 }
 
 /* UsageThreshold counts whatever the site enforces: it is a switch of the QOS itself. */
@@ -215,7 +235,7 @@ static bool below_threshold(const struct core *c, const struct job *j)
 
 uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct part *p)
 {
-	uint32_t reason = 0;
+	uint32_t reason;
 	struct gate g;
 
 	if (c->conf->accountingstorageenforce & ENFORCE_ASSOCS && c->accounts &&
@@ -231,11 +251,7 @@ uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct p
 		return WAIT_QOS_THRES;
 	if (!gate_open(&g, c, j, p))
 		return 0;
-	for (int i = 0; i < 2 && !reason; i++)
-		if (g.qos[i])
-			reason = try_qos(&g, g.qos[i]);
-	for (const struct assoc *a = g.assoc; a && !reason; a = a->parent)
-		reason = try_assoc(&g, a, a != g.assoc);
+	reason = gate_try(&g);
 	if (!reason && (j->min_nodes >= NO_VAL || j->min_nodes <= assoc_most_nodes(c, j, p, &reason)))
 		reason = 0;
 	return reason;
@@ -275,18 +291,20 @@ static uint64_t want_minutes(const struct gate *g, const struct want *w, uint32_
 static uint64_t would_use(const struct gate *g, enum limit kind, const struct used *u,
 			  const struct usage_sum *s, const struct want *w, uint32_t t)
 {
-	uint64_t now = u && u->tres ? u->tres[t] : 0;
+	struct fellows_use more = fellows_in(g->c, u, t);
+	uint64_t now;
 
+	u = u && !g->alone ? u : &none;
 	switch (kind) {
 	case LIMIT_GRP: case LIMIT_ACCT: case LIMIT_USER:
-		return now + (t == TRES_NODE ? new_nodes(g->c, u, w) : w->tres[t]);
+		return (u->tres ? u->tres[t] : 0) + more.tres + (t == TRES_NODE ? new_nodes(g->c, u, w) : w->tres[t]);
 	case LIMIT_GRP_RUN_MINS: case LIMIT_ACCT_RUN_MINS: case LIMIT_USER_RUN_MINS:
-		return used_run_secs(g->c, u, t) / 60 + want_minutes(g, w, t);
+		return used_run_secs(g->c, u, t) / 60 + more.minutes + want_minutes(g, w, t);
 	case LIMIT_GRP_MINS:
-		now = s->tres ? (uint64_t)(s->tres[t] / 60) : 0;
+		now = s->tres && !g->alone ? (uint64_t)(s->tres[t] / 60) : 0;
 		/* what is used up is used up; what is left has to last only if so asked */
-		return g->safe ? now + used_run_secs(g->c, u, t) / 60 + want_minutes(g, w,
-										     t) : now + 1;
+		return g->safe ? now + used_run_secs(g->c, u, t) / 60 + more.minutes + want_minutes(g, w, t) :
+			now + 1;
 	case LIMIT_JOB_MINS:
 		return want_minutes(g, w, t);
 	case LIMIT_NODE:
@@ -333,7 +351,7 @@ static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *li
 		if (kind != LIMIT_MIN && !w->tres[t])
 			continue;
 		if (t == TRES_NODE && (kind == LIMIT_GRP || kind == LIMIT_ACCT || kind == LIMIT_USER) &&
-		    !new_nodes(g->c, u, w))
+		    !g->alone && !new_nodes(g->c, u, w))
 			continue;
 		use = would_use(g, kind, u, s, w, t);
 		if (kind == LIMIT_MIN ? use < limit[t] : factor == 1 ? use > limit[t] :
@@ -462,25 +480,44 @@ static bool limits_any(const struct gate *g)
 	return false;
 }
 
-uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct part *p)
+static uint32_t gate_ask(struct gate *g)
 {
+	const struct job *j = g->j;
 	struct arena mem = { 0 };
 	uint32_t reason;
-	struct gate g;
 	uint64_t *v;
 
-	if (!gate_open(&g, c, j, p) || !limits_any(&g))
+	if (!limits_any(g))
 		return 0;
-	v = arena_zalloc(&mem, c->tres_count * sizeof(*v));
-	tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
+	v = arena_zalloc(&mem, g->c->tres_count * sizeof(*v));
+	tres_parse(g->c, job_str(j, JS_TRES_REQ), 0, v);
 	if (v[TRES_CPU] < v[TRES_NODE] * j->pn_min_cpus && !(j->bitflags & JOB_NTASKS_SET))
 		v[TRES_CPU] = v[TRES_NODE] * j->pn_min_cpus;    /* --mincpus */
 	/* whole nodes are more than it may have asked for */
-	if (part_gives_whole_nodes(p, j) && v[TRES_CPU] < v[TRES_NODE] * p->least_cpus)
-		v[TRES_CPU] = v[TRES_NODE] * p->least_cpus;
-	reason = gate_have_least(&g, &(struct want){ .tres = v, .least = true });
+	if (part_gives_whole_nodes(g->p, j) && v[TRES_CPU] < v[TRES_NODE] * g->p->least_cpus)
+		v[TRES_CPU] = v[TRES_NODE] * g->p->least_cpus;
+	reason = gate_have_least(g, &(struct want){ .tres = v, .least = true });
 	arena_fini(&mem);
 	return reason;
+}
+
+uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct part *p)
+{
+	struct gate g;
+
+	return gate_open(&g, c, j, p) ? gate_ask(&g) : 0;
+}
+
+uint32_t assoc_never_runs(const struct core *c, const struct job *j, const struct part *p)
+{
+	uint32_t reason;
+	struct gate g;
+
+	if (!gate_open(&g, c, j, p))
+		return 0;
+	g.alone = true;
+	reason = gate_try(&g);
+	return reason ? reason : gate_ask(&g);
 }
 
 /* The node limit of one kind, of the first QOS that has it, or NO_LIMIT. */
@@ -672,19 +709,24 @@ static uint32_t limit_hits(struct gate *g, uint32_t reason, uint64_t bound, cons
 	return reason;
 }
 
+static uint32_t submitted_of(const struct gate *g, const struct used *u)
+{
+	return u->submitted + fellows_in(g->c, u, 0).jobs;
+}
+
 static uint32_t submit_qos(struct gate *g, struct qos *q, uint32_t count)
 {
 	const struct slurmdb_qos_rec *r = q->rec;
 	bool no_acct = g->no_submit, no_user = g->no_submit;
 
 	if (limit_takes(r->grp_submit_jobs, &g->no_grp_submit) &&
-	    q->used.submitted + count > r->grp_submit_jobs)
+	    submitted_of(g, &q->used) + count > r->grp_submit_jobs)
 		return limit_hits(g, QOS_GRP_SUBMIT, r->grp_submit_jobs, " jobs");
 	if (limit_takes(r->max_submit_jobs_pa, &no_acct) &&
-	    qos_used_by(q, 0, g->assoc->rec->acct)->used.submitted + count > r->max_submit_jobs_pa)
+	    submitted_of(g, &qos_used_by(q, 0, g->assoc->rec->acct)->used) + count > r->max_submit_jobs_pa)
 		return limit_hits(g, QOS_ACCT_SUBMIT, r->max_submit_jobs_pa, " jobs");
 	if (limit_takes(r->max_submit_jobs_pu, &no_user) &&
-	    qos_used_by(q, g->j->uid, NULL)->used.submitted + count > r->max_submit_jobs_pu)
+	    submitted_of(g, &qos_used_by(q, g->j->uid, NULL)->used) + count > r->max_submit_jobs_pu)
 		return limit_hits(g, QOS_USER_SUBMIT, r->max_submit_jobs_pu, " jobs");
 	g->no_submit = no_acct || no_user;
 	return 0;
@@ -693,7 +735,6 @@ static uint32_t submit_qos(struct gate *g, struct qos *q, uint32_t count)
 /* What no waiting would help against: the job is beyond a limit all by itself. */
 static uint32_t never(struct gate *g, const uint64_t *v)
 {
-	static const struct used none;
 	static const struct usage_sum unused;
 	const struct want w = { .tres = v };
 	static const struct { enum limit kind; enum reason_row of_qos, of_assoc; } all[] = {
@@ -819,10 +860,10 @@ static uint32_t submit_assoc(struct gate *g, const struct assoc *a, uint32_t cou
 	const struct slurmdb_assoc_rec *r = a->rec;
 
 	if (!g->no_grp_submit && limit_is(r->grp_submit_jobs) &&
-	    a->used.submitted + count > r->grp_submit_jobs)
+	    submitted_of(g, &a->used) + count > r->grp_submit_jobs)
 		return limit_hits(g, ASSOC_GRP_SUBMIT, r->grp_submit_jobs, " jobs");
 	if (a == g->assoc && !g->no_submit && limit_is(r->max_submit_jobs) &&
-	    a->used.submitted + count > r->max_submit_jobs)
+	    submitted_of(g, &a->used) + count > r->max_submit_jobs)
 		return limit_hits(g, ASSOC_SUBMIT, r->max_submit_jobs, " jobs");
 	return 0;
 }

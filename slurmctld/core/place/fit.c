@@ -277,7 +277,7 @@ static uint32_t limited_as(const struct core *c, const struct requirements *r, u
 
 /* May its association and QOS have that much, and may so many nodes be up?  r->limit
  * says why not. */
-static enum err fit_limits(struct core *c, struct requirements *r, const struct placement *p)
+static enum err fit_limits(struct core *c, struct requirements *r, struct arena *mem, struct placement *p)
 {
 	const char *licenses = job_str(r->job, JS_LICENSES);
 	struct bitset *nodes;
@@ -292,7 +292,8 @@ static enum err fit_limits(struct core *c, struct requirements *r, const struct 
 		return E_MAX_POWERED_NODES;
 	if (!c->accounts || !c->conf->accountingstorageenforce || c->placer->limits_aside)
 		return E_OK;
-	v = arena_zalloc(&c->placer->mem, c->tres_count * sizeof(*v));
+	v = arena_zalloc(c->placer->taken ? mem : &c->placer->mem, c->tres_count * sizeof(*v));
+	p->tres = c->placer->taken ? v : NULL;
 	if (licenses) {
 		char *tres = licenses_tres(c, licenses, NULL);
 
@@ -327,12 +328,12 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 		liked.feat = r->prefer.need;
 		liked.feat_count = r->prefer.need_count;
 		if (fit_sized(c, &liked, view, mem, out) == E_OK)
-			return fit_limits(c, r, out);
+			return fit_limits(c, r, mem, out);
 	}
 	if (c->placer->preferred_only && view == FIT_NOW)
 		return E_NODES_BUSY;
 	e = fit_sized(c, r, view, mem, out);
-	return e == E_OK && view == FIT_NOW ? fit_limits(c, r, out) : e;
+	return e == E_OK && view == FIT_NOW ? fit_limits(c, r, mem, out) : e;
 }
 
 bool fit_alone(struct core *c, const struct requirements *r)

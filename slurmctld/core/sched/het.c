@@ -3,6 +3,7 @@
  * Heterogeneous jobs: all components are placed at once or none is, and no
  * node is in two of them.  The leader stands for the job in the queue. */
 #include "conf/suboptions.h"
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 
 bool sched_is_het(const struct job *j)
@@ -43,6 +44,7 @@ void het_gather(struct core *c, struct job *leader, struct arena *mem, struct he
 	h->job = arena_alloc(mem, n * sizeof(*h->job));
 	h->pl = arena_zalloc(mem, n * sizeof(*h->pl));
 	h->order = arena_alloc(mem, n * sizeof(*h->order));
+	h->fellow = arena_alloc(mem, n * sizeof(*h->fellow));
 	h->taken = arena_zalloc(mem, bitset_sizeof(c->node_count));
 	bitset_init(h->taken, c->node_count);
 	h->failed = 0;
@@ -57,20 +59,25 @@ void het_gather(struct core *c, struct job *leader, struct arena *mem, struct he
 /* Number of those placed, in the present order. */
 static uint32_t place_in_order(struct core *c, struct het *h, het_try *one, void *arg)
 {
-	uint32_t n = 0;
+	struct fellows before = { .v = h->fellow };
 
 	bitset_clear_all(h->taken);
 	c->placer->taken = h->taken;
-	for (; n < h->count; n++) {
-		struct placement *pl = &h->pl[h->order[n]];
+	assoc_fellows_set(c, &before);
+	while (before.count < h->count) {
+		struct job *j = h->job[h->order[before.count]];
+		struct placement *pl = &h->pl[h->order[before.count]];
 
-		if (!one(c, h->job[h->order[n]], pl, arg))
+		pl->tres = NULL;
+		if (!one(c, j, pl, arg))
 			break;
 		for (uint32_t i = 0; i < pl->node_count; i++)
 			bitset_set(h->taken, pl->share[i].node);
+		before.v[before.count++] = (struct fellow){ j, pl->part, pl->tres, pl, request_limit_min(c, j, pl->part) };
 	}
+	assoc_fellows_set(c, NULL);
 	c->placer->taken = NULL;
-	return n;
+	return before.count;
 }
 
 /* What one takes may be all that another could have: then that one chooses

@@ -174,6 +174,7 @@ struct het {
 	struct placement *pl;           /* of each */
 	uint32_t *order;                /* in which they choose */
 	struct bitset *taken;
+	struct fellow *fellow;          /* those that have chosen, for limits */
 	uint32_t failed;                /* the one that found nothing */
 };
 /* Place one component; the nodes of those before it are closed (sched->taken). */

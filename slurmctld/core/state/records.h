@@ -21,6 +21,7 @@ struct placement {
 	struct part *part;              /* the partition of a list that took it */
 	uint32_t resv_id;               /* the reservation it is drawn into, or 0 */
 	uint32_t limit_min;             /* it ends sooner than it wanted, for others' sake; 0 no */
+	const uint64_t *tres;           /* of a component that could start now: what limits count; else NULL */
 };
 
 /* A number of a request, or another one when the client left it open. */

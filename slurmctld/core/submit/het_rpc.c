@@ -4,6 +4,9 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/place/place.h"
+#include "slurmctld/core/state/tres.h"
 #include "slurmctld/core/submit/advice.h"
 #include "slurmctld/core/submit/submit.h"
 #include "wire/base/strbuf.h"
@@ -17,6 +20,7 @@ struct het_submit {
 	struct job_desc_msg *desc;      /* copies, as they are meant */
 	struct job **job;
 	uint32_t count;
+	struct fellows checked;
 	enum err later;
 	struct err_text why;
 	struct arena mem;
@@ -65,6 +69,7 @@ static void desc_copy(struct het_submit *t, const struct job_desc_list_msg *m, b
 	t->count = m->cnt;
 	t->desc = arena_alloc(&t->mem, m->cnt * sizeof(*t->desc));
 	t->job = arena_zalloc(&t->mem, m->cnt * sizeof(*t->job));
+	t->checked.v = arena_alloc(&t->mem, m->cnt * sizeof(*t->checked.v));
 	for (uint32_t i = 0; i < m->cnt; i++) {
 		t->desc[i] = m->tmp_msg[i];
 		if (!i)
@@ -76,6 +81,26 @@ static void desc_copy(struct het_submit *t, const struct job_desc_list_msg *m, b
 			t->desc[i].script = m->tmp_msg[0].script;
 	}
 	exclude_named(t);
+}
+
+/* No waiting helps components that are beyond a limit together, whatever DenyOnLimit says. */
+static enum err limits_check(struct core *c, struct het_submit *t, const struct job *j)
+{
+	struct part *part[JOB_PARTS_MAX];
+	uint32_t n = job_parts(c, j, part, JOB_PARTS_MAX), reason = 0;
+
+	for (uint32_t i = 0; c->accounts && i < n; i++) {
+		uint64_t *v;
+
+		reason = assoc_never_runs(c, j, part[i]);
+		if (reason)
+			continue;
+		v = arena_zalloc(&t->mem, c->tres_count * sizeof(*v));
+		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
+		t->checked.v[t->checked.count++] = (struct fellow){ j, part[i], v, NULL, request_limit_min(c, j, part[i]) };
+		break;
+	}
+	return reason ? err_set(&t->why, E_ACCOUNTING_POLICY, "%s", assoc_reason_name(reason)) : E_OK;
 }
 
 static enum err component_check(struct core *c, const struct core_event *ev, struct het_submit *t,
@@ -111,7 +136,7 @@ static enum err component_check(struct core *c, const struct core_event *ev, str
 	t->job[i] = j;
 	if (t->later == E_OK)
 		t->later = later;
-	return E_OK;
+	return limits_check(c, t, j);
 }
 
 static enum err submit_check(struct core *c, const struct core_event *ev, struct het_submit *t,
@@ -126,8 +151,10 @@ static enum err submit_check(struct core *c, const struct core_event *ev, struct
 	if (!t->count)
 		return E_FAIL;
 	rc = submit_room(c, ev, t->count);
+	assoc_fellows_set(c, &t->checked);
 	for (uint32_t i = 0; i < t->count && rc == E_OK; i++)
 		rc = component_check(c, ev, t, i, batch);
+	assoc_fellows_set(c, NULL);
 	return rc;
 }
 

@@ -14,6 +14,7 @@
 static const char *const conf_text =
 	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
 	"SelectTypeParameters=CR_Core_Memory\nSlurmdTimeout=300\nReturnToService=1\nMinJobAge=60\n"
+	"SchedulerType=sched/backfill\n"
 	"AccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageEnforce=safe,qos\n"
 	"PriorityType=priority/multifactor\nPriorityWeightFairshare=1000\nPriorityDecayHalfLife=1-0\n"
 	"Licenses=mat:4\nAccountingStorageTRES=license/mat,gres/gpu,gres/gpu:a100\n"
@@ -66,6 +67,24 @@ static uint32_t submit_as(struct world *w, uint32_t uid, uint32_t cpus, const ch
 	return submit(w, d);
 }
 
+/* Two components with so many CPUs each; the leader's id, or 0. */
+static uint32_t submit_pair(struct world *w, uint32_t uid, uint32_t cpus, const char *q)
+{
+	struct job_desc_msg part[2];
+	struct job_desc_list_msg m = { .cnt = 2, .tmp_msg = part };
+	const struct submit_response_msg *r;
+
+	w->uid = uid;
+	for (int i = 0; i < 2; i++) {
+		part[i] = *desc(w, true);
+		part[i].num_tasks = part[i].min_cpus = cpus;
+		part[i].qos = q;
+	}
+	rpc_as(w, uid, REQUEST_SUBMIT_BATCH_HET_JOB, &m);
+	r = reply(w, RESPONSE_SUBMIT_BATCH_JOB);
+	return r ? r->step_id.job_id : 0;
+}
+
 static uint32_t reason(struct world *w, uint32_t id)
 {
 	const struct job *j = job_find(w->c, id);
@@ -73,10 +92,62 @@ static uint32_t reason(struct world *w, uint32_t id)
 	return j ? j->reason : 0;
 }
 
+/* Of a component: the whole job. */
 static void finish(struct world *w, uint32_t id)
 {
-	batch_complete(w, id, 0);
-	clean(w, id);
+	const struct job *j = job_find(w->c, id);
+	uint32_t leader = j ? j->rare->het_job_id : 0;
+
+	batch_complete(w, leader ? leader : id, 0);
+	clean(w, leader ? leader : id);
+	if (leader)
+		clean(w, leader + 1);
+}
+
+/* One limit that has room for two jobs of two CPUs, and not for a third. */
+static void pair_meets(struct world *w, struct lists *l, const char *limit)
+{
+	uint32_t one, pair;
+
+	lists_load(w, l);
+	one = submit_as(w, 1000, 2, NULL);
+	pair = submit_pair(w, 1000, 2, NULL);
+	sched(w);
+	ok(pair && job_is_pending(job_find(w->c, pair)) && assoc_is_limit(reason(w, pair)),
+	   "%s: components wait for what they need together (%u)", limit, reason(w, pair));
+	finish(w, one);
+	sched(w);
+	ok(job_is_running(job_find(w->c, pair)), "%s: and start when that is there", limit);
+	finish(w, pair);
+	lists_init(l);
+}
+
+static void test_components(struct world *w, struct lists *l)
+{
+	uint32_t id;
+
+	lists_init(l);
+	l->a[1].grp_tres = "1=5";
+	pair_meets(w, l, "GrpTRES of the account");
+	l->a[3].max_jobs = 2;
+	pair_meets(w, l, "MaxJobs");
+	l->q[0].max_tres_pu = "1=4";
+	pair_meets(w, l, "MaxTRESPerUser");
+	l->q[0].grp_jobs = 2;
+	pair_meets(w, l, "GrpJobs of the QOS");
+	l->a[1].grp_tres = "4=1";
+	lists_load(w, l);
+	ok(!submit_pair(w, 1000, 1, NULL) && reply_rc(w) == E_ACCOUNTING_POLICY,
+	   "components that are too much together are refused");
+	lists_init(l);
+	l->a[3].max_submit_jobs = 2;
+	lists_load(w, l);
+	id = submit_as(w, 1000, 1, NULL);
+	ok(!submit_pair(w, 1000, 1, NULL) && reply_rc(w) == E_ACCOUNTING_POLICY, "each counts as a submitted job");
+	sched(w);
+	finish(w, id);
+	lists_init(l);
+	lists_load(w, l);
 }
 
 static void test_licenses(struct world *w, struct lists *l)
@@ -549,6 +620,9 @@ static void test_random(struct world *w, struct lists *l, uint64_t seed)
 		case 13:
 			lists_load(w, l);
 			break;
+		case 14:
+			submit_pair(w, 1000 + (uint32_t)(r >> 40) % 3, 1 + (uint32_t)(r >> 33) % 4, r >> 32 & 1 ? "high" : NULL);
+			break;
 		default:
 			break;
 		}
@@ -636,6 +710,7 @@ int main(void)
 	lists_init(&l);
 	test_licenses(&w, &l);
 	test_limit_before_licenses(&w, &l);
+	test_components(&w, &l);
 	test_typed(&w, &l);
 	test_tasks_per_gpu(&w, &l);
 	test_reasons(&w, &l);

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * The components of a heterogeneous job come and start together, so limits are asked about each before
+ * any of them is counted.  Those that were looked at already are its fellows, and count as if they ran. */
+#include "slurmctld/core/assoc/assoc.h"
+
+#include "slurmctld/core/state/records.h"
+#include "slurmctld/core/state/tres.h"
+#include "wire/proto/assoc.h"
+
+void assoc_fellows_set(struct core *c, const struct fellows *f)
+{
+	if (c->accounts)
+		c->accounts->fellows = f;
+}
+
+static bool counts_in(const struct core *c, const struct fellow *f, const struct used *u)
+{
+	const struct assoc *own = assoc_find(c, f->job->assoc_id);
+	struct qos *q[2];
+
+	for (const struct assoc *a = own; a; a = a->parent)
+		if (u == &a->used)
+			return true;
+	qos_in_order(c, f->job, f->part, q);
+	for (int i = 0; i < 2; i++)
+		if (q[i] && (u == &q[i]->used || u == &qos_used_by(q[i], f->job->uid, NULL)->used ||
+			     (own && u == &qos_used_by(q[i], 0, own->rec->acct)->used)))
+			return true;
+	return false;
+}
+
+/* A node that the group has already counts once. */
+static uint64_t adds(const struct fellow *f, const struct used *u, uint32_t tres)
+{
+	uint64_t n = f->tres[tres];
+
+	for (uint32_t i = 0; tres == TRES_NODE && f->place && u->node_jobs && i < f->place->node_count; i++)
+		n -= u->node_jobs[f->place->share[i].node] != 0;
+	return n;
+}
+
+struct fellows_use fellows_in(const struct core *c, const struct used *u, uint32_t tres)
+{
+	const struct fellows *all = c->accounts->fellows;
+	struct fellows_use sum = { 0 };
+
+	for (uint32_t i = 0; u && all && i < all->count; i++) {
+		const struct fellow *f = &all->v[i];
+
+		if (!counts_in(c, f, u))
+			continue;
+		sum.jobs++;
+		if (!f->tres)
+			continue;
+		sum.tres += adds(f, u, tres);
+		sum.minutes += f->tres[tres] * f->minutes;
+	}
+	return sum;
+}
