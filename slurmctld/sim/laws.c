@@ -260,6 +260,8 @@ static void check_start(struct vcluster *v, const struct job *j)
 			       w->after_ok ? "afterok" : "afterany");
 	check_reserved(v, j);
 	check_asked(v, j);
+	if (v->kind->site)
+		site_check_start(v, j, w);
 }
 
 static void check_starts(struct vcluster *v)

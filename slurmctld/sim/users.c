@@ -67,6 +67,9 @@ const struct vkind *vkind_of(uint64_t seed)
 		{ .conf = requeueing, .devices = true, .licenses = true, .high = true },
 		{ .conf = suspending, .devices = true, .licenses = true, .high = true },
 		{ .conf = slicing },
+		{ .conf = site_plain, .devices = true, .licenses = true, .site = true },
+		{ .conf = site_requeueing, .devices = true, .licenses = true, .site = true },
+		{ .conf = site_suspending, .devices = true, .licenses = true, .site = true },
 	};
 
 	return &kinds[seed % (sizeof(kinds) / sizeof(kinds[0]))];
@@ -164,6 +167,13 @@ void user_submits(struct vcluster *v)
 		d->dependency = text;
 		d->bitflags |= KILL_INV_DEP;
 	}
+	if (v->kind->site)
+		site_wants(v, d);
+	if (v->kind->site && !d->dependency && vcluster_rnd(v, 6) == 0) {
+		d->name = SITE_SINGLETON;
+		d->dependency = "singleton";
+	}
+	w.throttle = d->array_inx && strchr(d->array_inx, '%') ? 3 : 0;
 	if (vcluster_rnd(v, 8) == 0)
 		d->begin_time = w.begin = v->w.now + vcluster_rnd(v, 300);
 	id = submit(&v->w, d);
@@ -197,6 +207,10 @@ void user_submits_het(struct vcluster *v)
 		}
 		if (v->kind->high && !part[i].partition && vcluster_rnd(v, 2))
 			part[i].partition = "high";
+		if (v->kind->site && vcluster_rnd(v, 3) == 0 && !part[i].partition)
+			wants_gpus(v, &part[i]);
+		if (v->kind->site)
+			site_wants(v, &part[i]);
 		if (vcluster_rnd(v, 8) == 0)
 			part[i].begin_time = v->w.now + vcluster_rnd(v, 300);
 	}
@@ -278,6 +292,10 @@ void user_changes(struct vcluster *v)
 
 	if (!j)
 		return;
+	if (v->kind->site && vcluster_rnd(v, 2)) {
+		site_owner_changes(v, j, change_desc(v, j));
+		return;
+	}
 	switch (vcluster_rnd(v, 5)) {
 	case 4:
 		user_suspends(v, j);
@@ -290,6 +308,9 @@ void user_changes(struct vcluster *v)
 		vcluster_send(v, 0, REQUEST_KILL_JOB, &k);
 		break;
 	case 1:
+		/* a singleton that was over has let the next one go: as in stock both may run then */
+		if (streq(job_str(j, JS_NAME), SITE_SINGLETON))
+			break;
 		wire_init(&job_requeue_msg_desc, &q);
 		q.step_id.job_id = j->id;
 		vcluster_send(v, 0, REQUEST_JOB_REQUEUE, &q);

@@ -2,6 +2,7 @@
  *
  * See vcluster.h. */
 #include "slurmctld/sim/vcluster.h"
+#include "slurmctld/core/sched/gate.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
@@ -407,6 +408,8 @@ void vcluster_begin(struct vcluster *v, uint64_t seed)
 			devices_pack(&v->gres[i], i < 2);
 	}
 	vcluster_collect(v, false);
+	if (v->kind->site)
+		site_accounts(v, true);
 }
 
 void vcluster_end(struct vcluster *v)
@@ -421,6 +424,7 @@ static void time_passes(struct vcluster *v, int64_t seconds)
 {
 	tick(&v->w, seconds);
 	vcluster_collect(v, false);
+	acknowledge(&v->w);
 	tasks_end(v);
 }
 
@@ -436,6 +440,8 @@ bool vcluster_step(struct vcluster *v)
 {
 	uint32_t what = vcluster_rnd(v, 100);
 
+	if (v->kind->site)
+		v->w.uid = SITE_UID + vcluster_rnd(v, 3);
 	if (what < 15 && vcluster_rnd(v, 6) == 0)
 		user_submits_het(v);
 	else if (what < 15)
@@ -444,6 +450,8 @@ bool vcluster_step(struct vcluster *v)
 		user_changes(v);
 	else if (what < 21 && v->kind->conf[1] == NULL)
 		admin_reserves(v);
+	else if (what < 24 && v->kind->site)
+		site_admin_orders(v);
 	else if (what < 70 || v->mails > VMAIL / 2)
 		some_mail(v);
 	else if (what < 85)
@@ -477,17 +485,49 @@ static void resume_all(struct vcluster *v)
 	}
 }
 
-static bool all_over(struct vcluster *v)
+/* Held as impossible, or beyond its partition. */
+static bool never_starts(const struct job *j)
 {
-	for (const struct job *j = v->w.c->job_first; j; j = j->next)
-		if ((!job_is_finished(j) || job_is_completing(j)) && j->priority &&
-		    j->reason != WAIT_DEP_INVALID)
+	return job_is_pending(j) && (!j->priority || j->reason == WAIT_DEP_INVALID || j->reason == WAIT_PART_CONFIG ||
+				     j->reason == WAIT_PART_NODE_LIMIT || j->reason == WAIT_PART_TIME_LIMIT);
+}
+
+/* Its owner has changed it so that no nodes will do.  With several partitions or components such a job is not
+ * held; whether components have room beside each other is not found out here. */
+static bool was_spoilt(struct vcluster *v, const struct job *j)
+{
+	struct part *part[JOB_PARTS_MAX];
+	uint32_t n = job_parts(v->w.c, j, part, JOB_PARTS_MAX);
+
+	if (!v->kind->site || !job_is_pending(j))
+		return false;
+	for (uint32_t i = 0; i < n && !j->rare->het_job_id; i++)
+		if (sched_possible(v->w.c, j, part[i], &(struct err_text){ "" }) == E_OK && !part_refuses(v->w.c, j, part[i]))
 			return false;
 	return true;
 }
 
+/* A job that should come to an end yet; NULL: none. */
+static const struct job *not_over(struct vcluster *v)
+{
+	const struct job *depends = NULL;
+	bool some_never = false;
+
+	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
+		if (never_starts(j) || was_spoilt(v, j))
+			some_never = true;
+		else if (job_is_pending(j) && j->reason == WAIT_DEPENDENCY)
+			depends = j;
+		else if (!job_is_finished(j) || job_is_completing(j))
+			return j;
+	}
+	return some_never ? NULL : depends;
+}
+
 bool vcluster_settle(struct vcluster *v)
 {
+	const struct job *j;
+
 	v->calm = true;
 	reconfigure(v, v->kind->conf[0]);
 	for (uint32_t i = 0; i < VNODES; i++)
@@ -499,18 +539,19 @@ bool vcluster_settle(struct vcluster *v)
 	for (int round = 0; round < 4000 && !v->fault[0]; round++) {
 		for (int i = 0; i < 200 && v->mails; i++)
 			some_mail(v);
+		if (v->kind->site && round == 40)
+			site_opens(v);
 		resume_all(v);
 		users_release(v);
 		schedule(v);
 		laws_check(v);
-		if (all_over(v))
+		if (!not_over(v) && !v->limited)
 			return true;
 		time_passes(v, 30);
 	}
-	for (const struct job *j = v->w.c->job_first; j; j = j->next)
-		if ((!job_is_finished(j) || job_is_completing(j)) && j->priority)
-			vcluster_fault(v, "job %u does not end: state %x reason %u after %s", j->id,
-			      j->state, j->reason,
-			      job_str(j, JS_DEPENDENCY) ? job_str(j, JS_DEPENDENCY) : "-");
+	j = not_over(v);
+	if (j)
+		vcluster_fault(v, "job %u does not end: state %x reason %u after %s", j->id, j->state, j->reason,
+			       job_str(j, JS_DEPENDENCY) ? job_str(j, JS_DEPENDENCY) : "-");
 	return false;
 }

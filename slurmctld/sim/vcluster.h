@@ -54,12 +54,14 @@ struct vwish {
 	bool after_ok;          /* it waits for the good end of that job */
 	uint32_t after;         /* 0 none */
 	int64_t begin;
+	uint32_t throttle;      /* tasks at a time; 0 any */
 };
 
 /* Configurations to live in: with what users can ask for there. */
 struct vkind {
 	const char *const *conf;        /* the first one, and others to change to; ends with NULL */
 	bool devices, licenses, high;   /* GPUs by number; lic and two; partition high */
+	bool site;                      /* site.c */
 };
 
 struct vcluster {
@@ -74,6 +76,7 @@ struct vcluster {
 	uint64_t trace;         /* hash of everything that happened */
 	char fault[400];        /* first broken invariant */
 	bool calm;              /* no more trouble: let everything end */
+	bool limited;           /* the accounts have their limits */
 	uint32_t restarts, crashes, reconfigs, reservations;
 	struct wire_out gres[VNODES];   /* what each says of its devices */
 };
@@ -103,6 +106,22 @@ void user_changes(struct vcluster *v);
 void admin_reserves(struct vcluster *v);
 /* Nothing is held or suspended any more. */
 void users_release(struct vcluster *v);
+
+/* site.c */
+#define SITE_UID 1000           /* and two more */
+#define SITE_SINGLETON "one"    /* the name of jobs with --dependency=singleton */
+extern const char *const site_plain[], *const site_requeueing[], *const site_suspending[];
+void site_accounts(struct vcluster *v, bool limited);
+/* More options of a submission. */
+void site_wants(struct vcluster *v, struct job_desc_msg *d);
+/* d is an update of j that changes nothing yet. */
+void site_owner_changes(struct vcluster *v, const struct job *j, struct job_desc_msg *d);
+/* A node is drained, set down or resumed, a partition is set down or up. */
+void site_admin_orders(struct vcluster *v);
+/* All nodes and partitions work, and nobody has limits. */
+void site_opens(struct vcluster *v);
+/* site_laws.c: of a job that has just started. */
+void site_check_start(struct vcluster *v, const struct job *j, const struct vwish *w);
 
 /* Note a broken law; the first one counts. */
 void vcluster_fault(struct vcluster *v, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

@@ -577,15 +577,6 @@ static bool counters_empty(const struct core *c)
 	return empty;
 }
 
-/* The accounting service takes what there is for it. */
-static void acknowledge(struct world *w)
-{
-	struct core_event ev = { .kind = EV_RECORDED, .record = w->c->record_next - 1 };
-
-	if (w->c->record_next > 1)
-		step(w, &ev);
-}
-
 static void test_random(struct world *w, struct lists *l, uint64_t seed)
 {
 	uint64_t r = seed;

@@ -35,15 +35,9 @@ static uint32_t helper[OBSTACLES];      /* jobs that are in the way */
 
 static void partition(uint16_t state, uint32_t max_time)
 {
-	const struct wire_desc *t = &update_partition_msg_desc;
 	struct update_partition_msg m;
 
-	wire_init(t, &m);
-	for (const struct wire_field *f = t->field; f < t->field + t->count; f++)
-		if (f->codec == C_u32 || f->codec == C_u16 || f->codec == C_u64)
-			wire_store((char *)&m + f->off, f->size, f->size == 2 ? NO_VAL16 :
-				   f->size == 4 ? NO_VAL : NO_VAL64);
-	m.flags = m.cpu_bind = 0;
+	part_unchanged(&m);
 	m.name = "p";
 	m.state_up = state;
 	m.max_time = max_time;

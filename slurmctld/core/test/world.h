@@ -13,6 +13,7 @@
 #include "wire/proto/job.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
+#include "wire/proto/part.h"
 
 #define ROWS 4096
 struct row {
@@ -263,6 +264,28 @@ __attribute__((unused)) static struct job_desc_msg *desc(struct world *w, bool b
 		d.argv_count = 1;
 	}
 	return &d;
+}
+
+/* The accounts have all records. */
+__attribute__((unused)) static void acknowledge(struct world *w)
+{
+	struct core_event ev = { .kind = EV_RECORDED, .record = w->c->record_next - 1 };
+
+	if (w->c->record_next > 1)
+		step(w, &ev);
+}
+
+/* An update of a partition that changes nothing yet. */
+__attribute__((unused)) static void part_unchanged(struct update_partition_msg *m)
+{
+	const struct wire_desc *t = &update_partition_msg_desc;
+
+	wire_init(t, m);
+	for (const struct wire_field *f = t->field; f < t->field + t->count; f++)
+		if (f->codec == C_u32 || f->codec == C_u16 || f->codec == C_u64)
+			wire_store((char *)m + f->off, f->size, f->size == 2 ? NO_VAL16 :
+				   f->size == 4 ? NO_VAL : NO_VAL64);
+	m->flags = m->cpu_bind = 0;
 }
 
 /* Job id, or 0 (then see reply_rc). */

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * A virtual cluster with accounts and limits, whose three users ask for jobs of many shapes and change them
+ * while they wait, and whose administrator takes nodes and partitions away.  site_laws.c holds each start
+ * against all of that. */
+#include "slurmctld/sim/vcluster.h"
+
+#include "slurmctld/core/test/accounts.h"
+#include "wire/proto/job.h"
+#include "wire/proto/node.h"
+#include "wire/proto/part.h"
+
+#define SITE "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n" \
+	"SelectTypeParameters=CR_Core_Memory\nMinJobAge=60\nReturnToService=1\nSchedulerType=sched/backfill\n" \
+	"AccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageEnforce=limits,qos\n" \
+	"AccountingStorageTRES=gres/gpu,gres/qpu,gres/shard,license/lic\n" \
+	"PriorityType=priority/multifactor\nPriorityWeightQOS=1000\nPriorityWeightAge=100\n" \
+	"GresTypes=gpu,shard,qpu\nLicenses=lic:5,two:2\n" \
+	"NodeName=c[1-2] Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
+	"NodeName=c[3-4] CPUs=4 RealMemory=4000 Gres=gpu:2,shard:8 Features=y,z\n" \
+	"NodeName=c5 Sockets=1 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=8000 Features=z\n" \
+	"NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1\n" \
+	"PartitionName=normal Nodes=c[1-5] Default=YES MaxTime=7200 DefMemPerCPU=200\n" \
+	"PartitionName=few Nodes=c[2-5] MaxTime=3 MaxNodes=2 MaxCPUsPerNode=4 DefMemPerCPU=100 QOS=part PriorityTier=2\n" \
+	"PartitionName=quantum Nodes=q1 MaxTime=60 DefMemPerCPU=500\n"
+
+const char *const site_plain[] = { SITE, NULL };
+const char *const site_requeueing[] = { SITE "PreemptType=preempt/qos\nPreemptMode=REQUEUE\n", NULL };
+const char *const site_suspending[] = { SITE "PreemptType=preempt/qos\nPreemptMode=SUSPEND,GANG\n", NULL };
+
+#define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \
+	vcluster_rnd(v, sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(const char *))]
+
+static bool now_and_then(struct vcluster *v, uint32_t one_in)
+{
+	return vcluster_rnd(v, one_in) == 0;
+}
+
+/* ---- accounts ---------------------------------------------------------- */
+
+/* The same numbers stand in site_laws.c. */
+static void limits_set(struct slurmdb_assoc_rec *a, struct slurmdb_qos_rec *q)
+{
+	a[1].grp_tres = "cpu=16,mem=9000,node=4,gres/gpu=5";
+	a[1].grp_jobs = 6;
+	a[2].grp_tres = "license/lic=3";
+	a[3].max_jobs = 4;
+	a[5].max_tres_pj = "cpu=8";
+	a[5].max_tres_pn = "gres/gpu=2";
+	q[1].max_tres_pu = "cpu=10,gres/gpu=3";
+	q[2].max_tres_pa = "cpu=6";
+}
+
+void site_accounts(struct vcluster *v, bool limited)
+{
+	static const char *const names[] = { "ann", "bob", "cid" };
+	struct slurmdb_assoc_rec a[6];
+	struct slurmdb_qos_rec q[3];
+	struct slurmdb_user_rec u[3];
+	struct accounts_lists all = { u, a, q, NULL, 3, 6, 3, 0, NULL, 0 };
+	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
+	struct bitset *below = bitset_new(4);
+
+	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
+	assoc(&a[1], 2, 1, "phys", NULL, NO_VAL);
+	assoc(&a[2], 3, 1, "bio", NULL, NO_VAL);
+	for (uint32_t i = 0; i < 3; i++) {
+		wire_init(&slurmdb_user_rec_desc, &u[i]);
+		u[i].name = names[i];
+		u[i].uid = SITE_UID + i;
+		u[i].default_acct = i < 2 ? "phys" : "bio";
+		assoc(&a[3 + i], 4 + i, i < 2 ? 2 : 3, u[i].default_acct, names[i], u[i].uid);
+	}
+	qos(&q[0], 1, "normal");
+	qos(&q[1], 2, "high");
+	qos(&q[2], 3, "part");
+	q[1].priority = 10;
+	bitset_set(below, 1);
+	q[1].preempt_bitstr = below;
+	if (limited)
+		limits_set(a, q);
+	step(&v->w, &ev);
+	vcluster_collect(v, false);
+	bitset_free(below);
+	v->limited = limited;
+}
+
+/* ---- submissions ------------------------------------------------------- */
+
+static void wants_shape(struct vcluster *v, struct job_desc_msg *d)
+{
+	d->bitflags |= JOB_NTASKS_SET;
+	if (now_and_then(v, 4)) {
+		d->cpus_per_task = (uint16_t)(2 + vcluster_rnd(v, 2));
+		d->num_tasks = d->min_nodes * (1 + vcluster_rnd(v, 2));
+		d->min_cpus = d->num_tasks * d->cpus_per_task;
+		d->pn_min_cpus = d->cpus_per_task;
+		d->bitflags |= JOB_CPUS_SET;
+	} else if (now_and_then(v, 8)) {
+		d->pn_min_cpus = (uint16_t)(2 + vcluster_rnd(v, 3));
+	}
+	if (now_and_then(v, 4))
+		d->min_nodes = 1;
+	if (!d->mem_per_tres && now_and_then(v, 3))
+		d->pn_min_memory = now_and_then(v, 2) ? 500 * (1 + vcluster_rnd(v, 6)) :
+			MEM_PER_CPU | 300 * (1 + vcluster_rnd(v, 3));
+	if (now_and_then(v, 8))
+		d->time_min = 1;
+}
+
+static void wants_place(struct vcluster *v, struct job_desc_msg *d)
+{
+	if (now_and_then(v, 3))
+		d->partition = ONE_OF(v, "few", "few,normal", "normal,few");
+	if (now_and_then(v, 5))
+		d->features = ONE_OF(v, "x", "y", "z", "y&z", "x|z");
+	else if (now_and_then(v, 8))
+		d->req_nodes = ONE_OF(v, "c2", "c3", "c4");
+	else if (now_and_then(v, 8))
+		d->exc_nodes = ONE_OF(v, "c1", "c[2-3]");
+	if (now_and_then(v, 12))
+		d->shared = JOB_SHARED_USER;
+}
+
+void site_wants(struct vcluster *v, struct job_desc_msg *d)
+{
+	if (now_and_then(v, 3))
+		d->qos = now_and_then(v, 4) ? "high,normal" : "high";
+	if (d->partition)
+		return;
+	wants_shape(v, d);
+	wants_place(v, d);
+}
+
+/* ---- changes ----------------------------------------------------------- */
+
+static void change_size(struct vcluster *v, struct job_desc_msg *d)
+{
+	switch (vcluster_rnd(v, 6)) {
+	case 0:
+		d->min_nodes = d->max_nodes = 1 + vcluster_rnd(v, 3);
+		break;
+	case 1:
+		d->num_tasks = 1 + vcluster_rnd(v, 8);
+		break;
+	case 2:
+		d->cpus_per_task = (uint16_t)(1 + vcluster_rnd(v, 3));
+		break;
+	case 3:
+		d->pn_min_cpus = (uint16_t)(1 + vcluster_rnd(v, 4));
+		break;
+	case 4:
+		d->pn_min_memory = 500 * (1 + vcluster_rnd(v, 6));
+		break;
+	default:
+		*(now_and_then(v, 2) ? &d->tres_per_node : &d->tres_per_job) = ONE_OF(v, "gres/gpu:1", "gres/gpu:2");
+		break;
+	}
+}
+
+void site_owner_changes(struct vcluster *v, const struct job *j, struct job_desc_msg *d)
+{
+	switch (vcluster_rnd(v, 10)) {
+	case 0:
+		d->partition = ONE_OF(v, "few", "normal", "few,normal");
+		break;
+	case 1:
+		d->qos = ONE_OF(v, "high", "normal");
+		break;
+	case 2:
+		d->features = ONE_OF(v, "x", "z", "");
+		break;
+	case 3:
+		*(now_and_then(v, 2) ? &d->req_nodes : &d->exc_nodes) = ONE_OF(v, "c2", "c4", "");
+		break;
+	case 4:
+		d->licenses = ONE_OF(v, "lic:2", "");
+		break;
+	default:
+		change_size(v, d);
+		break;
+	}
+	d->user_id = j->uid;
+	vcluster_send(v, j->uid, REQUEST_UPDATE_JOB, d);
+}
+
+static void node_set(struct vcluster *v, const char *names, uint32_t state)
+{
+	struct update_node_msg m;
+
+	wire_init(&update_node_msg_desc, &m);
+	m.node_names = names;
+	m.node_state = state;
+	m.reason = state == NODE_RESUME ? NULL : "work";
+	vcluster_send(v, 0, REQUEST_UPDATE_NODE, &m);
+}
+
+static void part_set(struct vcluster *v, const char *name, uint16_t state)
+{
+	struct update_partition_msg m;
+
+	part_unchanged(&m);
+	m.name = name;
+	m.state_up = state;
+	vcluster_send(v, 0, REQUEST_UPDATE_PARTITION, &m);
+}
+
+void site_admin_orders(struct vcluster *v)
+{
+	const char *node = ONE_OF(v, "c1", "c2", "c3", "c4", "c5");
+
+	if (now_and_then(v, 4))
+		part_set(v, ONE_OF(v, "normal", "few"), now_and_then(v, 4) ? PARTITION_DOWN : PARTITION_UP);
+	else if (now_and_then(v, 4))
+		node_set(v, node, now_and_then(v, 3) ? NODE_STATE_DOWN : NODE_STATE_DRAIN);
+	else
+		node_set(v, node, NODE_RESUME);
+}
+
+void site_opens(struct vcluster *v)
+{
+	part_set(v, "normal", PARTITION_UP);
+	part_set(v, "few", PARTITION_UP);
+	for (uint32_t i = 0; i < VNODES; i++)
+		node_set(v, v->node[i].name, NODE_RESUME);
+	site_accounts(v, false);
+}
