@@ -743,6 +743,8 @@ static uint32_t never(struct gate *g, const uint64_t *v)
 		{ LIMIT_JOB_MINS, REASONS_QOS_JOB_MINS, REASONS_ASSOC_JOB_MINS },
 		{ LIMIT_GRP_MINS, REASONS_QOS_GRP_MINS, REASONS_ASSOC_GRP_MINS },
 		{ LIMIT_GRP_RUN_MINS, REASONS_QOS_GRP_RUN_MINS, REASONS_ASSOC_GRP_RUN_MINS },
+		{ LIMIT_ACCT_RUN_MINS, REASONS_QOS_ACCT_RUN_MINS, 0 },
+		{ LIMIT_USER_RUN_MINS, REASONS_QOS_USER_RUN_MINS, 0 },
 		{ LIMIT_JOB, REASONS_QOS_JOB, REASONS_ASSOC_JOB },
 		{ LIMIT_NODE, REASONS_QOS_NODE, REASONS_ASSOC_NODE },
 		{ LIMIT_MIN, REASONS_QOS_MIN, 0 },
@@ -846,13 +848,23 @@ uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const st
 
 static uint32_t never_wall(struct gate *g)
 {
-	for (int i = 0; i < 2; i++)
-		if (g->qos[i] && limit_takes(g->qos[i]->rec->max_wall_pj, &g->no_wall) &&
-		    g->minutes > g->qos[i]->rec->max_wall_pj)
-			return limit_hits(g, QOS_JOB_WALL, g->qos[i]->rec->max_wall_pj, " minutes");
-	return !g->no_wall && limit_is(g->assoc->rec->max_wall_pj) &&
-	       g->minutes > g->assoc->rec->max_wall_pj ?
-		limit_hits(g, ASSOC_JOB_WALL, g->assoc->rec->max_wall_pj, " minutes") : 0;
+	for (int i = 0; i < 2; i++) {
+		const struct slurmdb_qos_rec *r = g->qos[i] ? g->qos[i]->rec : NULL;
+
+		if (r && limit_takes(r->max_wall_pj, &g->no_wall) && g->minutes > r->max_wall_pj)
+			return limit_hits(g, QOS_JOB_WALL, r->max_wall_pj, " minutes");
+		if (r && limit_takes(r->grp_wall, &g->no_grp_wall) && g->minutes > r->grp_wall)
+			return limit_hits(g, QOS_GRP_WALL, r->grp_wall, " minutes");
+	}
+	for (const struct assoc *a = g->assoc; a; a = a->parent) {
+		const struct slurmdb_assoc_rec *r = a->rec;
+
+		if (!g->no_grp_wall && limit_is(r->grp_wall) && g->minutes > r->grp_wall)
+			return limit_hits(g, ASSOC_GRP_WALL, r->grp_wall, " minutes");
+		if (a == g->assoc && !g->no_wall && limit_is(r->max_wall_pj) && g->minutes > r->max_wall_pj)
+			return limit_hits(g, ASSOC_JOB_WALL, r->max_wall_pj, " minutes");
+	}
+	return 0;
 }
 
 static uint32_t submit_assoc(struct gate *g, const struct assoc *a, uint32_t count)

@@ -195,7 +195,10 @@ static void run_over(struct core *c, struct job *j, uint32_t state, struct effec
 		return;
 	}
 	alloc_complete(c, j);
+	/* The next task waits for these nodes, unless another job could take its turn meanwhile. */
 	j->keeps_turn = j->array_job_id != 0;
+	if (j->keeps_turn && sched_ready(c) > 1)
+		array_task_ended(c, j);
 	job_move(c, j, state | JOB_COMPLETING);
 }
 

@@ -9,7 +9,10 @@
 
 #include "slurmctld/core/place/choose_i.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/resv.h"
 
+/* A job of a reservation with the flag FLEX goes beyond it only for what it does not find there. */
+#define OUTSIDE_WEIGHT (UINT64_C(1) << 47)
 /* Nodes that are up come first, whatever their weight. */
 #define BOOT_WEIGHT (UINT64_C(1) << 48)
 /* For a start in the future those in use now come first: what is free now is of use
@@ -239,12 +242,15 @@ static bool take_counted(struct attempt *a)
 uint64_t attempt_weight(const struct attempt *a, uint32_t i)
 {
 	const struct node *n = a->c->node[i];
+	const struct resv *own = a->r->own;
 	uint64_t weight = n->weight;
 
 	if (a->r->contiguous)
 		return 0;
 	if (a->of)      /* of those of one weight the ones with more GPUs near free cores */
 		weight = weight << CLOSE_BITS | (a->of->node[i] ? 255 - a->of->node[i]->close : 255);
+	if (own && own->flags & RESV_FLEX && own->nodes && !bitset_test(own->nodes, i))
+		weight |= OUTSIDE_WEIGHT;
 	if (a->view == FIT_LOAD && a->c->placer->busy_first && fit_is_idle(a->c, i))
 		return weight | IDLE_WEIGHT;
 	return weight | (n->state & NODE_STATE_POWERED_DOWN ? BOOT_WEIGHT : 0);

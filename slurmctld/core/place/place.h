@@ -289,6 +289,7 @@ const char *node_lacks(const struct job *j, const struct node *n);
 bool window_set(struct core *c, struct requirements *r, int64_t at);
 /* Seconds the job is wanted for at least. */
 int64_t window_length_sec(const struct core *c, const struct job *j, const struct part *p);
+#define NODES_MAINTAINED_TEXT "ReqNodeNotAvail, Reserved for maintenance"
 /* The same for now: 0, or why it waits. */
 uint32_t window_now(struct core *c, struct requirements *r, struct err_text *desc);
 /* The job's own reservation has begun: could its nodes hold the job? */

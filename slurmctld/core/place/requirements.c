@@ -353,6 +353,9 @@ static void request_cpus(struct core *c, struct requirements *r)
 	r->min_cpus = requirements_set32(j->min_cpus);
 	if (!r->min_cpus)
 		r->min_cpus = 1;
+	/* an update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was */
+	if (r->tasks_set && !r->overcommit && r->min_cpus < (uint64_t)r->tasks * r->cpt)
+		r->min_cpus = (uint64_t)r->tasks * r->cpt < NO_VAL ? r->tasks * r->cpt : NO_VAL - 1;
 	r->max_cpus = requirements_set32(j->max_cpus);
 	if (r->max_cpus < r->min_cpus)
 		r->max_cpus = r->min_cpus;

@@ -145,14 +145,14 @@ uint32_t window_now(struct core *c, struct requirements *r, struct err_text *des
 	case RESV_OVER:
 		return WAIT_RESERVATION;
 	case RESV_MAINTAINED:
-		err_set(desc, E_OK, "ReqNodeNotAvail, Reserved for maintenance");
+		err_set(desc, E_OK, "%s", NODES_MAINTAINED_TEXT);
 		return WAIT_NODE_NOT_AVAIL;
 	case RESV_FREE:
 	case RESV_CLOSED:
 		break;
 	}
 	if (r->closed && job_str(r->job, JS_RESERVATION) && bitset_subset(r->cand, r->closed)) {
-		err_set(desc, E_OK, "ReqNodeNotAvail, Reserved for maintenance");
+		err_set(desc, E_OK, "%s", NODES_MAINTAINED_TEXT);
 		return WAIT_NODE_NOT_AVAIL;
 	}
 	if (!r->closed || !r->must || !bitset_overlap(r->must, r->closed))

@@ -16,6 +16,7 @@
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/gate.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/part_access.h"
 #include "slurmctld/core/state/resv.h"
@@ -204,6 +205,7 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	t->reason = window_now(c, r, t->desc);
 	if (t->reason)
 		return why_reserved(c, r, t);
+	stopped_keep_cores(c, r);
 	if (promised)
 		plan_loads(c, t->plan, r, t->limit_sec);
 	r->limit = 0;

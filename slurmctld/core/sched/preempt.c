@@ -180,6 +180,7 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 	struct core *c = t->c;
 	bool fits;
 
+	stopped_keep_cores(c, r);
 	if (t->plan)
 		profile_loads(c, t->p, r->alone ? r->alone->nodes : r->cand, c->now,
 			      c->now + limit_sec + t->leave_sec,

@@ -66,6 +66,10 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 /* Would a job that is not in the queue have others give way and so start now? */
 bool preempt_would(struct core *c, struct job *j, struct victims *out);
 
+/* ---- stopped.c --------------------------------------------------------- */
+/* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt. */
+void stopped_keep_cores(struct core *c, struct requirements *r);
+
 /* ---- preempt_pass.c: in a round of backfill ---------------------------- */
 /* Has somebody make room for a job that is not the first of its partition: it starts as
  * soon as they are gone or nobody has to go.  *free_now: the room is there; else it is

@@ -93,6 +93,11 @@ void sched_job_ran(struct core *c, const struct job *j)
 		    (int64_t)j->time_limit_min * 60);
 }
 
+uint32_t sched_ready(const struct core *c)
+{
+	return c->sched->ready;
+}
+
 void sched_nodes_changed(struct core *c)
 {
 	c->node_gen++;
@@ -576,7 +581,8 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		struct job *j = group_head(g)->job;
 		uint32_t left = j->array ? bitset_count(j->array->pending) : 0;
 
-		preempt_go_on(c, ops, out, j, g->tree.key.tier & ~TIER_RESERVED);
+		if (preempt_go_on(c, ops, out, j, g->tree.key.tier & ~TIER_RESERVED))
+			sched_follow(c);
 		if (!main_try_open(c, ops, out, g))
 			continue;
 		/* an array's record stays while tasks are left: it is next again */
@@ -591,7 +597,8 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 			return;
 		}
 	}
-	preempt_go_on(c, ops, out, NULL, 0);
+	if (preempt_go_on(c, ops, out, NULL, 0))
+		sched_follow(c);
 }
 
 /* Does a group that was not reached need nodes that are down, in each of its

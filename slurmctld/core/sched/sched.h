@@ -37,6 +37,8 @@ void sched_nodes_changed(struct core *c);
 void sched_follow(struct core *c);
 /* A running job is over, by itself or at its limit: others of its kind may take as long. */
 void sched_job_ran(struct core *c, const struct job *j);
+/* How many records wait for nothing but their turn, a limit or room. */
+uint32_t sched_ready(const struct core *c);
 /* Which of the two comes first: below 0 it is a. */
 int sched_compare(const struct job *a, const struct job *b);
 /* Priority for a new job (priority/basic: falls from 4294901760; multifactor:

@@ -200,8 +200,8 @@ const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, cons
 				const struct bitset *blocked);
 /* Jobs that were suspended for others go on where their cores are free again: before
  * anybody starts who is less important or as important.  before: the next in the queue,
- * and its tier; NULL: nobody. */
-void preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *out,
+ * and its tier; NULL: nobody.  True: some may have, and sched_follow() is due. */
+bool preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *out,
 		   const struct job *before, uint32_t tier);
 void preempt_free(struct sched *s);
 

@@ -193,7 +193,7 @@ static bool never_fits(struct core *c, const struct requirements *r)
 	uint32_t reason;
 
 	if (job_str(r->job, JS_RESERVATION) || r->job->rare->het_job_id || possible_known(c, r->job, r->part) ||
-	    assoc_most_nodes(c, r->job, r->part, &reason) != UINT32_MAX)
+	    (assoc_most_nodes(c, r->job, r->part, &reason) <= r->max_nodes && reason))
 		return false;
 	if (!fit_alone(c, r))
 		return true;

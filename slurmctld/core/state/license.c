@@ -280,6 +280,17 @@ uint64_t licenses_reserved(const struct core *c, const char *name, size_t len)
 	return n;
 }
 
+/* An update gives licenses to each component, and these start together: what those before this one want. */
+static uint64_t wanted_before(const struct core *c, const struct job *j, const char *name, size_t len)
+{
+	uint64_t n = 0;
+
+	for (const struct job *k = het_is_part(j) ? het_leader(c, j) : NULL; k && k->id != j->id; k = k->ties->het_next)
+		if (job_is_pending(k))
+			n += count_of(job_str(k, JS_LICENSES), name, len);
+	return n;
+}
+
 static bool license_enough(const struct core *c, const struct job *j, const char *name, size_t len,
 			   uint64_t want, const struct without *w)
 {
@@ -291,7 +302,7 @@ static bool license_enough(const struct core *c, const struct job *j, const char
 	for (uint32_t i = 0; i < w->count; i++)
 		if (job_is_running(w->job[i]))
 			back += count_of(licenses_taken(w->job[i]), name, len);
-	return licenses_in_use(c, name, len) + licenses_deficit(c, name, len) +
+	return licenses_in_use(c, name, len) + licenses_deficit(c, name, len) + wanted_before(c, j, name, len) +
 		kept_for_others(c, j, name, len) + want <= licenses_count(c, name, len) + back;
 }
 

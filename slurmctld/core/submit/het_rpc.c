@@ -191,6 +191,12 @@ static struct job *submit_all(struct core *c, struct het_submit *t)
 	return leader;
 }
 
+static void depend_all(struct core *c, const struct het_submit *t, struct effects *out)
+{
+	for (uint32_t i = 0; i < t->count; i++)
+		depend_refresh(c, t->job[i], out);
+}
+
 void rpc_submit_het(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	struct het_submit t = { .later = E_OK };
@@ -214,6 +220,7 @@ void rpc_submit_het(struct core *c, const struct core_event *ev, struct effects 
 		m->error_code = (uint32_t)t.later;
 		effect_log(out, 3, "sched: submitted HetJobId=%u components=%u", leader->id,
 			   t.count);
+		depend_all(c, &t, out);
 	}
 	submit_fini(&t, rc != E_OK);
 }

@@ -249,6 +249,13 @@ static enum err waiting_code(const struct job *j, enum wire_version client, enum
 	return later;
 }
 
+static bool waits_for_reserved(const struct core *c, const struct job *j)
+{
+	const char *why = job_str(j, JS_STATE_DESC);
+
+	return streq(why, NODES_MAINTAINED_TEXT) || (c->resv_first && streq(why, NODES_KEPT_TEXT));
+}
+
 /* Why not at once: what is not eligible "depends", on whatever it is. */
 static enum err not_now_code(const struct core *c, const struct job *j, enum err later)
 {
@@ -265,7 +272,7 @@ static enum err not_now_code(const struct core *c, const struct job *j, enum err
 	case WAIT_PART_TIME_LIMIT:
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_NODE_NOT_AVAIL:
-		return E_NODE_NOT_AVAIL;
+		return waits_for_reserved(c, j) ? E_RESERVATION_BUSY : E_NODE_NOT_AVAIL;
 	case WAIT_LICENSES:
 	case WAIT_RESOURCES:
 		return E_NODES_BUSY;

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * Jobs that were suspended to make room (PreemptMode=SUSPEND).  Their cores are only for those who may
+ * preempt them: anybody else would keep them from going on when that one has ended. */
+#include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/sched/sched_i.h"
+
+/* Who was suspended by an administrator has no priority meanwhile; who shares his cores
+ * waits for his turn (core/job/gang.c). */
+static bool waits_for_cores(const struct job *k)
+{
+	return job_base(k) == JOB_SUSPENDED && k->priority && k->alloc && !k->alloc->shares &&
+		!job_is_completing(k);
+}
+
+static void close_cores(struct core *c, struct requirements *r, const struct job_alloc *a)
+{
+	struct arena *mem = &c->placer->mem;
+
+	if (!r->blocked_cores)
+		r->blocked_cores = arena_zalloc(mem, (c->node_count + 1) * sizeof(*r->blocked_cores));
+	for (uint32_t i = 0; i < a->node_count; i++) {
+		const struct job_share *s = &a->share[i];
+		const struct bitset *before = r->blocked_cores[s->node];
+		uint32_t cores = c->node[s->node]->cores;
+		struct bitset *closed = arena_zalloc(mem, bitset_sizeof(cores));
+
+		bitset_init(closed, cores);
+		for (uint32_t k = 0; k < cores; k++)
+			if ((before && bitset_test(before, k)) || a->whole_node ||
+			    (k < s->cores && bitset_test(a->cores, s->core_off + k)))
+				bitset_set(closed, k);
+		r->blocked_cores[s->node] = closed;
+	}
+}
+
+void stopped_keep_cores(struct core *c, struct requirements *r)
+{
+	struct preempt_rank mine, its;
+
+	if (!(c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND)) || !preempt_enabled(c))
+		return;
+	preempt_rank_of(c, r->job, r->part, &mine);
+	for (const struct holder *e = c->placer->holders; e; e = e->next) {
+		if (!waits_for_cores(e->job))
+			continue;
+		preempt_rank_of(c, e->job, NULL, &its);
+		if (!preempt_allowed(c, &mine, r->job->priority, &its, e->job->priority))
+			close_cores(c, r, e->job->alloc);
+	}
+}
+
+/* Components were stopped together and go on together. */
+static bool may_go_on(const struct core *c, const struct job *j)
+{
+	uint32_t waiting = 0;
+
+	for (const struct job *k = j; k && !het_is_part(j); k = k->ties->het_next) {
+		if (!waits_for_cores(k))
+			continue;
+		if (!alloc_cores_free(c, k->alloc))
+			return false;
+		waiting++;
+	}
+	return waiting;
+}
+
+/* Does it go on before the next job in the queue may start? */
+static bool goes_first(const struct core *c, const struct job *k, const struct job *next,
+		       uint32_t tier)
+{
+	struct preempt_rank mine, its;
+
+	if (!next)
+		return true;
+	if (!preempt_by_qos(c))
+		return !k->part || k->part->priority_tier >= tier;
+	preempt_rank_of(c, next, NULL, &mine);
+	preempt_rank_of(c, k, NULL, &its);
+	return !preempt_allowed(c, &mine, next->priority, &its, k->priority);
+}
+
+bool preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *out,
+		   const struct job *before, uint32_t tier)
+{
+	struct holder *e, *next;
+
+	if (!ops->go_on || !preempt_enabled(c))
+		return false;
+	for (e = c->placer->holders; e; e = next) {
+		next = e->next;
+		if (!may_go_on(c, e->job) || !goes_first(c, e->job, before, tier))
+			continue;
+		for (struct job *k = e->job; k; k = k->ties->het_next)
+			if (waits_for_cores(k))
+				ops->go_on(c, k, out);
+		c->placer->usable_valid = false;
+	}
+	return true;
+}
