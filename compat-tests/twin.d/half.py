@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """One of the two clusters: stock daemons of a release, or ours.  Clients, and what jobs find on their
 nodes, are of that release on both."""
+import errno
 import glob
 import os
 import re
@@ -17,7 +18,7 @@ import slcluster
 import sldbd
 import traces
 
-OLD_MAX = 80            # jobs of earlier rounds that slurmctld may know
+OLD_MAX = 40            # jobs of earlier rounds that slurmctld may know
 UNKNOWN = "799999"      # the id of a job that never was
 NO_COMMAND = re.compile(r"(end|in|restart|kill|set|edit) ")
 
@@ -66,6 +67,7 @@ class Half(slcluster.Cluster):
         if daemons == "ours":
             self.libraries()
         self.sight = sight.Sight(self.dir, self.environment)
+        self.processes = traces.Processes(self.path("shared"))
         self.refused: set[str] = set()
         self.others = False             # the accounts may have other people than at first
 
@@ -141,9 +143,9 @@ class Half(slcluster.Cluster):
             return ""
 
     def look(self) -> sight.Seen:
-        """Everything there is to see."""
+        """Everything there is to see, by a new scontrol: one that asks again prints its records otherwise."""
         seen = self.sight.read(self.run(self.release, ["scontrol", "-a", "-d"], input=sight.ASK, timeout=20).stdout)
-        return seen | traces.of_jobs(self.sight, seen, self.path("shared"))
+        return seen | traces.of_jobs(self.sight, seen, self.processes)
 
     # ------------------------------------------------------------ typing
 
@@ -187,10 +189,14 @@ class Half(slcluster.Cluster):
     def tell(self, job_id: str, text: str, answer: bool = False) -> Said:
         """Give a running job.sh a line."""
         base = self.path("shared", f"j.{job_id}")
-        try:
-            pipe = os.open(base + ".in", os.O_WRONLY | os.O_NONBLOCK)
-        except OSError:
-            return Said(1, "", "no such job listens")
+        for last in (False, True):
+            try:
+                pipe = os.open(base + ".in", os.O_WRONLY | os.O_NONBLOCK)
+                break
+            except OSError as error:
+                if last or error.errno != errno.ENXIO:
+                    return Said(1, "", "no such job listens")
+                time.sleep(.5)          # the script has not come to its `read` yet, or has ended
         for end in ("rc", "out", "err") if answer else ():
             if os.path.exists(f"{base}.{end}"):
                 os.unlink(f"{base}.{end}")

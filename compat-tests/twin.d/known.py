@@ -3,6 +3,7 @@
 
 A row is for what differs after commands of which one matches `typed`; what is shown of a job counts only after
 commands about that job, or about none.  Nothing stands here that a user would call a fault."""
+import functools
 import re
 from typing import NamedTuple
 
@@ -48,6 +49,8 @@ class Apart(NamedTuple):
     reason: str
     last: str = ""          # what was typed last
     waited: str = ""        # and why the job waited until then
+    limit: bool = False     # only where ours names a limit of accounts, as its reason or in its answer
+    waits: str = ""         # why it waits here
 
 
 class Better(NamedTuple):
@@ -72,7 +75,23 @@ SEVERAL = r"sbatch.* -p \w+,.* : | : .* -p \w+,"
 KEPT = r"Nodes_required_for_job\S*|ReqNodeNotAvail,_May_be_reserved_for_other_job"
 TURN = "its nodes are kept for others: stock has the words of whichever of its schedulers found that first, and keeps them"
 TWO = "it waits for two things: stock goes on telling the one that it found first"
+TOGETHER = "the components of a job are beyond a limit together"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"sbatch.* : ", "^command err$", r".*accounting/QOS policy.*", r"sbatch: error: (Assoc|QOS|Max)\w+\n.*|.*\nsbatch: error: (Assoc|QOS|Max)\w+",
+          "ours says which limit"),
+    Known(ANY, "sacctmgr", r"^job \S+\+\d+ Reason$", "Resources", r"(Assoc|QOS|Max)\w+", "ours tells of each component the limit that one breaks"),
+    Known(ANY, r"(?=.* -a ).*--deadline=.*--time-min", r"^job j\d+ TimeLimit$", r"00:\d\d:00", "01:00:00",
+          "stock leaves to the rest of an array the minutes that were left when a task began", "PENDING|CANCELLED"),
+    Known(ANY, r"-p learn.* -a ", r"^job j\d+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", "0?",
+          "the rest of an array shows on stock the defaults for GPUs that its last task got", "PENDING|CANCELLED"),
+    Known(ANY, "hook.sh", r"^job \S+ (jobcomp PARTITION|mail-\w+ SLURM_JOB_PARTITION)$", r"\w+", r"\w+",
+          "a job of several partitions that never ran is told in the one that was looked at last", "CANCELLED"),
+    Known(ANY, r"sbatch.* -a ", r"^job \S+_\d+ jobcomp DB_FLAGS$", "None", "StartReceived",
+          "stock has not told the accounts yet of a task that never ran", "CANCELLED"),
+    Known(ANY, r"srun .*--gpu-bind", "^command out$", r"(\d+ on [^\n]* gpus=:[1-9]: cuda= [^\n]*\n?)+", r".*cuda=\d.*",
+          "stock counts the GPU of which such a task has shards, and hides it from the task"),
+    Known(ANY, r"scontrol u?hold ", "^command err$", r"\(null\): No error.*", r".*Job has already finished.*",
+          "stock has forgotten which tasks were cancelled while they waited"),
     Known(ANY, "hook.sh", r"^job \S+ (mail-\w+|\w+_slurmctld) SLURM_JOB_OVERSUBSCRIBE$", "NO|OK|YES", "NO|OK|YES|USER|MCS",
           "ours keeps the words that the site's programs have had up to 25.11"),
     Known(ANY, "hook.sh", r"^job \S+ jobcomp DB_FLAGS$", r"(Sched\w+,)?StartReceived", r"(Sched\w+,)?StartReceived",
@@ -122,7 +141,8 @@ TABLE: tuple[Known, ...] = (
           "ours says why"),
     Known("26.05", "topology/tree", r"^job \S+ Reason$", "Insufficient_resources_in_topology_unit", "Resources|Priority",
           "nodes are busy: 26.05 has these words for it when it came as far as to the switches"),
-    Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found)?", "(.*Invalid job id specified)?",
+    Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found|.*Invalid job id specified)?",
+          "(Job step .* not found|.*Invalid job id specified)?",
           "a controller without any job says the first, one with a record of a refused submission the second"),
     Known(ANY, "State=DOWN", r"^job \S+ ExitCode$", "0:1", "0:0", "it was requeued: stock still hears how its script ended", "PENDING"),
     Known(ANY, "sacct .* -R ", "^command out$", ANY, r".*\|PENDING.*", "stock tells the accounts why a job waits only when it starts"),
@@ -189,10 +209,12 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
           "starts such a job for its least time, and gives it the most; ours what the limit leaves"),
     Known(ANY, "OverSubscribe=FORCE", r"^job \S+ OverSubscribe$", "YES", "OK", "until stock has looked for nodes", "PENDING"),
+    Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^sacct \S+ j\d+$", r".*\|(PENDING|CANCELLED).*", r".*\|(PENDING|CANCELLED).*",
+          "stock counts the memory of one type of GPU"),
     Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "stock counts the memory of one type of GPU"),
     Known(ANY, r"--gpus-per-task=\w+:\d.*--cpus-per-gpu", r"^job \S+ CPUs/Task$", "2", r"\d+",
           "with a type stock shows the partition's CPUs of a GPU, and gives those that were asked for"),
-    Known(ANY, r"scontrol u?hold ", "^command err$", r"(j\d+)_\S+: Job has already finished\n.*", r"(j\d+)_\S+: Job has already finished\n.*",
+    Known(ANY, r"scontrol (u?hold|update jobid)", "^command err$", r"(j\d+)_\S+: Job has already finished.*", r"(j\d+)_\S+: Job has already finished.*",
           "stock has forgotten which tasks were cancelled while they waited"),
     Known(ANY, r"sbatch.* -a \S+%|ArrayTaskThrottle=", r"^job \S+ Reason$", "JobArrayTaskLimit", r"(QOS|Assoc)\w+", TWO),
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc|Max)\w+", r"(QOS|Assoc|Max)\w+", TWO),
@@ -217,12 +239,29 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
     Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a job asked for that ends without a start", "CANCELLED|FAILED"),
     Known(ANY, "requeue", r"^job \S+ Licenses$", r"\w+:1", r"\w+", "stock spells the count out for a job that has run"),
-    Known(ANY, r"scontrol top ", "^queue order$", r"(j\d+)_\d+( \1_\d+)+( .*)?", r"(j\d+)_\d+( \1_\d+)+( .*)?",
-          "the order of tasks that came to the top together"),
+    Known(ANY, r"modify qos \w+ set Priority=", "^queue order$", ".+", ".+", "stock reckons again the priorities of jobs that are not "
+          "eligible only in its next period"),
+    Known(ANY, "scancel", r"^job \S+ Reason$", "None", WAITS, "it was cancelled before stock had said why it waits", "CANCELLED"),
+    Known(ANY, "scancel", r"^job \S+_\d+ LicensesAlloc$", r"\(null\)", r"\S+", "stock forgets them of tasks that had ended when their array is cancelled"),
+    Known(ANY, "update reservationname=", "^command err$", r".*because of JobId=j.*", r".*because of JobId=j.*", "several jobs are in the way: either is told"),
+    Known(ANY, r"sbatch.* -a .*:|sbatch.*--nice=-", "^command err$", ".*Invalid --nice value", ".*Invalid job array specification",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, "sacctmgr", r"^job \S+\+\d+ Reason$", r"(Assoc|QOS)MaxWall\w+", "PartitionTimeLimit", TWO),
+    Known(ANY, r"sbatch.* -a ", "^command err$", r".*error: QOSMaxCpuMinutesPerJobLimit.*", r".*error: QOSMaxSubmit\w+.*", "it breaks two limits: either is told"),
+    Known(ANY, "SUSPEND,GANG", r"^node \S+ (State|CPUAlloc|AllocTRES)$", r"IDLE|ALLOCATED|MIXED|\d+|cpu=\S+", r"MIXED|ALLOCATED|\d+|(cpu|mem)=\S+",
+          "the CPUs of a job that was suspended for another: stock counts them as allocated and calls the node idle, ours as of any suspended job"),
+    Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc)\w+", "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
+    Known(ANY, "--reservation", r"^job \S+ Reason$", "Reservation", r"(QOS|Assoc)\w+", TWO),
+    Known(ANY, r"sbatch.* -q small", "^command err$", r".*violates accounting/QOS policy.*", r".*(node|partition) configuration (is )?not available.*",
+          "a job that may not wait is beyond a limit, and beyond its nodes or partition: either is told"),
+    Known(ANY, r"--mem=.*--reservation", "^command err$", r".*configuration is not available", r".*Memory specification can not.*", "ours says why"),
+    Known(ANY, r"scancel .*\{j\d+_\d+\} \{", r"^sacct \S+ \S+_\[", "", r".*\|CANCELLED by .*", "stock does not tell the accounts of tasks that wait for "
+          "their throttle and are cancelled with one that runs"),
+    Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
     Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command err$", r"j\d+_\S+: Job has already finished",
-          r".*\nj\d+_\S+: Job is no longer pending execution", "stock has forgotten the text when it comes to the tasks that run"),
+          r".*j\d+_\S+: Job is no longer pending execution.*", "stock has forgotten the text when it comes to the tasks that run"),
     Known(ANY, r"sbatch.*--mem=", "^command err$", r".*error: AssocMaxWallDurationPerJobLimit.*", r".*error: AssocGrpMemLimit.*",
           "it breaks two limits: either is told"),
     Known(ANY, r"sbatch.* -c\d+ .*--mem=", "^command err$", r".*CPU count per node can not.*", r".*Memory specification can not.*",
@@ -265,7 +304,7 @@ TABLE: tuple[Known, ...] = (
     Known("24.11", r"sbatch.* -a \S+%\d", r"^job \S+ ArrayTaskId$", r"\d+", r"\d+%\d+",
           "it forgets the throttle of the last task when its scheduler has looked at that"),
     Known("22.05|24.11", r"sbatch.* -a ", r"^job \S+ StdOut$", r"\S+_\d+\.out", r"\S+_4294967294\.out", "the same"),
-    Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+_\d+ Reason$", "JobArrayTaskLimit", "BeginTime", "it waits for both"),
+    Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "BeginTime", "it waits for both"),
     Known(ANY, r"sbatch.* -d ", r"^job \S+ Dependency$", r"(?=.*\(unfulfilled\))(?=.*\(failed\))\S+", r"\S+\(failed\)",
           "when one of them cannot be met any more, stock looks at the others no longer"),
     Known("22.05", r"sbatch.* -a \S+%\d", r"^job \S+_\d+ Reason$", "JobArrayTaskLimit", "None",
@@ -280,7 +319,7 @@ TABLE: tuple[Known, ...] = (
           "when stock refuses to change a reservation, that loses its licenses"),
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
-    Known(ANY, "scancel", r"^job \S+ Partition$", r"\w+", r"\w+",
+    Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last"),
     Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", r"\S+", r"\S+",
           "the same of a job without a time limit: the longest of a partition where it has no default"),
@@ -306,7 +345,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min.* :", r"^job \S+\+\d+ TimeLimit$", r"\S+", r"\S+",
           "stock starts such a job with its least time; ours has all that it asked for"),
     Known("24.11|26.05", r"--prefer=", r"^job \S+ Features$", r"\S+", r"\S+", "ours shows what was asked for, not what was looked for last"),
-    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|Partition(TimeLimit|Config)|Nodes_required_for_job\S*",
+    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|Partition(TimeLimit|Config)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
           "stock says so of each such job, whoever comes before it, and also where it waits for what another component lacks"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),
@@ -340,7 +379,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, SEVERAL, r"^job \S+\+\d+ (env SLURM_MEM_PER_CPU(_\w+)?|on \S+ Mem)$", r"\d+", r"\d+", LAST),
     Known(ANY, r"in \{j\d+\+\d\}", "^command out$", r".* mem=:(200|250|500) .*", r".* mem=:(200|250|500) .*", LAST),
     Known(ANY, SEVERAL, r"^node \S+ AllocMem$", r"\d+", r"\d+", LAST),
-    Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"cpu=\d+,mem=\S+", r"cpu=\d+,mem=\S+", LAST),
+    Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"(cpu=\d+,)?mem=\S+", r"(cpu=\d+,)?mem=\S+", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d+$", r"\w+(,\w+)+", r"\w+",
           "stock names all partitions that were asked for, not the one where it runs"),
     Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|CANCELLED[^|]*)\|.*",
@@ -355,7 +394,7 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command err$", r"\n?sacctmgr: error: Getting response to message type: DBD_FINI", "stock's service may hang up first", "sacctmgr"),
     Idle(r"^sacct \S+ \S+\.", r"mem=0,", "where memory is not counted"),
     Idle("^command err$", r"error: _get_single_usable_gres [^\n]*\n?", "stock's node tells that tasks share a GPU", "srun"),
-    Idle(r"^job \S+ (Licenses|env SLURM_JOB_LICENSES)$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf"),
+    Idle(r"^job \S+ (Licenses|env SLURM_JOB_LICENSES)$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf|requeue"),
     Idle(r"^job \S+ JOB_GRES$|^job \S+ on \S+ GRES$", r",?gpu:\w+:0(\(IDX:(N/A)?\))?(?!\w)",
          "stock also names the types of GPU of which a job has none"),
     Idle(r"^job \S+\+\d+ AllocTRES$", r",billing=\d+", UNBILLED),
@@ -376,6 +415,12 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) ", "Immediate execution impossible, insufficient priority", r"\1",
+           "stock lets nobody start at once behind a job that waits, though that one has no use for the nodes"),
+    Better("26.05", r"sbatch -J (\w+) .* : ", "accounting/QOS policy", r"\1",
+           "26.05 holds against MinTRESPerJob what a component asks for, not what it will get"),
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ (?!.*(gres|gpu|-G))", "Invalid generic resource", r"\1",
+           "stock refuses any step of a job that has shards of a named type"),
     Better(ANY, r"sbatch -J (\w+) -p gpu (?=.*-G[3-9])(?=.* -n[34]\d)", "Requested node configuration is not available", r"\1",
            "stock finds no way to share out so few GPUs among the nodes whose CPUs the job needs"),
     Better(ANY, r"sbatch -J (\w+) -p gpu,short(?!.* -t )", "Requested partition configuration not available now", r"\1",
@@ -405,6 +450,13 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, "SUSPEND,GANG", "JobState", "SUSPENDED", "PENDING|", "stock gives cores that are in use to a job that cannot preempt, "
+          "and suspends it at once; here it waits"),
+    Apart(ANY, "sbatch", "JobState", "|FAILED", "PENDING", "its CPUs need more nodes than a limit allows: stock says that there are no such nodes, "
+          "ours lets it wait for the limit, as any job that asks for too much", waits=r"(Assoc|QOS|Max)\w*Node\w*"),
+    Apart("26.05", " : ", "JobState", "RUNNING|PENDING", "PENDING|", TOGETHER + ", with the jobs that are there: 26.05 lets them pass, "
+          "earlier releases and ours do not", limit=True),
+    Apart("22.05|24.11", " : ", "JobState", "PENDING", "", TOGETHER + ": 26.05 and ours refuse them, earlier releases let them wait", limit=True),
     Apart(ANY, " -k", "JobState", "RUNNING|SUSPENDED", "FAILED", "its script was on a node that it has lost, and is killed when that comes back: "
           "stock keeps the job without a script", "state=resume"),
     Apart(ANY, "--gres=shard:5|--gres=mps:101", "JobState", "PENDING", "", "no GPU has so many parts: stock takes the job, and lets it wait for ever"),
@@ -481,7 +533,7 @@ APART: tuple[Apart, ...] = (
           "components or tasks", r"jobid=\{j\d+(_\d+)?\} (QOS|Gres|TresPer\w+)="),
     Apart(ANY, r"(?=.* : ).* -p \w+,", "JobState", "PENDING", "RUNNING",
           "what one component takes may be all that another could have: ours lets that one choose first, stock waits for ever"),
-    Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
+    Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )
 
 
@@ -562,6 +614,12 @@ def granted_nothing(line: str, seen: Seen, stock: str) -> str:
         not node_names(seen.get((f"job {job[1]}", "NodeList"), "")) else ""
 
 
+def left_over(release: str, line: str, stock: str) -> str:
+    """Of a heterogeneous job that it refuses for a limit 26.05 keeps a component, as a job of its own: its name."""
+    job = re.search(r" -J (j\d+) .*: ", line)
+    return job[1] if job and release == "26.05" and "accounting/QOS policy" in stock else ""
+
+
 def first_of_parts(typed: list[str], stock: str, ours: str) -> bool:
     """Of an update of a heterogeneous job stock tells only how its last component took it; ours that one refused."""
     job = re.search(r"scontrol update jobid=\{(j\d+)\} ", typed[-1])
@@ -587,10 +645,14 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [line for line in typed if f" -J {job} " in line or line.startswith("conf ")]
-    if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or cleaned(before, seen, stock, ours) and
-                                                   re.match(r"end |.*(scancel|requeue)", typed[-1])):
+    ends = re.match(r"end |.*(scancel|requeue)", typed[-1])
+    if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or ends and cleaned(before, seen, stock, ours)):
         return True
-    return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and
+    if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):
+        return True
+    limit = any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", found.get(k, ("", ""))[1]) for k in ((key[0], "Reason"), ("command", "err")))
+    return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and
+               re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)
 
@@ -602,6 +664,20 @@ def state_of(seen: Seen, job: str) -> str:
     return state + " BEHIND" * (state == "PENDING" and others)
 
 
+def topped_together(typed: list[str], seen: Seen) -> bool:
+    """Has `scontrol top` named a job that has several records?"""
+    named = {job for line in typed if "scontrol top " in line for job in re.findall(r"\{(j\d+)", line)}
+    records = [re.split("[_+]", name[4:])[0] for name, field in seen if field == "JobState"] if named else []
+    return any(records.count(job) > 1 for job in named)
+
+
+@functools.lru_cache(4096)
+def rows_for(release: str, where: str, stock: str, ours: str) -> list[Known]:
+    """The rows that fit a difference, whatever was typed."""
+    return [row for row in TABLE if re.search(row.where, where) and re.search(row.releases, release) and
+            re.fullmatch(row.stock, stock, re.S) and re.fullmatch(row.ours, ours, re.S)]
+
+
 def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> str:
     """Why these two values may differ; empty: they may not.  seen: what stock shows."""
     for idle in IDLE:
@@ -609,16 +685,13 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
                 (not idle.typed or any(re.search(idle.typed, line) for line in about(typed, key[0]))) and \
                 len({re.sub(idle.words, "", v).strip(",") for v in values}) == 1:
             return idle.reason
-    if key[1] in ("Nice", "Priority") and re.fullmatch(r"job \S+_\d+", key[0]) and any("scontrol top " in line for line in typed) and \
-            values[1] in {v for (name, field), v in seen.items() if field == key[1] and name.split("_")[0] == key[0].split("_")[0]}:
-        return "the order of tasks that came to the top together: it has the value of another of them"
+    if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
+        return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
     for order in ORDER:
         if re.search(order.where, " ".join(key)) and sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason
-    for row in TABLE:
-        if re.search(row.where, " ".join(key)) and re.search(row.releases, release) and \
-                re.fullmatch(row.stock, values[0], re.S) and re.fullmatch(row.ours, values[1], re.S) and \
-                (not row.job or re.search(row.job, state_of(seen, key[0]))) and \
+    for row in rows_for(release, " ".join(key), *values):
+        if (not row.job or re.search(row.job, state_of(seen, key[0]))) and \
                 any(re.search(row.typed, line) for line in (typed[-1:] if key[0] == "command" else about(typed, key[0]))):
             return row.reason
     return ""

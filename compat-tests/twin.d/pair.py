@@ -26,7 +26,7 @@ CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete|reboot)| o
 
 def either(a: sight.Seen, b: sight.Seen) -> Differences:
     """What is not the same in both."""
-    return {k: (a.get(k, ""), b.get(k, "")) for k in a.keys() | b.keys() if a.get(k, "") != b.get(k, "") and k[1][:1] != "~"}
+    return {k: (a.get(k, ""), b.get(k, "")) for k, _ in a.items() ^ b.items() if a.get(k, "") != b.get(k, "") and k[1][:1] != "~"}
 
 
 def whole(name: str) -> str:
@@ -37,8 +37,9 @@ def whole(name: str) -> str:
 class Pair:
     """A stock cluster and another, ours as a rule."""
 
-    def __init__(self, directory: str, release: str, other: str = "ours") -> None:
+    def __init__(self, directory: str, release: str, other: str = "ours", pause: float = .15) -> None:
         self.release, self.directory = release, directory
+        self.pause = pause                              # between two looks
         self.pool = concurrent.futures.ThreadPoolExecutor(2)
         self.halves = [Half(f"{directory}/{name}", daemons, release)
                        for name, daemons in (("stock", release), ("other", other))]
@@ -73,6 +74,7 @@ class Pair:
         """Look until both are at rest and alike, or differ in the same way for some seconds."""
         start = since = time.monotonic()
         last: Differences = {}
+        time.sleep(min(least, SOON))
         while True:
             stock, ours = self.both(Half.look)
             self.seen, self.ours = stock, ours
@@ -86,7 +88,7 @@ class Pair:
                 ("PENDING", "RUNNING") in found.values()
             if not busy and now - since > (MARKED if late else quiet) or now - start > MOST:
                 return stock, found if now - since > STEADY else {}
-            time.sleep(min(.15 + (now - start) / 4, .6))
+            time.sleep(min(self.pause + (now - start) / 4, .8))
 
     def site(self) -> list[str]:
         """The lines that say what is otherwise in slurm.conf."""
@@ -99,12 +101,15 @@ class Pair:
     def unknown(self, found: Differences) -> Differences:
         """Without what was told already and what the table explains."""
         refused = {name for (name, field), said in found.items() if field == "JobState" and said in (("FAILED", ""), ("CANCELLED", ""))}
+        told = self.told() if found else []
         return {k: v for k, v in found.items()
                 if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[0] not in refused and
-                not known.reason(self.release, self.told(), self.seen, k, v)}
+                not known.reason(self.release, told, self.seen, k, v)}
 
     def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
         """One line on both; returns what stock shows then, and all that differs."""
+        if any((f"job {job}", "*") in self.muted for job in re.findall(r"\{(j\d+)", line)):
+            return self.seen, {}        # that job has gone its own way
         self.typed.append(line)
         self.changed |= bool(CHANGES.search(line))
         self.limited |= "sacctmgr" in line
@@ -123,6 +128,9 @@ class Pair:
         if void:
             self.give_up(void)
             said = [Said(), Said()]
+        rest = known.left_over(self.release, line, said[0].err)
+        if rest:
+            self.give_up(rest)
         if known.first_of_parts(self.typed, said[0].err, said[1].err):
             said = [Said(), Said()]
         seen, found = self.settle(quiet, max(least, SOON if LATER.search(line) else 0))

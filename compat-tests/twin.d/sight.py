@@ -15,6 +15,7 @@ Record = dict[str, list[str]]
 ASK = "show job\nshow node\nshow part\nshow res\nshow step\nshow lic\nquit\n"
 ENDED = frozenset("COMPLETED CANCELLED FAILED TIMEOUT NODE_FAIL DEADLINE OUT_OF_MEMORY BOOT_FAIL "
                   "PREEMPTED REVOKED".split())
+PASSING = frozenset(("COMPLETING", "CONFIGURING", "none yet"))
 # Of a job: ids, times, and what the daemon's own rhythm decides
 JOB_HIDDEN = frozenset(
     "JobId SLUID RunTime SubmitTime EligibleTime AccrueTime StartTime EndTime SuspendTime SecsPreSuspend "
@@ -30,7 +31,8 @@ KINDS = {"ReservationName": "reservation", "NodeName": "node", "PartitionName": 
          "LicenseName": "license"}
 FIELD = re.compile(r"(?:^|\s+)([A-Za-z][\w/:.]*)=")
 PART = re.compile(r"\n\s*\n|\nscontrol: |^scontrol: |\n(?=LicenseName=)")
-OF_JOB = re.compile(r"^\s*JobId=(\d+)", re.M)
+TICKING = re.compile(r" (?:RunTime|LastSchedEval|CPULoad|FreeMem|LastBusyTime)=\S*")        # hidden, and ever new
+OF_JOB = re.compile(r"(?:show job)?\s*JobId=(\d+)")
 ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d|\[?\d\d:\d\d:\d\d\.\d+\]?")
@@ -90,6 +92,7 @@ class Sight:
         self.old: set[str] = set()              # ids of earlier rounds
         self.planned: dict[str, str] = {}       # nodes that backfill keeps for a job, by its name
         self.said: dict[str, str] = {}          # what words() made of texts that name no job
+        self.made: dict[tuple, Seen] = {}       # what once() has answered
 
     def forget(self) -> None:
         """Ids begin anew."""
@@ -97,6 +100,13 @@ class Sight:
         self.bases.clear()
         self.old.clear()
         self.planned.clear()
+        self.made.clear()
+
+    def once(self, make: Callable[..., Seen], *texts: str) -> Seen:
+        """make(self, *texts), which is kept: most records are as they were at the last look."""
+        if (make, texts) not in self.made:
+            self.made[make, texts] = make(self, *texts)
+        return self.made[make, texts]
 
     def name(self, job_id: str, job: Record) -> str:
         """The name a job had first: j1, j1_2 for a task that has a record of its own, j1+1 for a part of a
@@ -131,25 +141,19 @@ class Sight:
     def read(self, text: str) -> Seen:
         """What scontrol answered to ASK."""
         jobs, steps, rest = [], [], []
-        for part in PART.split(text):
-            job = OF_JOB.search(part)
+        for part in PART.split(TICKING.sub("", text)):
+            job = OF_JOB.match(part)
             record = fields(part) if not job or job[1] not in self.old else {}
             if record:
-                (steps if "StepId" in record else jobs if "JobId" in record else rest).append(record)
-        jobs.sort(key=lambda job: int(job["JobId"][0].split()[0]))
-        for job in jobs:
-            job_id = job["JobId"][0].split()[0]
-            self.ids[job_id] = self.name(job_id, job)
+                (steps if "StepId" in record else jobs if "JobId" in record else rest).append(part)
+        ids = sorted((int(fields(part)["JobId"][0].split()[0]), part) for part in jobs)
+        for job_id, part in ids:
+            self.ids[str(job_id)] = self.name(str(job_id), fields(part))
         seen: Seen = {}
-        self._jobs(seen, jobs)
-        for record in rest:
-            kind = next(iter(record))
-            if kind in KINDS:
-                name = f"{KINDS[kind]} {record[kind][0]}"
-                for key, value in record.items():
-                    if key not in NODE_HIDDEN and not key.endswith("Time"):
-                        seen[name, key] = self.words(" ".join(value)).replace("+PLANNED", "")
-        for record in steps:
+        self._jobs(seen, ids)
+        for part in rest:
+            seen |= self.once(Sight._other, part)
+        for record in map(fields, steps):
             job_id, _, number = record["StepId"][0].partition(".")
             if job_id in self.ids and job_id not in self.old and number.isdigit():
                 for key in STEP_SHOWN:
@@ -157,38 +161,51 @@ class Sight:
                         seen[f"step {self.ids[job_id]}.{number}", key] = self.words(" ".join(record[key]))
         return seen
 
-    def _jobs(self, seen: Seen, jobs: list[Record]) -> None:
+    def _other(self, part: str) -> Seen:
+        record = fields(part)
+        kind = next(iter(record))
+        return {(f"{KINDS[kind]} {record[kind][0]}", key): self.words(" ".join(value)).replace("+PLANNED", "")
+                for key, value in record.items() if kind in KINDS and key not in NODE_HIDDEN and not key.endswith("Time")}
+
+    def _job(self, name: str, part: str) -> Seen:
+        job = fields(part)
+        seen = {(name, SCHEDULER): job.get("Scheduler", [""])[0].rstrip(":*")}
+        if job["JobState"][0] == "PENDING":
+            seen[name, START] = str(int(stamp(job["StartTime"][0])))
+            wait = stamp(job.get("EligibleTime", ["Unknown"])[0]) - stamp(job["SubmitTime"][0])
+            if wait > 90 and "," not in job["Partition"][0]:
+                seen[name, "Begin"] = f"+{round(wait / 60)}min"
+        for (node, field), had in shares(job).items():
+            seen[name, f"on {node} {field}"] = had
+        for key, value in job.items():
+            if key not in JOB_HIDDEN:
+                key += "?" * (key == "NumNodes" and not node_names(job.get("NodeList", [""])[0]))     # a guess
+                seen[name, key] = self.words(" ".join(value)).replace("\n", " ").lstrip(",")
+        return seen
+
+    def _variables(self, name: str, text: str) -> Seen:
+        said = re.findall(r"^(\w+)=(.*)$", text, re.M) or [("", "none yet")]
+        return {(name, f"env {key}".strip()): self.words(value) for key, value in said if key not in ENV_HIDDEN}
+
+    def _jobs(self, seen: Seen, jobs: list[tuple[int, str]]) -> None:
         queue = []
-        for job in jobs:
-            job_id = job["JobId"][0].split()[0]
+        for number, part in jobs:
+            job_id, job = str(number), fields(part)
             name, state = "job " + self.ids[job_id], job["JobState"][0]
+            seen |= self.once(Sight._job, name, part)
             if state == "PENDING" and "," not in job["Partition"][0]:     # else it has a place in each
-                queue.append((job["Partition"][0], -int(job["Priority"][0]), int(job_id), self.ids[job_id]))
-                wait = stamp(job.get("EligibleTime", ["Unknown"])[0]) - stamp(job["SubmitTime"][0])
-                if wait > 90:
-                    seen[name, "Begin"] = f"+{round(wait / 60)}min"
+                queue.append((job["Partition"][0], -int(job["Priority"][0]), number, self.ids[job_id]))
             if state == "PENDING":                  # backfill forgets its plan when it begins anew
                 self.planned[name] = job.get("SchedNodeList", [""])[0].replace("(null)", "") or self.planned.get(name, "")
                 seen[name, PLANNED] = self.planned[name]
-                seen[name, START] = str(int(stamp(job["StartTime"][0])))
-            seen[name, SCHEDULER] = job.get("Scheduler", [""])[0].rstrip(":*")
-            for (node, field), had in shares(job).items():
-                seen[name, f"on {node} {field}"] = had
-            for key, value in job.items():
-                if key not in JOB_HIDDEN:
-                    key += "?" * (key == "NumNodes" and not node_names(job.get("NodeList", [""])[0]))     # a guess
-                    seen[name, key] = self.words(" ".join(value)).replace("\n", " ").lstrip(",")
             if state == "RUNNING" and job["BatchFlag"][0] == "1" and job.get("HetJobOffset", ["0"])[0] == "0":
-                said = re.findall(r"^(\w+)=(.*)$", self.environment(job_id), re.M)
-                for key, value in said or [("", "none yet")]:
-                    if key not in ENV_HIDDEN:
-                        seen[name, f"env {key}".strip()] = self.words(value)
+                seen |= self.once(Sight._variables, name, self.environment(job_id))
         seen["queue", "order"] = " ".join(name for *_, name in sorted(queue))
 
 
 def busy(seen: Seen) -> bool:
     """Is something about to change by itself?"""
-    return any(value in ("COMPLETING", "CONFIGURING", "none yet") or
-               (field == "Reason" and value == "None" and seen.get((name, "JobState")) == "PENDING") or
-               (field == "State" and name.startswith("node") and re.search("COMPLETING|UNKNOWN", value) is not None)
-               for (name, field), value in seen.items())
+    return not PASSING.isdisjoint(seen.values()) or \
+        any((value == "None" and field == "Reason" and seen.get((name, "JobState")) == "PENDING") or
+            (field == "State" and name.startswith("node") and ("COMPLETING" in value or "UNKNOWN" in value))
+            for (name, field), value in seen.items())

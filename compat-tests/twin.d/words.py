@@ -197,6 +197,10 @@ AREAS = {
     "reservations": area("sbatch=44 end=12 reserve=32 update=4 order=2 cancel=4 ask=3", "cpu=.5 reserved=.6 time=.3 place=.1"),
     "preemption": area("sbatch=62 end=14 preempt=8 update=5 order=5 cancel=4 ask=2", "cpu=.9 mem=.3 who=.7 when=.1",
                        PreemptType="preempt/qos", PreemptMode="REQUEUE"),
+    "suspending": area("sbatch=62 end=26 order=4 cancel=4 ask=4", "cpu=.9 mem=.2 place=.1", 0,
+                       PreemptType="preempt/partition_prio", PreemptMode="SUSPEND,GANG", **{"PartitionName=shared": "OverSubscribe=NO PriorityTier=5"}),
+    "tiers": area("sbatch=62 end=24 order=4 cancel=4 update=4 ask=2", "cpu=.9 mem=.3 when=.15", .15,
+                  PreemptType="preempt/partition_prio", PreemptMode="REQUEUE"),
     "nodes": area("sbatch=40 end=14 node=34 order=4 cancel=4 ask=6", "cpu=.6 place=.4 time=.1"),
     "administration": area("sbatch=40 end=10 partition=30 node=6 limit=3 update=5 order=3 cancel=3 ask=5",
                            "cpu=.6 mem=.2 time=.3 who=.3"),
@@ -228,7 +232,12 @@ MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own
 
 
 def area_of(name: str) -> Area:
-    """An area by its name."""
+    """An area by its name; of "het+limits" the commands of both, with the options of both in one."""
+    if "+" in name:
+        some = [AREAS[part] for part in name.split("+")]
+        return Area({k: max(a.kinds.get(k, 0) for a in some) for a in some for k in a.kinds},
+                    {o: max(a.options.get(o, 0) for a in some) for a in some for o in a.options},
+                    max(a.gpu for a in some), {k: v for a in some for k, v in a.conf.items()}, max(a.sites for a in some))
     if name != MIXED:
         return AREAS[name]
     plain = [a for a in AREAS.values() if not a.conf and not a.sites]
