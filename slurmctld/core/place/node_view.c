@@ -97,6 +97,8 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 		v->mem_used = l->mem;
 		v->jobs = l->jobs;
 		v->gres.used = l->gres;
+		if (s->trial && r->max_cpus_node != INFINITE)
+			v->part_used = share_part_cores(c, r->part, n);
 		return;
 	}
 	v->used = share_view(c, r, n);

@@ -146,6 +146,7 @@ struct placer {
 	struct run *runs;               /* choose.c */
 	uint64_t work;                  /* nodes looked at, ever */
 	const struct bitset *coming;    /* nodes that view FIT_LOAD counts on */
+	uint32_t trial, trials;         /* FIT_LOAD is now, without jobs gone_in this; 0: it is not.  The last one */
 	bool busy_first;                /* and it rather takes nodes that are in use now */
 	uint32_t cand_size;
 	struct load *load;              /* per node: view FIT_LOAD */

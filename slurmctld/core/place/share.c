@@ -169,11 +169,13 @@ struct bitset *share_part_cores(struct core *c, const struct part *p, const stru
 	links_build(c);
 	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next) {
 		const struct job_share *sh = s->link[i].share;
+		const struct job_alloc *a = s->link[i].job->alloc;
 
-		if (s->link[i].job->part->index != p->index)
+		if (s->link[i].job->part->index != p->index || (a->yields_cores && !a->shares_cores) ||
+		    (s->trial && a->gone_in == s->trial))
 			continue;
 		for (uint32_t k = 0; k < sh->cores && k < n->cores; k++)
-			if (bitset_test(s->link[i].job->alloc->cores, sh->core_off + k))
+			if (bitset_test(a->cores, sh->core_off + k))
 				bitset_set(set, k);
 	}
 	return set;

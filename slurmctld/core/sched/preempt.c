@@ -169,8 +169,10 @@ static void trial_weigh(struct trial *t, struct candidate *v, bool there)
 {
 	v->gone = !there;
 	for (const struct job *k = v->job; k; k = k->ties->het_next)
-		if (k->alloc)
+		if (k->alloc) {
 			profile_weigh(t->c, t->p, k, v->mode != PREEMPT_MODE_SUSPEND, there);
+			k->alloc->gone_in = there ? 0 : t->c->placer->trials;
+		}
 }
 
 /* One request beside what is left. */
@@ -187,7 +189,9 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 			      PL_PROMISES | (r->any_gres || r->whole ? PL_GRES : 0));
 	c->placer->load = t->plan ? t->p->load : t->p->base;
 	c->placer->coming = c->placer->usable;
+	c->placer->trial = c->placer->trials;
 	fits = fit_request(c, r, FIT_LOAD, &c->sched->preempt_mem, out) == E_OK;
+	c->placer->trial = 0;
 	c->placer->load = NULL;
 	return fits;
 }
@@ -377,9 +381,11 @@ static void trial_loads(struct trial *t)
 		s->preempt_profile = mem_zalloc(sizeof(*s->preempt_profile));
 	t->p = s->preempt_profile;
 	profile_build(c, t->p, 1);
+	c->placer->trials += c->placer->trials == UINT32_MAX ? 2 : 1;
 	for (const struct holder *e = c->placer->holders; e; e = e->next)
 		if (preempt_is_going(e->job) && e->job->alloc) {
 			profile_weigh(c, t->p, e->job, true, false);
+			e->job->alloc->gone_in = c->placer->trials;
 			t->going = true;
 		}
 	if (!t->plan)

@@ -67,6 +67,7 @@ struct job_alloc {
 	struct bitset *completing;      /* nodes that still have to report epilog complete */
 	struct bitset *prolog;          /* over share: prolog not reported yet; NULL none awaited */
 	uint32_t total_cpus;
+	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
 	bool whole_node;
 	bool yields_cores;              /* it was suspended: others may have its cores */
 	bool shares_cores;              /* it runs again, on cores that others took meanwhile */
