@@ -8,6 +8,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
 #include "wire/proto/base.h"
@@ -85,7 +86,11 @@ static bool note_devices(struct core *c, struct node *n, const registration *m)
 	if (!m->gres_info.len)
 		return false;
 	wire_unpack(&in, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
-	return !in.failed && node_gres_note(c, n, info.recs, info.recs_count);
+	if (in.failed || !node_gres_note(c, n, info.recs, info.recs_count))
+		return false;
+	sched_follow(c);
+	devices_number_late(c, n);
+	return true;
 }
 
 static void note_facts(struct core *c, struct node *n, const struct core_event *ev,

@@ -147,6 +147,8 @@ struct placer {
 	uint64_t work;                  /* nodes looked at, ever */
 	const struct bitset *coming;    /* nodes that view FIT_LOAD counts on */
 	uint32_t trial, trials;         /* FIT_LOAD is now, without jobs gone_in this; 0: it is not.  The last one */
+	bool trial_lifted;              /* ... these are lifted from the nodes: which cores and devices are free is known */
+	bool trial_owners;              /* ... and some job keeps other users from its nodes */
 	bool busy_first;                /* and it rather takes nodes that are in use now */
 	uint32_t cand_size;
 	struct load *load;              /* per node: view FIT_LOAD */
@@ -266,8 +268,12 @@ const uint64_t *share_resv_gres(struct core *c, const struct resv *v, const stru
 uint32_t share_jobs(struct core *c, const struct node *n, struct arena *mem, uint32_t **id);
 /* One of these jobs, as long as it has the node; else NULL. */
 struct job *share_job(const struct core *c, uint32_t id, const struct node *n);
+/* The node has said which devices it has: its jobs that have only a count get theirs (devices_late.c). */
+void devices_number_late(struct core *c, struct node *n);
 /* Nothing runs on the node but this user's jobs. */
 bool share_only_user(struct core *c, const struct node *n, uint32_t uid);
+/* In a trial of preemption: does a job that stays keep the request from the node, by its user or label? */
+bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n);
 
 /* alone.c: the network in whose blocks a job of this partition wants to be alone, or NULL. */
 const struct topo *alone_in(const struct core *c, const struct job *j, const struct part *p);

@@ -312,8 +312,32 @@ static void calibrated(void)
 	world_end(&w);
 }
 
+/* Nodes of a cloud have jobs before they have ever registered. */
+static void powered_up(void)
+{
+	struct world w;
+	uint32_t a, b, part, whole;
+
+	world_begin(&w, HEAD "SuspendProgram=/s\nResumeProgram=/r\nSuspendTime=100\n"
+		    "NodeName=g1 CPUs=8 Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 State=CLOUD\n"
+		    "NodeName=g2 CPUs=4 RealMemory=4000 Gres=gpu:2,shard:8 State=CLOUD\n" TAIL);
+	a = run(&w, "g1", "gres/gpu:3");
+	b = run(&w, "g1", "gres/gpu:1");
+	part = run(&w, "g2", "gres/shard:3");
+	whole = run(&w, "g2", "gres/gpu:1");
+	ok(state_of(&w, b) & JOB_CONFIGURING && state_of(&w, whole) & JOB_CONFIGURING, "jobs wait for nodes that boot");
+	register_with(&w, "g1", g1, 2);
+	register_with(&w, "g2", g2, 4);
+	world_restart(&w);
+	ok(bits_count(devs(&w, a, "gpu")) == 3 && (devs(&w, a, "gpu") ^ devs(&w, b, "gpu")) == 15 && in_use(&w, "g1") == 15,
+	   "each has its own GPUs when the node has said which there are");
+	ok(devs(&w, whole, "gpu") == 1 && devs(&w, part, "shard") == 2, "and shards are of another one");
+	world_end(&w);
+}
+
 int main(void)
 {
+	powered_up();
 	reserved();
 	retyped(false);
 	retyped(true);
