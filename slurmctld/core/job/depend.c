@@ -61,10 +61,16 @@ static bool ended_special(const struct job *j)
 	return j && j->state & JOB_SPECIAL_EXIT;
 }
 
+/* A task came with its array, though it got its id later. */
+static uint32_t came_as(const struct job *j)
+{
+	return j->array_job_id ? j->array_job_id : j->id;
+}
+
 /* A job that is being submitted has no id yet: all others came before it. */
 static bool came_before(const struct job *o, const struct job *j)
 {
-	return !j->id || o->id < j->id;
+	return !j->id || (came_as(o) == came_as(j) ? o->id < j->id : came_as(o) < came_as(j));
 }
 
 static enum depend_result depend_singleton(struct core *c, const struct job *j)
@@ -579,18 +585,18 @@ static void wake_one(struct core *c, struct job *o, struct effects *out)
 /* Those that wait for this job, array or name. */
 static void wake_waiting(struct core *c, uint64_t what, struct effects *out)
 {
-	uint32_t count, *id = depend_waiting(c, what, &count);
+	uint32_t count, *id = depend_waiting(c, what, &count), kept = UINT32_MAX;
 
 	for (uint32_t i = 0; i < count; i++) {
 		struct job *o = job_find(c, id[i]);
 		bool named = what & DEPEND_BY_NAME;
 
-		if (!o || !o->ties->dep_listed || (named && depend_name(o) != what))
+		if (!o || !o->ties->dep_listed || (named && depend_name(o) != what) || came_as(o) >= kept)
 			continue;
 		wake_one(c, o, out);
 		/* who keeps a job of that name back keeps all the later ones back as well */
 		if (named && job_is_pending(o) && depend_singleton(c, o) == DEPEND_WAIT)
-			break;
+			kept = came_as(o);
 	}
 	free(id);
 }
