@@ -537,6 +537,13 @@ APART: tuple[Apart, ...] = (
 )
 
 
+def wholly(seen: Seen, job: str) -> bool:
+    """Does ours plan whole nodes for this job, too?  It does where more matters than how many CPUs are free."""
+    labelled = any(field == "MCS_label" and name.startswith("node") and label != "N/A" for (name, field), label in seen.items())
+    return labelled or seen.get((job, "OverSubscribe")) == "USER" or seen.get((job, "GresEnforceBind")) == "Yes" or \
+        seen.get((job, "Partition")) == "short"
+
+
 def kept(seen: Seen, job: str) -> set[str]:
     """The nodes that stock's backfill keeps for those who wait and come before this job, or may: of several
     partitions the priority in one is shown."""
@@ -545,7 +552,7 @@ def kept(seen: Seen, job: str) -> set[str]:
         return (max(int(seen.get((f"partition {p}", "PriorityTier"), "1")) for p in parts),
                 int(seen.get((name, "Priority"), "0")))
     several = "," in seen.get((job, "Partition"), "")       # planned in one, it is in its own way in the others
-    return {node for (name, field), nodes in seen.items() if field == PLANNED and (name != job or several) and
+    return {node for (name, field), nodes in seen.items() if field == PLANNED and (name != job or several) and not wholly(seen, name) and
             (rank(name) >= rank(job) or "," in seen.get((name, "Partition"), "")) for node in node_names(nodes)}
 
 

@@ -4,6 +4,7 @@
  * before his time or on nodes that are kept for others, nothing that was acknowledged is
  * lost, and the books agree with what jobs have.  Counted anew from the jobs alone; the
  * functions that the scheduler decides with are not asked. */
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/sim/vcluster.h"
 
@@ -170,6 +171,9 @@ static bool takes_kept(const struct vcluster *v, const struct job *j, const stru
 	for (uint32_t t = 0; gres && s->gres && t < v->w.c->gres_type_count; t++) {
 		uint64_t total = v->w.c->node[s->node]->gres[t].total;
 
+		/* a job whose limit was raised may be on the reserved devices: the others are still free */
+		if (!own && resv_devs_of(r, s->node) && resv_devs_of(r, s->node)[t])
+			continue;
 		if (s->gres[t] && units_of(v, r, s->node, t, own) >
 		    (own ? gres[t] : total > gres[t] ? total - gres[t] : 0))
 			return true;
@@ -271,8 +275,27 @@ static void check_starts(struct vcluster *v)
 		if (!job_is_running(j) || wish_at(v, j->id)->starts > j->run->restart_cnt)
 			continue;
 		wish_at(v, j->id)->starts = j->run->restart_cnt + 1;
+		wish_at(v, j->id)->rooms = 0;
+		if (j->array_job_id)
+			wish_at(v, j->array_job_id)->rooms = 0;
 		check_start(v, j);
 	}
+}
+
+/* Who had others preempted starts, though somebody more important may come between now and then.  Not counted:
+ * licenses, which are not kept for him, components, and suspended jobs, which users_release() resumes. */
+void laws_note_log(struct vcluster *v, const char *text)
+{
+	const char *by = strstr(text, " makes room for JobId=");
+	const struct job *j = by ? job_find(v->w.c, (uint32_t)strtoul(strchr(by, '=') + 1, NULL, 10)) : NULL;
+	struct vwish *w = j ? wish_at(v, j->id) : NULL;
+
+	if (!w || w->room_at == v->w.now || !job_is_pending(j) || j->rare->het_job_id || job_str(j, JS_LICENSES) ||
+	    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND)
+		return;
+	w->room_at = v->w.now;
+	if (++w->rooms > 6)
+		vcluster_fault(v, "job %u has others preempted again and again, and waits for %u", j->id, j->reason);
 }
 
 /* ---- what is given out -------------------------------------------------- */
@@ -381,6 +404,8 @@ void laws_check(struct vcluster *v)
 	for (struct job *j = v->w.c->job_first; j; j = j->next) {
 		check_job(v, j);
 		check_het(v, j);
+		if (j->reason && assoc_is_limit(j->reason))     /* others have used up a limit since */
+			wish_at(v, j->id)->rooms = 0;
 		if (j->id < v->wishes && v->wish[j->id].acked == 1 && job_is_finished(j))
 			v->wish[j->id].acked = 2;
 		if (j->id >= v->w.c->next_job_id)

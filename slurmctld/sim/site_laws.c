@@ -100,7 +100,7 @@ static void check_neighbours(struct vcluster *v, const struct job *j, uint32_t t
 		if (!o->run->suspend_time && (keeps_out(j, o) || keeps_out(o, j)) && bitset_overlap(j->alloc->nodes, o->alloc->nodes))
 			vcluster_fault(v, "job %u starts on a node of %u, and one of them is exclusive", j->id, o->id);
 		if (job_base(o) == JOB_SUSPENDED && o->priority && o->run->suspend_time < j->start_time &&
-		    j->qos_id == o->qos_id && same_core(j, o))
+		    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND && j->qos_id == o->qos_id && same_core(j, o))
 			vcluster_fault(v, "job %u starts on a core of %u, which has only made room for another", j->id, o->id);
 		if (!sibling && o->uid == j->uid && streq(job_str(j, JS_NAME), SITE_SINGLETON) &&
 		    streq(job_str(o, JS_NAME), SITE_SINGLETON))
@@ -121,7 +121,8 @@ static void check_partition(struct vcluster *v, const struct job *j)
 		uint32_t node = j->alloc->share[i].node, cpus = 0;
 
 		for (const struct job *o = v->w.c->job_first; o; o = o->next) {
-			uint32_t k = job_is_running(o) && o->part == p ? alloc_find(o->alloc, node) : UINT32_MAX;
+			bool resumed = o->run->suspend_time >= j->start_time;
+			uint32_t k = job_is_running(o) && o->part == p && !resumed ? alloc_find(o->alloc, node) : UINT32_MAX;
 
 			cpus += k == UINT32_MAX ? 0 : o->alloc->share[k].cpus;
 		}

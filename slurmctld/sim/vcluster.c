@@ -82,6 +82,8 @@ void vcluster_collect(struct vcluster *v, bool lost)
 		trace(v, e->job_id);
 		if (e->kind == EFF_NODES && !lost)
 			collect_nodes(v, e);
+		if (e->kind == EFF_LOG && v->calm)
+			laws_note_log(v, e->text);
 	}
 }
 

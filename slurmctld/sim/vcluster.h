@@ -54,6 +54,8 @@ struct vwish {
 	bool after_ok;          /* it waits for the good end of that job */
 	uint32_t after;         /* 0 none */
 	int64_t begin;
+	uint32_t rooms;         /* how often others were preempted for it since it last started, */
+	int64_t room_at;        /* and when last */
 	uint32_t throttle;      /* tasks at a time; 0 any */
 };
 
@@ -127,6 +129,8 @@ void site_check_start(struct vcluster *v, const struct job *j, const struct vwis
 void vcluster_fault(struct vcluster *v, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Room for what is kept of that job id. */
 struct vwish *wish_at(struct vcluster *v, uint32_t id);
+/* A line of the controller's log, while there is no trouble. */
+void laws_note_log(struct vcluster *v, const char *text);
 /* Look for one: after each happening (laws.c). */
 void laws_check(struct vcluster *v);
 

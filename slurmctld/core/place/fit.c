@@ -55,6 +55,12 @@ static bool node_open(struct core *c, const struct requirements *r, const struct
 		share_only_user(c, n, r->uid);
 }
 
+/* Does it matter in a trial of preemption whose jobs stay? */
+static bool trial_minds_users(const struct core *c, const struct requirements *r)
+{
+	return c->placer->trial && (r->whole_user || c->placer->trial_owners || c->conf->mcsplugin);
+}
+
 /* Nodes that the request may have, as far as sets can tell. */
 static struct bitset *nodes_for(struct core *c, const struct requirements *r, enum fit_view view,
 				const struct bitset *alt)
@@ -89,7 +95,8 @@ static bool node_see(struct core *c, const struct requirements *r, enum fit_view
 	struct core_view v;
 
 	*k = (struct cand){0};
-	if (!n || (view == FIT_NOW && !node_open(c, r, n)))
+	if (!n || (view == FIT_NOW && !node_open(c, r, n)) ||
+	    (view == FIT_LOAD && trial_minds_users(c, r) && share_stayer_shuts(c, r, n)))
 		return false;
 	node_view(c, r, n, view, &v);
 	k->cpus = cores_avail(r, n, &v);
@@ -127,7 +134,7 @@ static struct differences differences_of(const struct core *c, const struct requ
 		d.load = view == FIT_LOAD ? s->load : NULL;
 		d.alike = r->any_gres ? NULL : s->twins;
 		d.idle = view == FIT_LOAD && s->busy_first;
-		d.jobs = s->trial && r->max_cpus_node != INFINITE;
+		d.jobs = (s->trial && r->max_cpus_node != INFINITE) || trial_minds_users(c, r);
 	}
 	d.types = r->any_gres ? c->gres_type_count : 0;
 	return d;
@@ -334,7 +341,7 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 	if (c->placer->preferred_only && view == FIT_NOW)
 		return E_NODES_BUSY;
 	e = fit_sized(c, r, view, mem, out);
-	return e == E_OK && view == FIT_NOW ? fit_limits(c, r, mem, out) : e;
+	return e == E_OK && (view == FIT_NOW || c->placer->trial) ? fit_limits(c, r, mem, out) : e;
 }
 
 bool fit_alone(struct core *c, const struct requirements *r)

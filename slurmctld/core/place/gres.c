@@ -160,6 +160,32 @@ static bool same_devices(const struct core *c, uint32_t a, uint32_t b)
 		 (conf_gres_shared(c->gres_name[b]) || streq(c->gres_name[b], "gpu")));
 }
 
+/* The devices that a shared type divides. */
+static uint64_t divided(const struct node *n, uint32_t t)
+{
+	uint64_t devs = 0;
+
+	for (uint32_t i = 0; n->gres[t].shared && n->devices && i < n->devices->place_count; i++)
+		devs |= n->devices->place[i].type == t ? n->devices->place[i].devs : 0;
+	return devs;
+}
+
+void gres_add_twins(const struct core *c, const struct node *n, const uint64_t *units, uint64_t *load)
+{
+	for (uint32_t part = 0; part < c->gres_type_count; part++) {
+		uint64_t devs = divided(n, part);
+		bool kept = !units[part];
+
+		for (uint32_t whole = 0; devs && whole < c->gres_type_count; whole++) {
+			if (!(n->gres[whole].devs & devs) || !same_devices(c, part, whole))
+				continue;
+			load[part] += units[whole] * (n->gres[part].total / bits_count(devs));
+			load[whole] += !kept;
+			kept = true;
+		}
+	}
+}
+
 void gres_close(const struct core *c, uint32_t t, uint64_t devs, uint64_t *closed)
 {
 	for (uint32_t k = 0; k < c->gres_type_count; k++)

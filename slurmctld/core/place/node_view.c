@@ -75,6 +75,18 @@ static void view_socket_limit(struct core *c, const struct requirements *r, cons
 	v->used = used;
 }
 
+/* What the load has beyond the cores that are in use, promises and sharing jobs, is known by number only. */
+static void view_lifted(const struct node *n, const struct load *l, struct core_view *v)
+{
+	uint32_t held;
+
+	v->gres.live = true;
+	v->used = n->cores_used;
+	v->used_cores = bitset_count(v->used);
+	held = v->used_cores * node_tpc(n);
+	v->reserved_cpus = l->cpus > held ? l->cpus - held : 0;
+}
+
 static void view_all(struct core *c, const struct requirements *r, const struct node *n,
 		     enum fit_view view, struct core_view *v)
 {
@@ -99,6 +111,8 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 		v->gres.used = l->gres;
 		if (s->trial && r->max_cpus_node != INFINITE)
 			v->part_used = share_part_cores(c, r->part, n);
+		if (s->trial_lifted)
+			view_lifted(n, l, v);
 		return;
 	}
 	v->used = share_view(c, r, n);
@@ -188,6 +202,8 @@ void node_view(struct core *c, const struct requirements *r, const struct node *
 	       enum fit_view view, struct core_view *v)
 {
 	view_all(c, r, n, view, v);
+	if (view == FIT_LOAD && c->placer->trial_lifted)
+		view = FIT_NOW;
 	view_spec(c, r, n, view, v);
 	view_blocked(c, r, n, view, v);
 	view_gres(c, r, n, v);

@@ -74,6 +74,8 @@ uint64_t gres_sockets(const struct node *n, const struct bitset *cores);
 /* Is it to have no devices but those near its cores? */
 bool gres_bound(const struct core *c, const struct job *j);
 
+/* Adds to a load what these units keep from others: the shards of GPUs, and one GPU for shards. */
+void gres_add_twins(const struct core *c, const struct node *n, const uint64_t *units, uint64_t *load);
 /* So many units of t's type, of those that are not in use. */
 void gres_take(const struct core *c, const struct node *n, uint32_t t, uint64_t want,
 	       const struct gres_view *v, uint64_t *out);

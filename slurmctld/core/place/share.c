@@ -143,6 +143,22 @@ bool share_only_user(struct core *c, const struct node *n, uint32_t uid)
 	return true;
 }
 
+bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n)
+{
+	struct placer *s = c->placer;
+
+	links_build(c);
+	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next) {
+		const struct job *k = s->link[i].job;
+
+		if (k->alloc->gone_in == s->trial && k->alloc->gone_whole)
+			continue;
+		if ((k->uid != r->uid && (r->whole_user || job_owns(k))) || !mcs_may_meet(c, r->job, k))
+			return true;
+	}
+	return false;
+}
+
 const uint64_t *share_resv_gres(struct core *c, const struct resv *v, const struct node *n)
 {
 	struct placer *s = c->placer;

@@ -172,7 +172,17 @@ static void trial_weigh(struct trial *t, struct candidate *v, bool there)
 		if (k->alloc) {
 			profile_weigh(t->c, t->p, k, v->mode != PREEMPT_MODE_SUSPEND, there);
 			k->alloc->gone_in = there ? 0 : t->c->placer->trials;
+			k->alloc->gone_whole = v->mode != PREEMPT_MODE_SUSPEND;
 		}
+}
+
+/* Numbers do not tell whether devices are of use: shards keep a GPU from others, and it may be bound to cores. */
+static void trial_lift(struct core *c, bool back)
+{
+	for (const struct holder *e = c->placer->holders; e; e = e->next)
+		if (e->job->alloc && e->job->alloc->gone_in == c->placer->trials)
+			alloc_lift(c, e->job, e->job->alloc->gone_whole, back);
+	c->placer->trial_lifted = !back;
 }
 
 /* One request beside what is left. */
@@ -190,7 +200,11 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 	c->placer->load = t->plan ? t->p->load : t->p->base;
 	c->placer->coming = c->placer->usable;
 	c->placer->trial = c->placer->trials;
+	if (r->any_gres)
+		trial_lift(c, false);
 	fits = fit_request(c, r, FIT_LOAD, &c->sched->preempt_mem, out) == E_OK;
+	if (r->any_gres)
+		trial_lift(c, true);
 	c->placer->trial = 0;
 	c->placer->load = NULL;
 	return fits;
@@ -382,12 +396,16 @@ static void trial_loads(struct trial *t)
 	t->p = s->preempt_profile;
 	profile_build(c, t->p, 1);
 	c->placer->trials += c->placer->trials == UINT32_MAX ? 2 : 1;
-	for (const struct holder *e = c->placer->holders; e; e = e->next)
-		if (preempt_is_going(e->job) && e->job->alloc) {
-			profile_weigh(c, t->p, e->job, true, false);
-			e->job->alloc->gone_in = c->placer->trials;
-			t->going = true;
-		}
+	c->placer->trial_owners = false;
+	for (const struct holder *e = c->placer->holders; e; e = e->next) {
+		c->placer->trial_owners |= job_owns(e->job);
+		if (!preempt_is_going(e->job) || !e->job->alloc)
+			continue;
+		profile_weigh(c, t->p, e->job, true, false);
+		e->job->alloc->gone_in = c->placer->trials;
+		e->job->alloc->gone_whole = true;
+		t->going = true;
+	}
 	if (!t->plan)
 		return;
 	/* As if nobody ended: then no promise is found to have more room than it has. */

@@ -12,7 +12,7 @@
 
 #define ROOM_SEC 300            /* beyond the time they were given to leave */
 
-/* Kept for a job behind the first.  It is freed when a round begins: until then the
+/* Kept for a job that had others go.  It is freed when a round begins: until then the
  * round's plan may point into it. */
 struct room {
 	struct room *next;
@@ -40,29 +40,6 @@ static bool victims_go(struct core *c, const struct sched_ops *ops, struct effec
 	c->placer->holders_gen++;       /* they hold on, but not for as long */
 	sched_follow(c);
 	return free_now;
-}
-
-bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,
-		       const struct part_queue *q, struct job *j)
-{
-	uint32_t parts = sched_is_het(j) ? 1 : q->part_count;
-
-	if (!ops->preempt || !preempt_enabled(c))
-		return false;
-	for (uint32_t i = 0; i < parts; i++) {
-		struct victims v;
-
-		switch (preempt_choose(c, j, sched_is_het(j) ? NULL : q->part[i], NULL, &v)) {
-		case PREEMPT_NONE:
-			continue;
-		case PREEMPT_COMING:
-			return false;
-		case PREEMPT_THESE:
-			break;
-		}
-		return victims_go(c, ops, out, &v, j);
-	}
-	return false;
 }
 
 /* ---- room that is kept ------------------------------------------------- */
@@ -108,7 +85,7 @@ static struct room *room_new(struct core *c, const struct job *j, const struct v
 	return r;
 }
 
-/* Their place is taken in the plan from now on; r keeps it for the next rounds. */
+/* Their place is taken in the plan (NULL: the next) from now on; r keeps it for the next rounds. */
 static void room_promise(struct core *c, struct room *r, struct plan *plan, const struct job *j,
 			 const struct sched_key *key, const struct victims *v)
 {
@@ -125,7 +102,8 @@ static void room_promise(struct core *c, struct room *r, struct plan *plan, cons
 		struct promise *m = promise_new(c, mem, k, key, pl, c->now, c->now + v->leave_sec +
 						plan_limit_sec(c, k, pl->part));
 
-		plan_add(c, plan, m);
+		if (plan)
+			plan_add(c, plan, m);
 		if (r)
 			r->promise[r->promises++] = m;
 	}
@@ -219,6 +197,52 @@ const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, cons
 				bitset_set(shut, r->promise[i]->node[k].node);
 	}
 	return shut ? shut : blocked;
+}
+
+/* ---- in the main pass -------------------------------------------------- */
+/* By tiers nobody who comes before a job has to give way to it.  By QOS he may, and would take the room and be
+ * preempted in turn, again and again.  Rooms are backfill's to promise and to free. */
+static bool room_is_needed(const struct core *c)
+{
+	return preempt_by_qos(c) && c->sched->bf;
+}
+
+bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,
+		       const struct part_queue *q, struct job *j)
+{
+	uint32_t parts = sched_is_het(j) ? 1 : q->part_count;
+
+	if (!ops->preempt || !preempt_enabled(c))
+		return false;
+	for (uint32_t i = 0; i < parts; i++) {
+		struct sched_key key = sched_job_key(c, j);
+		struct victims v;
+		struct room *r;
+		bool free_now;
+
+		switch (preempt_choose(c, j, sched_is_het(j) ? NULL : q->part[i], NULL, &v)) {
+		case PREEMPT_NONE:
+			continue;
+		case PREEMPT_COMING:
+			return false;
+		case PREEMPT_THESE:
+			break;
+		}
+		r = room_is_needed(c) ? room_new(c, j, &v) : NULL;
+		free_now = victims_go(c, ops, out, &v, j);
+		if (r && free_now)
+			r->done = true;
+		else if (r)
+			room_promise(c, r, NULL, j, &key, &v);
+		return free_now;
+	}
+	return false;
+}
+
+void rooms_used(struct core *c, uint32_t job_id)
+{
+	for (struct room *r = c->sched->rooms; r; r = r->next)
+		r->done |= r->job_id == job_id && !somebody_leaves(c, r);
 }
 
 /* ---- in backfill ------------------------------------------------------- */

@@ -4,6 +4,7 @@
  * is what is in use now plus the events until then.  Nodes of the same jobs share their list. */
 #include <stdlib.h>
 
+#include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/sched/foresee.h"
 #include "slurmctld/core/sched/profile.h"
 
@@ -450,6 +451,18 @@ static const struct bitset *promise_rest(struct core *c, const struct job *j,
 	return all;
 }
 
+/* A plan knows numbers only.  Where it also matters whose jobs are on the node, or on which cores, one that
+ * started there meanwhile could be in the way though the numbers leave room. */
+static bool promises_whole(const struct core *c, const struct job *j, const struct part *p, const struct job_share *s)
+{
+	const struct node *n = c->node[s->node];
+
+	return j->shared == JOB_SHARED_USER || (n->owner_uid != NO_VAL && n->owner_uid != j->uid) ||
+	       (c->conf->mcsplugin && (mcs_keeps_nodes(c, j) || n->mcs_label)) || (s->gres && gres_bound(c, j)) ||
+	       (p && (p->flags & PART_FLAG_EXCLUSIVE_USER || value_or(p->max_cpus_per_node, INFINITE) < n->cpus ||
+		      value_or(p->max_cpus_per_socket, INFINITE) != INFINITE));
+}
+
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,
 			    const struct sched_key *key, const struct placement *pl,
 			    int64_t start, int64_t end)
@@ -468,13 +481,15 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 		uint32_t tpc = node_tpc(c->node[s->node]);
 
 		p->node[i].node = s->node;
-		p->node[i].cpus = rest ? c->node[s->node]->cpus : (s->cpus + tpc - 1) / tpc * tpc;
+		p->node[i].cpus = rest || promises_whole(c, j, pl->part, s) ? c->node[s->node]->cpus :
+			(s->cpus + tpc - 1) / tpc * tpc;
 		p->node[i].mem = s->mem_mb;
 		if (s->gres) {
 			size_t size = (c->gres_type_count + 1) * sizeof(uint64_t);
 
 			p->node[i].gres = memcpy(arena_alloc(mem, size), s->gres,
 						 size - sizeof(uint64_t));
+			gres_add_twins(c, c->node[s->node], s->gres, p->node[i].gres);
 		}
 	}
 	for (uint32_t i = rest ? bitset_next(rest, 0) : UINT32_MAX; i != UINT32_MAX;

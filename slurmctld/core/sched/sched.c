@@ -545,6 +545,7 @@ static bool main_try_open(struct core *c, const struct sched_ops *ops, struct ef
 			  struct sched_group *g)
 {
 	const struct bitset *blocked = c->placer->blocked, *shut;
+	uint32_t id = group_head(g)->job->id;
 	bool started;
 
 	if (!c->sched->rooms)
@@ -554,6 +555,8 @@ static bool main_try_open(struct core *c, const struct sched_ops *ops, struct ef
 	started = main_try(c, ops, out, g);
 	if (c->placer->blocked == shut)
 		c->placer->blocked = blocked;
+	if (started)
+		rooms_used(c, id);
 	return started;
 }
 

@@ -198,6 +198,8 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
  * somebody else without its having had the same right. */
 const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, const struct job *j,
 				const struct bitset *blocked);
+/* The main pass has started that job, or a task of it: room that is free is kept for it no longer. */
+void rooms_used(struct core *c, uint32_t job_id);
 /* Jobs that were suspended for others go on where their cores are free again: before
  * anybody starts who is less important or as important.  before: the next in the queue,
  * and its tier; NULL: nobody.  True: some may have, and sched_follow() is due. */

@@ -160,9 +160,23 @@ static void alloc_weigh(struct core *c, struct job *j, struct job_share *s, bool
 			n->sharing_jobs ? n->sharing_jobs - 1 : 0;
 }
 
+void alloc_lift(struct core *c, struct job *j, bool devices, bool back)
+{
+	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
+		struct job_share *s = &j->alloc->share[i];
+
+		if (!j->alloc->counted && !bitset_test(j->alloc->completing, s->node))
+			continue;
+		if (!j->alloc->yields_cores)
+			weigh_cores(c, j, s, back);
+		for (uint32_t t = 0; devices && s->gres && t < c->gres_type_count; t++)
+			node_gres_use(c, c->node[s->node], t, s, back);
+	}
+}
+
 /* A node with such jobs (--exclusive=user) is their user's alone, until the last of them has gone:
  * other jobs of his do not keep it. */
-static bool job_owns(const struct job *j)
+bool job_owns(const struct job *j)
 {
 	return j->shared == JOB_SHARED_USER || (j->part && j->part->flags & PART_FLAG_EXCLUSIVE_USER);
 }

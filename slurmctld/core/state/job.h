@@ -68,6 +68,7 @@ struct job_alloc {
 	struct bitset *prolog;          /* over share: prolog not reported yet; NULL none awaited */
 	uint32_t total_cpus;
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
+	bool gone_whole;                /* ... from its nodes, not only from its cores */
 	bool whole_node;
 	bool yields_cores;              /* it was suspended: others may have its cores */
 	bool shares_cores;              /* it runs again, on cores that others took meanwhile */
@@ -91,6 +92,8 @@ uint16_t job_oversubscribe(const struct job *j);
 /* Does it leave its cores to other sharing jobs as well (OverSubscribe)?  What
  * holds resources stays with the answer it was charged by. */
 bool job_shares(const struct job *j);
+/* Does it keep other users from its nodes? */
+bool job_owns(const struct job *j);
 /* Does it run among sharers there?  All jobs of a partition with FORCE do, FORCE:1 as well. */
 bool job_mixes(const struct job *j, const struct part *p);
 

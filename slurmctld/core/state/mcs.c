@@ -114,6 +114,18 @@ bool mcs_node_open(const struct core *c, const struct job *j, const struct node 
 	return n->mcs_label ? strcmp(n->mcs_label, label) == 0 : !(n->run_jobs + n->comp_jobs);
 }
 
+const char *mcs_keeps_nodes(const struct core *c, const struct job *j)
+{
+	return mcs_kind(c) != MCS_NONE && mcs_selects(c, j) ? job_str(j, JS_MCS_LABEL) : NULL;
+}
+
+bool mcs_may_meet(const struct core *c, const struct job *a, const struct job *b)
+{
+	const char *x = mcs_keeps_nodes(c, a), *y = mcs_keeps_nodes(c, b);
+
+	return x && y ? strcmp(x, y) == 0 : x == y;
+}
+
 void mcs_node_take(const struct core *c, const struct job *j, struct node *n)
 {
 	if (mcs_kind(c) != MCS_NONE && mcs_selects(c, j))

@@ -103,6 +103,10 @@ bool mcs_is_account(const struct core *c);
 bool mcs_label_open(const struct core *c, const struct job *j, const char *labels);
 /* May the job run beside what is on the node now? */
 bool mcs_node_open(const struct core *c, const struct job *j, const struct node *n);
+/* The label for which the job keeps its nodes; NULL: it does not. */
+const char *mcs_keeps_nodes(const struct core *c, const struct job *j);
+/* May the two be on one node? */
+bool mcs_may_meet(const struct core *c, const struct job *a, const struct job *b);
 /* The job starts there: the node is kept for its label until it is idle. */
 void mcs_node_take(const struct core *c, const struct job *j, struct node *n);
 /* Accounts and workload keys are kept in lower case, as the database has them. */
@@ -199,6 +203,8 @@ void job_past(struct job *j, struct job_alloc *a);
 void alloc_charge(struct core *c, struct job *j);
 /* The job is suspended: its cores may go to others. */
 void alloc_yield_cores(struct core *c, struct job *j);
+/* For one question its cores, and devices, are free on its nodes; back: they are its own again.  Nobody is told. */
+void alloc_lift(struct core *c, struct job *j, bool devices, bool back);
 /* It goes on.  False when others have its cores now: it then runs on the same
  * cores as they do, and weighs nothing. */
 bool alloc_retake_cores(struct core *c, struct job *j);
