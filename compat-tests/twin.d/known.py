@@ -82,8 +82,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacctmgr", r"^job \S+\+\d+ Reason$", "Resources", r"(Assoc|QOS|Max)\w+", "ours tells of each component the limit that one breaks"),
     Known(ANY, r"(?=.* -a ).*--deadline=.*--time-min", r"^job j\d+ TimeLimit$", r"00:\d\d:00", "01:00:00",
           "stock leaves to the rest of an array the minutes that were left when a task began", "PENDING|CANCELLED"),
-    Known(ANY, r"-p learn.* -a ", r"^job j\d+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", "0?",
-          "the rest of an array shows on stock the defaults for GPUs that its last task got", "PENDING|CANCELLED"),
+    Known(ANY, "-p learn", r"^job j\d+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", "0?",
+          "stock goes on showing the defaults for GPUs that it found for a job, or for its last task, when that is held", "PENDING|CANCELLED"),
     Known(ANY, "hook.sh", r"^job \S+ (jobcomp PARTITION|mail-\w+ SLURM_JOB_PARTITION)$", r"\w+", r"\w+",
           "a job of several partitions that never ran is told in the one that was looked at last", "CANCELLED"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+_\d+ jobcomp DB_FLAGS$", "None", "StartReceived",
@@ -257,6 +257,19 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--mem=.*--reservation", "^command err$", r".*configuration is not available", r".*Memory specification can not.*", "ours says why"),
     Known(ANY, r"scancel .*\{j\d+_\d+\} \{", r"^sacct \S+ \S+_\[", "", r".*\|CANCELLED by .*", "stock does not tell the accounts of tasks that wait for "
           "their throttle and are cancelled with one that runs"),
+    Known(ANY, "scontrol suspend", r"^job \S+ output$", "", r"error: \*\*\* JOB \S+ ON \w+ CANCELLED AT .*", "stock kills a suspended job at once, "
+          "ours lets it end itself"),
+    Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", r".*Invalid generic resource.*", r".*Unable to create step.*",
+          "stock refuses any step of a job that has shards of a named type, ours only one that is too large"),
+    Known(ANY, r"sbatch.* -a .*:", "^command err$", r".*Invalid feature specification", ".*Invalid job array specification",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, "hook.sh", r"^job \S+ mail-Ended SLURM_ARRAY_TASK_\w+$", "", r"\d+", "of an array that never ran ours tells more", "CANCELLED"),
+    Known(ANY, "flags=time_float", r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
+    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", "Resources", "of a job in several partitions stock takes the reason back that it has just "
+          "found", "PENDING"),
+    Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
+    Known(ANY, r"sbatch.* -G[5-9] -N1 ", "^command err$", ".*Requested nodes are busy", ".*configuration is not available",
+          "no node has so many GPUs: stock hopes for one"),
     Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
@@ -361,8 +374,8 @@ TABLE: tuple[Known, ...] = (
           "stock keeps a record of some submissions that it refused"),
     Known("26.05", r"--test-only -n[2-9]", r"^command out$", r".*using \d+ processors on nodes .*", r".*using \d+ processors on nodes .*",
           "stock answers as if each task had a node of its own, and starts such a job on one"),
-    Known(ANY, r"srun .*--gres=none", r"^command out$", r".*gpus=\d*:[1-9].*", r"((?!gpus=\d*:[1-9]).)*",
-          "where the job has --ntasks-per-gpu stock gives GPUs to a step that wants none"),
+    Known(ANY, r"srun .*--gres=none", r"^command out$", r".*cuda=\d.*", r"((?!cuda=\d).)*",
+          "where the job has tasks or memory by GPUs stock gives GPUs to a step that wants none"),
     Known(ANY, r"(?i)(allow|deny)(accounts|groups|qos)=", r"^job \S+ Reason$", REFUSED, REFUSED,
           "where a partition refuses a job for several reasons stock tells now the one and now the other"),
     Known(ANY, r"(?i)(allow|deny)accounts=", r"^job \S+ Reason$", "None", "AccountNotAllowed",
@@ -415,6 +428,10 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gres=none", "cpus_per_gres also requires", r"\1",
+           "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
+    Better(ANY, r"sbatch -J (\w+) (?=.* -G1 )(?=.* -n\d).*enforce-binding", "Requested node configuration is not available", r"\1",
+           "both give a GPU on each node that a job's CPUs need; stock not where it has asked for a single bound one"),
     Better(ANY, r"sbatch -J (\w+) ", "Immediate execution impossible, insufficient priority", r"\1",
            "stock lets nobody start at once behind a job that waits, though that one has no use for the nodes"),
     Better("26.05", r"sbatch -J (\w+) .* : ", "accounting/QOS policy", r"\1",

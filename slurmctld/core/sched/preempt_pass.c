@@ -120,14 +120,19 @@ static bool somebody_leaves(const struct core *c, const struct room *r)
 	return false;
 }
 
+static bool room_is_kept(const struct core *c, const struct room *r)
+{
+	const struct job *j = job_find(c, r->job_id);
+
+	return !r->done && j && job_is_pending(j) && c->now < r->until;
+}
+
 void rooms_promise(struct core *c, struct plan *plan)
 {
 	struct room **at = &c->sched->rooms, *r;
 
 	while ((r = *at)) {
-		const struct job *j = job_find(c, r->job_id);
-
-		if (r->done || !j || !job_is_pending(j) || c->now >= r->until) {
+		if (!room_is_kept(c, r)) {
 			*at = r->next;
 			room_free(r);
 			continue;
@@ -170,7 +175,7 @@ static bool room_is_open(const struct core *c, const struct room *r, const struc
 {
 	struct preempt_rank mine;
 
-	if (r->done || r->job_id == j->id)
+	if (r->job_id == j->id || !room_is_kept(c, r))
 		return true;
 	preempt_rank_of(c, j, p, &mine);
 	for (uint32_t i = 0; i < r->gone_count; i++)

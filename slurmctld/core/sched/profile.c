@@ -451,15 +451,30 @@ static const struct bitset *promise_rest(struct core *c, const struct job *j,
 	return all;
 }
 
+static bool minds_users(const struct core *c, const struct job *j, const struct part *p, const struct node *n)
+{
+	return j->shared == JOB_SHARED_USER || (p && p->flags & PART_FLAG_EXCLUSIVE_USER) ||
+	       (n->owner_uid != NO_VAL && n->owner_uid != j->uid) ||
+	       (c->conf->mcsplugin && (mcs_keeps_nodes(c, j) || n->mcs_label));
+}
+
+static bool minds_sockets(const struct core *c, const struct job *j, const struct job_share *s)
+{
+	uint16_t tasks = j->rare->ntasks_per_socket;
+
+	return c->node[s->node]->sockets > 1 &&
+	       ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 ||
+		(s->gres && (gres_bound(c, j) || job_str(j, JS_TRES_PER_SOCKET))));
+}
+
 /* A plan knows numbers only.  Where it also matters whose jobs are on the node, or on which cores, one that
  * started there meanwhile could be in the way though the numbers leave room. */
 static bool promises_whole(const struct core *c, const struct job *j, const struct part *p, const struct job_share *s)
 {
 	const struct node *n = c->node[s->node];
 
-	return j->shared == JOB_SHARED_USER || (n->owner_uid != NO_VAL && n->owner_uid != j->uid) ||
-	       (c->conf->mcsplugin && (mcs_keeps_nodes(c, j) || n->mcs_label)) || (s->gres && gres_bound(c, j)) ||
-	       (p && (p->flags & PART_FLAG_EXCLUSIVE_USER || value_or(p->max_cpus_per_node, INFINITE) < n->cpus ||
+	return minds_users(c, j, p, n) || minds_sockets(c, j, s) ||
+	       (p && (value_or(p->max_cpus_per_node, INFINITE) < n->cpus ||
 		      value_or(p->max_cpus_per_socket, INFINITE) != INFINITE));
 }
 
