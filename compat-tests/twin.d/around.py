@@ -53,9 +53,9 @@ srun -n1 -l sh -c 'head -c 5000 /dev/zero | tr "\0" x' | wc
 seq 30000 | srun -n2 -O cat | wc
 srun -n1 sh -c 'umask; nice; id -un; ls /proc/self/fd; grep SigBlk /proc/self/status'
 umask 027; srun -n1 sh -c umask
-printf '0 echo a %%t %%o\n1-2 echo b %%t %%o\n' > m.$$; srun -n3 -O -l --multi-prog m.$$
-printf '1 echo "a  b" \\x\n* echo c %%o\n' > m.$$; srun -n3 -O -l --multi-prog m.$$ more
-printf '0 nosuch\n' > m.$$; srun -n1 --multi-prog m.$$
+printf '0 echo a %%t %%o\n1-2 echo b %%t %%o\n' > m.conf; srun -n3 -O -l --multi-prog m.conf
+printf '1 echo "a  b" \\x\n* echo c %%o\n' > m.conf; srun -n3 -O -l --multi-prog m.conf more
+printf '0 nosuch\n' > m.conf; srun -n1 --multi-prog m.conf
 srun -n2 -O -l --task-prolog=$PWD/prolog.sh sh -c 'echo $A,$HOME'
 srun -n1 --task-prolog=/bin/false echo ran
 srun -n1 --task-epilog=/bin/false echo ran

@@ -270,6 +270,13 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
     Known(ANY, r"sbatch.* -G[5-9] -N1 ", "^command err$", ".*Requested nodes are busy", ".*configuration is not available",
           "no node has so many GPUs: stock hopes for one"),
+    Known(ANY, "srun .*-K1", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:15\|.*", r".*\|FAILED\|2:0\|.*",
+          "ours notes the exit code for which srun ended the step, stock the signal that it sent to the other tasks"),
+    Known(ANY, "srun .*/proc/nosuch", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:53\|.*", r".*\|FAILED\|1:0\|.*",
+          "a file of a task cannot be opened: stock notes the number of its error as a signal"),
+    Known(ANY, "sacct .* -I ", "^command out$", r"(j\d+\|[^\n]+\n?)*", r"(j\d+\|[^\n]+\n?)*", "of a job with GPUs stock takes their number for that of the CPUs"),
+    Known(ANY, "oversubscribe=exclusive", r"^job \S+ Exclusive$", "NO", "NODE", "until stock has looked for nodes", "PENDING"),
+    Known(ANY, "--tres-per-task=license", r"^job \S+ Licenses$", r"lic:\d+", r"lic\S*,lic=\d+", "stock adds them up for a job that has run"),
     Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),

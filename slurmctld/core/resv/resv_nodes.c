@@ -222,16 +222,18 @@ static void only_with_features(struct change *k, const struct feat_expr *f, stru
 	bitset_and(set, any);
 }
 
-static void resv_nodes_take(struct bitset *to, const struct bitset *from, uint32_t *want)
+/* Nodes that are powered down come last. */
+static void resv_nodes_take(const struct core *c, struct bitset *to, const struct bitset *from, uint32_t *want)
 {
-	bitset_foreach(i, from) {
-		if (!*want)
-			break;
-		if (bitset_test(to, i))
-			continue;
-		bitset_set(to, i);
-		(*want)--;
-	}
+	for (int off = 0; off < 2; off++)
+		bitset_foreach(i, from) {
+			if (!*want)
+				return;
+			if (bitset_test(to, i) || (!off && c->node[i]->state & NODE_STATE_POWERED_DOWN))
+				continue;
+			bitset_set(to, i);
+			(*want)--;
+		}
 }
 
 /* So many of these; E_NODES_BUSY: some were not to be had. */
@@ -242,7 +244,7 @@ static enum err take_of(struct change *k, const struct bitset *from, uint32_t *w
 	for (enum resv_try_kind n = 0; n < RESV_TRIES && *want; n++)
 		for (int jobs = 0; jobs < (k->r->flags & RESV_IGN_JOBS ? 2 : 1) && *want; jobs++)
 			if (resv_try_make(k, from, n, false, jobs, &t))
-				resv_nodes_take(k->r->nodes, t.nodes, want);
+				resv_nodes_take(k->c, k->r->nodes, t.nodes, want);
 	return *want ? E_NODES_BUSY : E_OK;
 }
 
