@@ -418,6 +418,8 @@ void laws_check(struct vcluster *v)
 		if (v->wish[id].acked == 1 && !job_find(v->w.c, id))
 			vcluster_fault(v, "acknowledged job %u does not exist", id);
 	check_starts(v);
+	if (v->kind->site)
+		site_check_books(v);
 	if (v->kind->licenses)
 		check_licenses(v);
 	for (const struct resv *r = v->w.c->resv_first; r; r = r->next)

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What must be true when a job of site.c starts: it has the nodes that it asked for, and neither its
- * partition nor a limit forbids them.  As in laws.c all is counted anew from the jobs. */
+ * partition nor a limit forbids them; and always: what limits count is what there is.  As in laws.c all is counted anew from the jobs. */
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/tres.h"
 #include "slurmctld/sim/vcluster.h"
 
 static bool holds(const struct job *j)
@@ -214,6 +216,53 @@ static void check_limits(struct vcluster *v, const struct job *j)
 		gpus += gpus_of(v->w.c, &j->alloc->share[i]);
 	if (who == 2 && gpus / j->alloc->node_count > 2)        /* as in stock, of the mean */
 		vcluster_fault(v, "job %u starts against MaxTRESPerNode", j->id);
+}
+
+/* ---- the books --------------------------------------------------------- */
+
+static void check_used(struct vcluster *v, const struct bound *b, const struct used *u)
+{
+	struct bitset *had = bitset_new(v->w.c->node_count);
+	uint64_t jobs = 0, submitted = 0, cpus = 0, nodes = 0;
+
+	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
+		if (job_is_finished(j) || !counts(b, j))
+			continue;
+		submitted += j->array ? bitset_count(j->array->pending) : 1;
+		if (!holds(j))
+			continue;
+		jobs++;
+		nodes += amount(v->w.c, j, NODES, had);
+		cpus += amount(v->w.c, j, CPUS, had);
+	}
+	if (jobs != u->jobs || submitted != u->submitted || cpus != (u->tres ? u->tres[TRES_CPU] : 0) ||
+	    nodes != (u->tres ? u->tres[TRES_NODE] : 0))
+		vcluster_fault(v, "%s counts %u of %u jobs as running, and has %llu of %llu with %llu CPUs on %llu nodes", b->name,
+			       u->jobs, u->submitted, (unsigned long long)jobs, (unsigned long long)submitted,
+			       (unsigned long long)cpus, (unsigned long long)nodes);
+	bitset_free(had);
+}
+
+static void check_array(struct vcluster *v, const struct job *head)
+{
+	uint32_t running = 0;
+
+	for (const struct job *t = job_array_first(v->w.c, head->array_job_id); t; t = job_array_next(t))
+		running += holds(t) || t->keeps_turn;
+	if (running != head->array->running)
+		vcluster_fault(v, "array %u counts %u tasks as running, and has %u", head->id, head->array->running, running);
+}
+
+void site_check_books(struct vcluster *v)
+{
+	const struct core *c = v->w.c;
+
+	check_used(v, &(struct bound){ .name = "account phys", .uid_to = 1 }, &assoc_find(c, 2)->used);
+	check_used(v, &(struct bound){ .name = "QOS high", .uid_to = 2, .qos = 2 }, &qos_find(c, 2)->used);
+	check_used(v, &(struct bound){ .name = "QOS part", .uid_to = 2, .part = "few" }, &qos_find(c, 3)->used);
+	for (const struct job *j = c->job_first; j; j = j->next)
+		if (j->array && job_is_pending(j))
+			check_array(v, j);
 }
 
 void site_check_start(struct vcluster *v, const struct job *j, const struct vwish *w)

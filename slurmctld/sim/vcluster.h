@@ -122,7 +122,9 @@ void site_owner_changes(struct vcluster *v, const struct job *j, struct job_desc
 void site_admin_orders(struct vcluster *v);
 /* All nodes and partitions work, and nobody has limits. */
 void site_opens(struct vcluster *v);
-/* site_laws.c: of a job that has just started. */
+/* site_laws.c: after each happening, */
+void site_check_books(struct vcluster *v);
+/* and of a job that has just started. */
 void site_check_start(struct vcluster *v, const struct job *j, const struct vwish *w);
 
 /* Note a broken law; the first one counts. */

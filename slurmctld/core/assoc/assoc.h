@@ -207,6 +207,10 @@ void assoc_job_age(struct core *c, struct job *j);
 void assoc_job_forget(struct core *c, struct job *j);
 /* How much of a resource the running job holds. */
 uint64_t charge_of(const struct job_charge *k, uint32_t tres);
+/* Is it one of the counters of that association and the accounts above it, or of the user in these QOS? */
+bool used_is_of(const struct used *u, const struct assoc *own, struct qos *const q[2], uint32_t uid);
+/* How many of the counter's submitted jobs this record is. */
+uint32_t charge_submitted(const struct core *c, const struct job *j, const struct used *u);
 /* Count everything anew. */
 void assoc_recount(struct core *c);
 /* The clock is set back: minutes that are left are counted from now. */

@@ -311,9 +311,6 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 	if (rc != E_OK)
 		return rc;
 	enter_time(c, j);
-	/* of a job that waits already it is itself among those submitted */
-	if (j->charge)
-		count = 0;
 	if (j->charge && (ev->caller.operator_ || ev->caller.root_or_slurm))
 		return E_OK;    /* he may move it to where it has to wait */
 	if (j->part && !assoc_may_submit(c, j, j->part, count, &hit)) {

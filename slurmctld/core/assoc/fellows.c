@@ -6,7 +6,6 @@
 
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/tres.h"
-#include "wire/proto/assoc.h"
 
 void assoc_fellows_set(struct core *c, const struct fellows *f)
 {
@@ -16,18 +15,10 @@ void assoc_fellows_set(struct core *c, const struct fellows *f)
 
 static bool counts_in(const struct core *c, const struct fellow *f, const struct used *u)
 {
-	const struct assoc *own = assoc_find(c, f->job->assoc_id);
 	struct qos *q[2];
 
-	for (const struct assoc *a = own; a; a = a->parent)
-		if (u == &a->used)
-			return true;
 	qos_in_order(c, f->job, f->part, q);
-	for (int i = 0; i < 2; i++)
-		if (q[i] && (u == &q[i]->used || u == &qos_used_by(q[i], f->job->uid, NULL)->used ||
-			     (own && u == &qos_used_by(q[i], 0, own->rec->acct)->used)))
-			return true;
-	return false;
+	return used_is_of(u, assoc_find(c, f->job->assoc_id), q, f->job->uid);
 }
 
 /* A node that the group has already counts once. */

@@ -130,6 +130,26 @@ struct used_by *qos_used_by(struct qos *q, uint32_t uid, const char *acct)
 	return q->by = *at = b;
 }
 
+bool used_is_of(const struct used *u, const struct assoc *own, struct qos *const q[2], uint32_t uid)
+{
+	for (const struct assoc *a = own; a; a = a->parent)
+		if (u == &a->used)
+			return true;
+	for (int i = 0; i < 2; i++)
+		if (q[i] && (u == &q[i]->used || u == &qos_used_by(q[i], uid, NULL)->used ||
+			     (own && u == &qos_used_by(q[i], 0, own->rec->acct)->used)))
+			return true;
+	return false;
+}
+
+uint32_t charge_submitted(const struct core *c, const struct job *j, const struct used *u)
+{
+	const struct job_charge *k = j->charge;
+	struct qos *q[2] = { k ? qos_find(c, k->qos_id) : NULL, k ? qos_find(c, k->part_qos_id) : NULL };
+
+	return k && used_is_of(u, assoc_find(c, k->assoc_id), q, j->uid) ? k->count : 0;
+}
+
 uint64_t charge_of(const struct job_charge *k, uint32_t tres)
 {
 	return k->running ? k->tres[tres] : 0;

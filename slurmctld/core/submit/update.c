@@ -357,12 +357,10 @@ static enum err change_depend(struct core *c, struct job *j, const struct change
 static enum err change_account(struct core *c, struct job *j, struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
-	char *account = mem_strdup(job_str(j, JS_ACCOUNT)), *qos = mem_strdup(job_str(j, JS_QOS));
-	char *list = mem_strdup(job_str(j, JS_QOS_LIST));
 	enum err rc = E_OK;
 
 	/* (the account of one that runs: change_strings says no) */
-	if (c->records && d->qos && *d->qos && !job_is_pending(j) && !streq(d->qos, qos))
+	if (c->records && d->qos && *d->qos && !job_is_pending(j) && !streq(d->qos, job_str(j, JS_QOS)))
 		rc = assoc_knows_qos(c, d->qos) ? E_JOB_NOT_PENDING : E_INVALID_QOS;
 	else if (c->records && (d->account || d->qos || d->partition) && job_is_pending(j)) {
 		if (d->account)
@@ -374,14 +372,39 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 		}
 		rc = assoc_job_enter(c, k->ev, j, NULL);
 	}
-	if (rc != E_OK) {
-		job_str_set(j, JS_ACCOUNT, account);
-		job_str_set(j, JS_QOS, qos);
-		job_str_set(j, JS_QOS_LIST, list);
+	return rc;
+}
+
+/* Partition, account and QOS are allowed or not in view of each other: all change, or none. */
+static enum err change_belonging(struct core *c, struct job *j, struct change *k)
+{
+	static const enum job_string texts[] = {
+		JS_PARTITION, JS_PARTITIONS, JS_ACCOUNT, JS_QOS, JS_QOS_LIST, JS_WCKEY, JS_TRES_REQ
+	};
+	char *was[sizeof(texts) / sizeof(*texts)];
+	const struct job before = *j;
+	enum err rc;
+
+	if (!k->d->partition && !k->d->account && !k->d->qos)
+		return E_OK;
+	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+		was[i] = mem_strdup(job_str(j, texts[i]));
+	rc = change_part(c, j, k);
+	if (rc == E_OK)
+		rc = change_account(c, j, k);
+	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
+		if (rc != E_OK)
+			job_str_set(j, texts[i], was[i]);
+		free(was[i]);
 	}
-	free(list);
-	free(account);
-	free(qos);
+	if (rc == E_OK)
+		return E_OK;
+	j->part = before.part;
+	j->assoc_id = before.assoc_id;
+	j->qos_id = before.qos_id;
+	j->bitflags = before.bitflags;
+	j->pn_min_memory = before.pn_min_memory;
+	j->time_limit_min = before.time_limit_min;
 	return rc;
 }
 
@@ -451,9 +474,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (rc == E_OK)
 		rc = update_gres(c, j, &k);
 	if (rc == E_OK)
-		rc = change_part(c, j, &k);
-	if (rc == E_OK)
-		rc = change_account(c, j, &k);
+		rc = change_belonging(c, j, &k);
 	if (rc == E_OK)
 		rc = update_holds_nodes(j) && !text_stays(j, JS_REQ_NODES, k.d->req_nodes) ?
 			job_resize_to(c, j, k.d->req_nodes, out) :

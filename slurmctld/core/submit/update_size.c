@@ -170,7 +170,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 		job_str_set(j, JS_JOB_SIZE, NULL);
 		update_note_who(j, k, JOB_LIFT_NODE);
 	}
-	if (d->min_cpus != NO_VAL || want.min_cpus != j->min_cpus)
+	if (d->min_cpus != NO_VAL || want.min_cpus != j->min_cpus || (d->cpus_per_task != NO_VAL16 && !k->admin))
 		update_note_who(j, k, JOB_LIFT_CPUS);
 	j->min_nodes = want.min_nodes;
 	j->max_nodes = want.max_nodes;
