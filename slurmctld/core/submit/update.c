@@ -66,21 +66,24 @@ static void follow_name(struct core *c, struct job *j, const char *name)
 	depend_link(c, j);
 }
 
-static enum err change_reservation(struct core *c, struct job *j, const struct change *k)
+/* The name is set; whether the job may use it depends on the account and QOS that it will have. */
+static enum err change_reservation(struct job *j, const struct change *k, bool *changed)
 {
 	const char *now = job_str(j, JS_RESERVATION);
-	enum err rc;
 
-	if (!k->d->reservation || strcmp(k->d->reservation, now ? now : "") == 0)
+	*changed = k->d->reservation && strcmp(k->d->reservation, now ? now : "") != 0;
+	if (!*changed)
 		return E_OK;
 	if (!job_is_pending(j) && !job_is_running(j))
 		return E_JOB_NOT_PENDING_NOR_RUNNING;
-	rc = resv_job_valid(c, j, k->d->reservation);
-	if (rc != E_OK)
-		return rc;
 	job_str_set(j, JS_RESERVATION, *k->d->reservation ? k->d->reservation : NULL);
 	j->bitflags &= ~JOB_MAGNETIC;
 	return E_OK;
+}
+
+static enum err reservation_allowed(struct core *c, const struct job *j, const char *names)
+{
+	return !*names && assoc_lifts(c, j, QOS_REQ_RESV) ? E_INVALID_QOS : resv_job_valid(c, j, names);
 }
 
 static enum err change_licenses(struct core *c, struct job *j, const struct change *k)
@@ -375,23 +378,28 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 	return rc;
 }
 
-/* Partition, account and QOS are allowed or not in view of each other: all change, or none. */
+/* Reservation, partition, account and QOS are allowed or not in view of each other: all change, or none. */
 static enum err change_belonging(struct core *c, struct job *j, struct change *k)
 {
 	static const enum job_string texts[] = {
-		JS_PARTITION, JS_PARTITIONS, JS_ACCOUNT, JS_QOS, JS_QOS_LIST, JS_WCKEY, JS_TRES_REQ
+		JS_RESERVATION, JS_PARTITION, JS_ACCOUNT, JS_QOS, JS_QOS_LIST, JS_WCKEY, JS_TRES_REQ
 	};
 	char *was[sizeof(texts) / sizeof(*texts)];
 	const struct job before = *j;
+	bool reserved;
 	enum err rc;
 
-	if (!k->d->partition && !k->d->account && !k->d->qos)
+	if (!k->d->reservation && !k->d->partition && !k->d->account && !k->d->qos)
 		return E_OK;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
 		was[i] = mem_strdup(job_str(j, texts[i]));
-	rc = change_part(c, j, k);
+	rc = change_reservation(j, k, &reserved);
+	if (rc == E_OK)
+		rc = change_part(c, j, k);
 	if (rc == E_OK)
 		rc = change_account(c, j, k);
+	if (rc == E_OK && reserved)
+		rc = reservation_allowed(c, j, k->d->reservation);
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
 		if (rc != E_OK)
 			job_str_set(j, texts[i], was[i]);
@@ -467,8 +475,6 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		rc = change_absent(j, &k);
 	if (rc == E_OK)
 		rc = change_features(c, j, &k);
-	if (rc == E_OK)
-		rc = change_reservation(c, j, &k);
 	if (rc == E_OK)
 		rc = change_licenses(c, j, &k);
 	if (rc == E_OK)
