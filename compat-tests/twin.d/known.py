@@ -277,6 +277,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacct .* -I ", "^command out$", r"(j\d+\|[^\n]+\n?)*", r"(j\d+\|[^\n]+\n?)*", "of a job with GPUs stock takes their number for that of the CPUs"),
     Known(ANY, "oversubscribe=exclusive", r"^job \S+ Exclusive$", "NO", "NODE", "until stock has looked for nodes", "PENDING"),
     Known(ANY, "--tres-per-task=license", r"^job \S+ Licenses$", r"lic:\d+", r"lic\S*,lic=\d+", "stock adds them up for a job that has run"),
+    Known(ANY, "^set |reconf", r"^sacct \S+ [^.]+$", r"\S+\|\S+\|CANCELLED\|0:15\|.*", r"\S+\|\S+\|CANCELLED by \d+\|0:0\|.*",
+          "at a reconfigure stock writes the record of a cancelled job again, without who did it"),
+    Known(ANY, r"TRES\w*=node=", r"^job \S+ Reason$", "None", r"(QOS|Assoc)\w+Node\w*Limit",
+          "its GPUs need more nodes than it may have: stock finds that out only now and then", "PENDING"),
     Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),

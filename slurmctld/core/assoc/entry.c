@@ -312,7 +312,7 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 		return rc;
 	enter_time(c, j);
 	if (j->charge && (ev->caller.operator_ || ev->caller.root_or_slurm))
-		return E_OK;    /* he may move it to where it has to wait */
+		return E_OK;    /* an operator may move a job to where it has to wait */
 	if (j->part && !assoc_may_submit(c, j, j->part, count, &hit)) {
 		if (!conf_hints(c->conf))
 			return err_set(why, E_ACCOUNTING_POLICY, "%s", assoc_reason_name(hit.reason));

@@ -146,10 +146,11 @@ struct placer {
 	struct run *runs;               /* choose.c */
 	uint64_t work;                  /* nodes looked at, ever */
 	const struct bitset *coming;    /* nodes that view FIT_LOAD counts on */
-	uint32_t trial, trials;         /* FIT_LOAD is now, without jobs gone_in this; 0: it is not.  The last one */
-	bool trial_lifted;              /* ... these are lifted from the nodes: which cores and devices are free is known */
-	bool trial_owners;              /* ... and some job keeps other users from its nodes */
 	bool busy_first;                /* and it rather takes nodes that are in use now */
+	uint32_t trials;                /* number of the last trial of preemption (job_alloc.gone_in) */
+	uint32_t trial;                 /* the same while that trial asks, by FIT_LOAD; else 0 */
+	bool trial_lifted;              /* its victims are off the nodes: which cores and devices are free is known */
+	bool trial_owners;              /* some job keeps other users from its nodes */
 	uint32_t cand_size;
 	struct load *load;              /* per node: view FIT_LOAD */
 	struct load *extra;             /* per node: reserved for others (backfill) */
