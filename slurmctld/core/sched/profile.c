@@ -451,31 +451,27 @@ static const struct bitset *promise_rest(struct core *c, const struct job *j,
 	return all;
 }
 
-static bool minds_users(const struct core *c, const struct job *j, const struct part *p, const struct node *n)
-{
-	return j->shared == JOB_SHARED_USER || (p && p->flags & PART_FLAG_EXCLUSIVE_USER) ||
-	       (n->owner_uid != NO_VAL && n->owner_uid != j->uid) ||
-	       (c->conf->mcsplugin && (mcs_keeps_nodes(c, j) || n->mcs_label));
-}
-
-static bool minds_sockets(const struct core *c, const struct job *j, const struct job_share *s)
-{
-	uint16_t tasks = j->rare->ntasks_per_socket;
-
-	return c->node[s->node]->sockets > 1 &&
-	       ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 ||
-		(s->gres && (gres_bound(c, j) || job_str(j, JS_TRES_PER_SOCKET))));
-}
-
-/* A plan knows numbers only.  Where it also matters whose jobs are on the node, or on which cores, one that
+/* A plan knows numbers only.  Where it also matters whose jobs are on a node, or on which cores, one that
  * started there meanwhile could be in the way though the numbers leave room. */
-static bool promises_whole(const struct core *c, const struct job *j, const struct part *p, const struct job_share *s)
+static bool wants_whole_promise(const struct core *c, const struct job *j, const struct placement *pl)
 {
-	const struct node *n = c->node[s->node];
+	const struct part *p = pl->part;
+	uint16_t tasks = j->rare->ntasks_per_socket;
+	bool devices = pl->node_count && pl->share[0].gres;
 
-	return minds_users(c, j, p, n) || minds_sockets(c, j, s) ||
-	       (p && (value_or(p->max_cpus_per_node, INFINITE) < n->cpus ||
-		      value_or(p->max_cpus_per_socket, INFINITE) != INFINITE));
+	if (j->shared == JOB_SHARED_USER || (c->conf->mcsplugin && mcs_keeps_nodes(c, j)))
+		return true;
+	if ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 ||
+	    (devices && (gres_bound(c, j) || job_str(j, JS_TRES_PER_SOCKET))))
+		return true;
+	return p && (p->flags & PART_FLAG_EXCLUSIVE_USER || value_or(p->max_cpus_per_node, INFINITE) < p->node_cpus ||
+		     value_or(p->max_cpus_per_socket, INFINITE) != INFINITE);
+}
+
+/* The same of a node that is another user's now, or a label's. */
+static bool is_owned(const struct node *n, const struct job *j)
+{
+	return (n->owner_jobs && n->owner_uid != j->uid) || n->mcs_label;
 }
 
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,
@@ -485,6 +481,7 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 	const struct bitset *rest = promise_rest(c, j, pl);
 	uint32_t count = pl->node_count + (rest ? bitset_count(rest) : 0), n = pl->node_count;
 	struct promise *p = arena_zalloc(mem, sizeof(*p) + count * sizeof(struct promise_node));
+	bool whole = rest || wants_whole_promise(c, j, pl);
 
 	p->job_id = j->id;
 	p->key = *key;
@@ -496,7 +493,7 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 		uint32_t tpc = node_tpc(c->node[s->node]);
 
 		p->node[i].node = s->node;
-		p->node[i].cpus = rest || promises_whole(c, j, pl->part, s) ? c->node[s->node]->cpus :
+		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus :
 			(s->cpus + tpc - 1) / tpc * tpc;
 		p->node[i].mem = s->mem_mb;
 		if (s->gres) {
