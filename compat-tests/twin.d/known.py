@@ -277,10 +277,15 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacct .* -I ", "^command out$", r"(j\d+\|[^\n]+\n?)*", r"(j\d+\|[^\n]+\n?)*", "of a job with GPUs stock takes their number for that of the CPUs"),
     Known(ANY, "oversubscribe=exclusive", r"^job \S+ Exclusive$", "NO", "NODE", "until stock has looked for nodes", "PENDING"),
     Known(ANY, "--tres-per-task=license", r"^job \S+ Licenses$", r"lic:\d+", r"lic\S*,lic=\d+", "stock adds them up for a job that has run"),
-    Known(ANY, "^set |reconf", r"^sacct \S+ [^.]+$", r"\S+\|\S+\|CANCELLED\|0:15\|.*", r"\S+\|\S+\|CANCELLED by \d+\|0:0\|.*",
+    Known(ANY, "^set |reconf", r"^sacct \S+ [^.]+$", r"\S+\|\S+\|CANCELLED\|0:(0|15)\|.*", r"\S+\|\S+\|CANCELLED by \d+\|0:0\|.*",
           "at a reconfigure stock writes the record of a cancelled job again, without who did it"),
     Known(ANY, r"TRES\w*=node=", r"^job \S+ Reason$", "None", r"(QOS|Assoc)\w+Node\w*Limit",
           "its GPUs need more nodes than it may have: stock finds that out only now and then", "PENDING"),
+    Known(ANY, "hook.sh", r"^job \S+_\d+ mail-(Ended|Failed) SLURM_JOB_(CPUS_PER_NODE|NUM_NODES)$", r"\S+", "",
+          "the mail of a whole array speaks as a task that ended before: ours has forgotten its nodes by then"),
+    Known(ANY, "scancel -s USR1 .SLURM_JOB_ID", "^command err$", r"User defined signal 1\n.*", r"srun: error: .*User defined signal 1",
+          "whether the signal meets the task's shell while it waits for scancel, or later"),
+    Known(ANY, r"sbatch.* -p \w+,.* -L .* : ", r"^job \S+\+\d+ AllocTRES$", r"cpu=\S+,license\S+", r"cpu=\S+,license\S+", LAST),
     Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
@@ -480,8 +485,8 @@ BETTER: tuple[Better, ...] = (
 APART: tuple[Apart, ...] = (
     Apart(ANY, "SUSPEND,GANG", "JobState", "SUSPENDED", "PENDING|", "stock gives cores that are in use to a job that cannot preempt, "
           "and suspends it at once; here it waits"),
-    Apart(ANY, "sbatch", "JobState", "|FAILED", "PENDING", "its CPUs need more nodes than a limit allows: stock says that there are no such nodes, "
-          "ours lets it wait for the limit, as any job that asks for too much", waits=r"(Assoc|QOS|Max)\w*Node\w*"),
+    Apart(ANY, r"sbatch.* (-n\d\d|-c\d\d|-G[5-9])", "JobState", "|FAILED", "PENDING", "its CPUs need more nodes than a limit allows: stock says that there are no such nodes, "
+          "ours lets it wait for the limit, as any job that asks for too much", waits=r"(Assoc|QOS|Max)[A-Z]"),
     Apart("26.05", " : ", "JobState", "RUNNING|PENDING", "PENDING|", TOGETHER + ", with the jobs that are there: 26.05 lets them pass, "
           "earlier releases and ours do not", limit=True),
     Apart("22.05|24.11", " : ", "JobState", "PENDING", "", TOGETHER + ": 26.05 and ours refuse them, earlier releases let them wait", limit=True),

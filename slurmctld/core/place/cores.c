@@ -19,6 +19,15 @@ uint32_t core_cpus(const struct requirements *r, const struct node *n)
 	return t ? t : 1;
 }
 
+/* With --ntasks-per-core=1 the threads that a task leaves of its last core are not the next one's: so many
+ * CPUs are taken for tasks that use these. */
+static uint32_t cpus_taken(const struct requirements *r, uint32_t tpc, uint32_t cpus)
+{
+	if (r->tpcore != 1 || r->cpt <= tpc || r->any_gres || r->overcommit || r->whole)
+		return cpus;
+	return cpus / r->cpt * ((r->cpt + tpc - 1) / tpc * tpc) + cpus % r->cpt;
+}
+
 static bool core_is_free(const struct core_view *v, uint32_t k)
 {
 	return !v->used || !bitset_test(v->used, k);
@@ -166,7 +175,7 @@ static uint32_t cpus_for_mem(const struct requirements *r, const struct node *n,
 	if (r->cr_type & (CR_CORE | CR_SOCKET) && core_cpus(r, n) < node_tpc(n) &&
 	    !r->use_threads)
 		charged = node_tpc(n) / core_cpus(r, n);
-	while (cpus && r->mem * cpus * charged > avail)
+	while (cpus && r->mem * cpus_taken(r, core_cpus(r, n), cpus) * charged > avail)
 		cpus = cpus >= unit ? cpus - unit : 0;
 	if (r->cpt > 1)
 		cpus -= cpus % r->cpt;
@@ -383,7 +392,7 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 	if (r->tps || r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn) ||
 	    !(r->cr_type & CR_CORE))
 		return NULL;
-	left = (cores_avail(r, n, v) + tpc - 1) / tpc;
+	left = (cpus_taken(r, tpc, cores_avail(r, n, v)) + tpc - 1) / tpc;
 	used = bitset_new(n->cores);
 	for (uint32_t k = 0; k < n->cores; k++) {
 		if (bitset_test(v->used, k) || !left)
@@ -457,7 +466,7 @@ static uint32_t pick_sockets(const struct requirements *r, const struct core_vie
 uint32_t cores_pick(const struct requirements *r, const struct node *n, const struct core_view *v,
 		    uint32_t cpus, struct bitset *taken, uint32_t off)
 {
-	uint32_t tpc = core_cpus(r, n), cores = (cpus + tpc - 1) / tpc, charged;
+	uint32_t tpc = core_cpus(r, n), cores = (cpus_taken(r, tpc, cpus) + tpc - 1) / tpc, charged;
 	struct core_view first = *v;
 	struct bitset *beyond;
 
