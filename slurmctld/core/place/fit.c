@@ -134,7 +134,7 @@ static struct differences differences_of(const struct core *c, const struct requ
 		d.load = view == FIT_LOAD ? s->load : NULL;
 		d.alike = r->any_gres ? NULL : s->twins;
 		d.idle = view == FIT_LOAD && s->busy_first;
-		d.jobs = (s->trial && r->max_cpus_node != INFINITE) || trial_minds_users(c, r);
+		d.jobs = (s->trial && r->max_cpus_node != INFINITE) || s->trial_lifted || trial_minds_users(c, r);
 	}
 	d.types = r->any_gres ? c->gres_type_count : 0;
 	return d;

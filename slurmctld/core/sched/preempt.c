@@ -176,7 +176,8 @@ static void trial_weigh(struct trial *t, struct candidate *v, bool there)
 		}
 }
 
-/* Numbers do not tell whether devices are of use: shards keep a GPU from others, and it may be bound to cores. */
+/* Numbers do not tell whether what is free is of use: shards keep a GPU from others, a GPU may be bound to
+ * cores, and a job may want its cores on certain sockets. */
 static void trial_lift(struct core *c, bool back)
 {
 	for (const struct holder *e = c->placer->holders; e; e = e->next)
@@ -189,8 +190,8 @@ static void trial_lift(struct core *c, bool back)
 static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_sec,
 			 struct placement *out)
 {
+	bool exact = r->any_gres || r->tps || r->cfg_cores > 1 || r->cfg_sockets > 1, fits;
 	struct core *c = t->c;
-	bool fits;
 
 	stopped_keep_cores(c, r);
 	if (t->plan)
@@ -200,10 +201,10 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 	c->placer->load = t->plan ? t->p->load : t->p->base;
 	c->placer->coming = c->placer->usable;
 	c->placer->trial = c->placer->trials;
-	if (r->any_gres)
+	if (exact)
 		trial_lift(c, false);
 	fits = fit_request(c, r, FIT_LOAD, &c->sched->preempt_mem, out) == E_OK;
-	if (r->any_gres)
+	if (exact)
 		trial_lift(c, true);
 	c->placer->trial = 0;
 	c->placer->load = NULL;
