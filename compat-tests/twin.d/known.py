@@ -191,7 +191,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
     Known(ANY, " -L ", r"^job \S+ Reason$", "Priority", "Licenses", TWO),
     Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
-    Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available)",
+    Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available|nodes are busy)",
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
     Known(ANY, "^set |reconf", r"^node \S+ Arch$", "", "x86_64", "stock forgets it until the node registers again"),
     Known(ANY, "--thread-spec=", r"^job \S+ on \S+ CPUs$", r"\d+", r"\d+", "in CPU_IDs stock leaves out the cores that have such threads"),
@@ -216,7 +216,7 @@ TABLE: tuple[Known, ...] = (
           "with a type stock shows the partition's CPUs of a GPU, and gives those that were asked for"),
     Known(ANY, r"scontrol (u?hold|update jobid)", "^command err$", r"(j\d+)_\S+: Job has already finished.*", r"(j\d+)_\S+: Job has already finished.*",
           "stock has forgotten which tasks were cancelled while they waited"),
-    Known(ANY, r"sbatch.* -a \S+%|ArrayTaskThrottle=", r"^job \S+ Reason$", "JobArrayTaskLimit", r"(QOS|Assoc)\w+", TWO),
+    Known(ANY, r"sbatch.* -a \S+%|ArrayTaskThrottle=", r"^job \S+ Reason$", "JobArrayTaskLimit", r"(QOS|Assoc|Max)\w+", TWO),
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc|Max)\w+", r"(QOS|Assoc|Max)\w+", TWO),
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", "Resources", "BadConstraints",
           "a limit kept stock from looking for nodes when the job came: none will ever do"),
@@ -286,6 +286,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "scancel -s USR1 .SLURM_JOB_ID", "^command err$", r"User defined signal 1\n.*", r"srun: error: .*User defined signal 1",
           "whether the signal meets the task's shell while it waits for scancel, or later"),
     Known(ANY, r"sbatch.* -p \w+,.* -L .* : ", r"^job \S+\+\d+ AllocTRES$", r"cpu=\S+,license\S+", r"cpu=\S+,license\S+", LAST),
+    Known(ANY, r"sbatch.*--reservation=", "^command err$", r".*(Problem using reservation|Requested reservation is invalid)",
+          ".*Access denied to requested reservation", "it is refused for two reasons: either is told"),
+    Known(ANY, " sbatch ", "^command err$", ".*Immediate execution impossible, insufficient priority",
+          ".*configuration is not available", "no node will ever do: stock finds first that the job is not the next"),
     Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
@@ -483,6 +487,8 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"(?=.*-per-task=gres)(?=.* -n3 ).*--ntasks-per-node=2", "JobState", "PENDING", "|FAILED",
+          "with gres for each task the last node may not have fewer tasks: stock takes the job, and lets it wait for ever"),
     Apart(ANY, "SUSPEND,GANG", "JobState", "SUSPENDED", "PENDING|", "stock gives cores that are in use to a job that cannot preempt, "
           "and suspends it at once; here it waits"),
     Apart(ANY, r"sbatch.* (-n\d\d|-c\d\d|-G[5-9])", "JobState", "|FAILED", "PENDING", "its CPUs need more nodes than a limit allows: stock says that there are no such nodes, "
