@@ -38,7 +38,7 @@ static bool now_and_then(struct vcluster *v, uint32_t one_in)
 
 /* ---- accounts ---------------------------------------------------------- */
 
-/* The same numbers stand in site_laws.c. */
+/* check_limits() in site_laws.c repeats these limits, so that it need not ask the code under test. */
 static void limits_set(struct slurmdb_assoc_rec *a, struct slurmdb_qos_rec *q)
 {
 	a[1].grp_tres = "cpu=16,mem=9000,node=4,gres/gpu=5";

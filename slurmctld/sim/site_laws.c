@@ -161,7 +161,7 @@ static uint64_t gpus_of(const struct core *c, const struct job_share *s)
 	return n;
 }
 
-/* Of nodes: those that are not in `had`, which gets them. */
+/* How much of a resource the job holds.  Its nodes count only if they are not in `had` yet, and are added there. */
 static uint64_t amount(const struct core *c, const struct job *j, enum counted what, struct bitset *had)
 {
 	const char *lic = licenses_taken(j) ? strstr(licenses_taken(j), "lic:") : NULL;

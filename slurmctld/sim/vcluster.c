@@ -494,7 +494,7 @@ static bool never_starts(const struct job *j)
 				     j->reason == WAIT_PART_NODE_LIMIT || j->reason == WAIT_PART_TIME_LIMIT);
 }
 
-/* Its owner has changed it so that no nodes will do.  With several partitions or components such a job is not
+/* Was the job changed so that no nodes will do?  With several partitions or components such a job is not
  * held; whether components have room beside each other is not found out here. */
 static bool was_spoilt(struct vcluster *v, const struct job *j)
 {

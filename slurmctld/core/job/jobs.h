@@ -283,7 +283,7 @@ void mail_event(struct core *c, const struct job *j, uint16_t type, struct effec
 void mail_started(struct core *c, const struct job *j, struct effects *out);
 /* Send the mail that the job's owner wants when the job has ended in this state. */
 void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
-/* The same when a run has ended in this state, and the job waits again. */
+/* Mail about a run that has ended in this state, after which the job waits again. */
 void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Parts of the time limit: when the next is due, and the letters due now. */
 int64_t mail_time_due(const struct job *j);

@@ -85,7 +85,7 @@ static struct room *room_new(struct core *c, const struct job *j, const struct v
 	return r;
 }
 
-/* Their place is taken in the plan (NULL: the next) from now on; r keeps it for the next rounds. */
+/* Promises j the victims' place: in this round's plan, if there is one, and through r in later rounds. */
 static void room_promise(struct core *c, struct room *r, struct plan *plan, const struct job *j,
 			 const struct sched_key *key, const struct victims *v)
 {
@@ -205,8 +205,8 @@ const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, cons
 }
 
 /* ---- in the main pass -------------------------------------------------- */
-/* By tiers nobody who comes before a job has to give way to it.  By QOS he may, and would take the room and be
- * preempted in turn, again and again.  Rooms are backfill's to promise and to free. */
+/* With preempt/qos a job that is ahead in the queue may be one that has to give way: it would take the room and be
+ * preempted in turn, again and again.  Only backfill promises and frees rooms. */
 static bool room_is_needed(const struct core *c)
 {
 	return preempt_by_qos(c) && c->sched->bf;

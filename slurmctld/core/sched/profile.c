@@ -468,7 +468,7 @@ static bool wants_whole_promise(const struct core *c, const struct job *j, const
 		     value_or(p->max_cpus_per_socket, INFINITE) != INFINITE);
 }
 
-/* The same of a node that is another user's now, or a label's. */
+/* A node that is now another user's, or a label's, is promised whole, too. */
 static bool is_owned(const struct node *n, const struct job *j)
 {
 	return (n->owner_jobs && n->owner_uid != j->uid) || n->mcs_label;

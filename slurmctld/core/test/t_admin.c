@@ -310,15 +310,7 @@ static void low_memory(void)
 
 static void part_update_begin(struct update_partition_msg *m, const char *name)
 {
-	const struct wire_desc *t = &update_partition_msg_desc;
-
-	wire_init(t, m);
-	for (const struct wire_field *f = t->field; f < t->field + t->count; f++)
-		if (f->codec == C_u32 || f->codec == C_u16 || f->codec == C_u64)
-			wire_store((char *)m + f->off, f->size, f->size == 2 ? NO_VAL16 :
-				   f->size == 4 ? NO_VAL : NO_VAL64);
-	m->flags = 0;
-	m->cpu_bind = 0;
+	part_unchanged(m);
 	m->name = name;
 }
 

@@ -92,7 +92,7 @@ static uint32_t reason(struct world *w, uint32_t id)
 	return j ? j->reason : 0;
 }
 
-/* Of a component: the whole job. */
+/* Ends a job; a component ends with the other one of its pair. */
 static void finish(struct world *w, uint32_t id)
 {
 	const struct job *j = job_find(w->c, id);
