@@ -82,6 +82,27 @@ def registering():
     same(wait_nodes({"c1": "drained"}, 20, c), True, "it fails while its node registers, which is drained all the same")
 
 
+def script_is_late():
+    """The script reaches a node after its Prolog has failed, and before the controller has heard of that."""
+    c = new_cluster(conf={"Prolog": "{dir}/shared/prolog", "PrologFlags": "Alloc"}, start=False)
+    with open(shared("prolog", c), "w") as f:
+        f.write(f"#!/bin/sh\nsleep .2\nkill -STOP $(cat {shared('ctld', c)})\ntouch {shared('failed', c)}\nfalse\n")
+    os.chmod(shared("prolog", c), 0o755)
+    c.start(nodes=["c3"])
+    with open(shared("ctld", c), "w") as f:
+        f.write(str(c.pid("slurmctld")))
+    subprocess.run(["tc", "-n", c.netns("a"), "qdisc", "add", "dev", c.netns("a")[-9:], "root", "tbf",
+                    "rate", "160kbit", "burst", "4k", "latency", "20s"], check=True)
+    try:
+        j = sbatch("-p normal -w c3", "#!/bin/sh\n" + "# room\n" * 8000, c=c, user="alice")
+        ok(wait_for(lambda: os.path.exists(shared("failed", c)), 30), "a Prolog fails while the script is on its way")
+        time.sleep(4)
+    finally:
+        os.kill(c.pid("slurmctld"), signal.SIGCONT)
+    same(wait_nodes({"c3": "drained"}, 30, c), True, "the node is drained", node_states(c))
+    same(job(j, c).get("Reason"), HELD, "and the job is held", job(j, c))
+
+
 def nohold():
     c = prolog("Alloc", "nohold_on_prolog_fail")
     j = sbatch("-p normal", wrap="true", c=c, user="alice")
@@ -217,4 +238,4 @@ def stranger():
     same(wait_nodes({"c1": "idle"}, 30, c), True, "the node serves on", node_states(c))
 
 
-main(plain, alloc, registering, nohold, full, read_only, output, login_shell, stranger)
+main(plain, alloc, registering, script_is_late, nohold, full, read_only, output, login_shell, stranger)

@@ -138,12 +138,22 @@ static void rpc_launch_refuse(struct req *q, enum err e)
 	req_flush(q);
 }
 
+static bool prolog_has_failed(const struct req *q)
+{
+	struct node_job_state s;
+
+	return node_job_state(q->d->jobs, q->job_id, &s) && s.prolog == PRO_FAILED && s.end == END_NO;
+}
+
 static bool rpc_launch_admitted(struct req *q)
 {
 	enum err e = cred_cache_admit(q->d->creds, q->cred, time(NULL));
 
 	if (!e)
 		return true;
+	/* "Revoked" would make the controller start the job anew, where it is to be held. */
+	if (e == E_D_CREDENTIAL_REVOKED && q->frame.header.type == REQUEST_BATCH_JOB_LAUNCH && prolog_has_failed(q))
+		e = E_D_PROLOG_FAILED;
 	log_error("launch of StepId=%u.%u refused: %s", q->job_id, q->step_id, err_str(e));
 	rpc_launch_refuse(q, e);
 	return false;
