@@ -90,8 +90,9 @@ def over(p, j, *steps):
     run(["scancel", j], c=c)
     for s in steps:
         ended(s, "a step ends with the job")
-    p.communicate(timeout=40)
     same(wait_end(j, 40, c), "CANCELLED", "over")
+    # Not sooner: salloc spins for ever if its command ends at the moment when it hears that the job has
+    p.communicate(timeout=40)
 
 
 def node_dies():
