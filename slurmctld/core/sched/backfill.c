@@ -653,7 +653,8 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 	c->placer->blocked = NULL;
 	c->placer->usable_valid = false;
 	fit_prepare(c);
-	b->walk.ahead_count = 0;
+	if (!b->preempts)       /* on a large cluster one choice of victims fills a slice */
+		b->walk.ahead_count = 0;
 	misses_clear(&b->misses);
 	plan_renew(c, &b->plan);
 	for (uint32_t n = 0; c->placer->work - start < SLICE_WORK && n < SLICE_GROUPS &&

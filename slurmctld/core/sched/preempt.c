@@ -2,7 +2,8 @@
  *
  * The choice of those who make room.  Candidates are put in order, least important
  * first; the shortest beginning of that list without which the job fits is found by
- * halving, and whoever of it is not needed after all is spared.  Changes nothing but
+ * halving, and whoever of it is not needed after all is spared: by trials one by one,
+ * and before that, where they are many, by where they run.  Changes nothing but
  * scratch space; what happens to them is the core's (core/job/preempt.c). */
 #include <stdlib.h>
 
@@ -29,6 +30,7 @@ struct candidate {
 	uint32_t rank, nodes;
 	uint16_t mode;
 	bool gone;                      /* as the trial has it */
+	enum { ON_THE_GROUND, HAS_LICENSES, ELSEWHERE } use;    /* to the job, at the place that it would get */
 	int64_t start;
 };
 
@@ -59,6 +61,8 @@ static int candidate_cmp(const void *x, const void *y)
 {
 	const struct candidate *a = x, *b = y;
 
+	if (a->use != b->use)
+		return a->use < b->use ? -1 : 1;
 	if (a->rank != b->rank)
 		return a->rank < b->rank ? -1 : 1;
 	if (a->nodes != b->nodes)
@@ -168,6 +172,7 @@ static void candidates_find(struct trial *t)
 static void trial_weigh(struct trial *t, struct candidate *v, bool there)
 {
 	v->gone = !there;
+	t->c->placer->work += v->job->alloc->node_count;
 	for (const struct job *k = v->job; k; k = k->ties->het_next)
 		if (k->alloc) {
 			profile_weigh(t->c, t->p, k, v->mode != PREEMPT_MODE_SUSPEND, there);
@@ -269,15 +274,22 @@ static bool trial_fits(struct trial *t)
 	return true;
 }
 
+/* Of the first `among` candidates the first n are gone. */
+static void first_go(struct trial *t, uint32_t n, uint32_t among)
+{
+	for (uint32_t i = 0; i < among; i++)
+		if (t->v[i].gone != (i < n))
+			trial_weigh(t, &t->v[i], i >= n);
+}
+
 /* One that does it alone is better than several, if it is no more important than they
- * are.  n of them are gone. */
+ * are.  n of them are gone before; afterwards that one is, or nobody. */
 static uint32_t one_alone(struct trial *t, uint32_t n)
 {
 	struct candidate *v = t->v;
 	uint32_t rank = v[n - 1].rank;
 
-	for (uint32_t i = 0; i < n; i++)        /* all are there again */
-		trial_weigh(t, &v[i], true);
+	first_go(t, 0, n);
 	for (uint32_t i = 0; i < t->all && i < ALONE_TRIES && v[i].rank <= rank; i++) {
 		bool fits;
 
@@ -292,8 +304,6 @@ static uint32_t one_alone(struct trial *t, uint32_t n)
 		}
 		trial_weigh(t, &v[i], true);
 	}
-	for (uint32_t i = 0; i < n; i++)
-		trial_weigh(t, &v[i], false);
 	return n;
 }
 
@@ -303,6 +313,7 @@ static uint32_t spare_some(struct trial *t, uint32_t n)
 	struct candidate *v = t->v;
 	uint32_t tries = 0;
 
+	first_go(t, n, n);
 	for (uint32_t i = n; i-- > 0 && n > 1 && tries < SPARE_TRIES; tries++) {
 		struct candidate spared;
 
@@ -318,33 +329,96 @@ static uint32_t spare_some(struct trial *t, uint32_t n)
 	return n;
 }
 
-/* How many candidates, from the first on, have to go; 0: not even all would do. */
-static uint32_t enough_of(struct trial *t)
+/* How many candidates, from the first on, have to go, where lo do not suffice and hi do. */
+static uint32_t fewest_of(struct trial *t, uint32_t lo, uint32_t hi)
 {
-	struct candidate *v = t->v;
-	uint32_t n = t->all, lo = 0, hi = n, gone = 0;  /* lo do not suffice, hi do */
+	uint32_t among = hi;
 
-	for (; gone < n; gone++)
-		trial_weigh(t, &v[gone], false);
-	if (!trial_fits(t))
-		return 0;
 	while (hi - lo > 1) {
 		uint32_t mid = lo + (hi - lo) / 2;
 
-		for (; gone < mid; gone++)
-			trial_weigh(t, &v[gone], false);
-		while (gone > mid)
-			trial_weigh(t, &v[--gone], true);
+		first_go(t, mid, among);
 		if (trial_fits(t))
 			hi = mid;
 		else
 			lo = mid;
 	}
-	for (; gone < hi; gone++)
-		trial_weigh(t, &v[gone], false);
-	while (gone > hi)
-		trial_weigh(t, &v[--gone], true);
+	first_go(t, hi, among);
 	return hi;
+}
+
+/* 0: not even all would do. */
+static uint32_t enough_of(struct trial *t)
+{
+	first_go(t, 1, 1);
+	if (trial_fits(t))
+		return 1;
+	first_go(t, t->all, t->all);
+	return t->all > 1 && trial_fits(t) ? fewest_of(t, 1, t->all) : 0;
+}
+
+/* Those of the first n who are gone come first; returns how many they are. */
+static uint32_t gone_first(struct trial *t, uint32_t n)
+{
+	uint32_t gone = 0;
+
+	for (uint32_t i = 0; i < n; i++)
+		if (t->v[i].gone) {
+			struct candidate there = t->v[gone];
+
+			t->v[gone++] = t->v[i];
+			t->v[i] = there;
+		}
+	return gone;
+}
+
+/* Until one node of thousands is empty, the list has taken somebody from most of the others. */
+static uint32_t spare_elsewhere(struct trial *t, uint32_t n, const struct ground *g)
+{
+	uint32_t near = 0;
+
+	for (struct candidate *v = t->v; v < t->v + n; v++) {
+		v->use = ground_is_touched(t->c, g, v->job) ? ON_THE_GROUND :
+			t->licenses && licenses_shared(t->job, v->job) ? HAS_LICENSES : ELSEWHERE;
+		near += v->use == ON_THE_GROUND;
+	}
+	qsort(t->v, n, sizeof(*t->v), candidate_cmp);
+	first_go(t, near, n);
+	n = trial_fits(t) ? near : fewest_of(t, near, n);
+	for (uint32_t i = 0; i < n; i++)
+		t->v[i].use = ON_THE_GROUND;
+	qsort(t->v, n, sizeof(*t->v), candidate_cmp);
+	return n;
+}
+
+/* Whoever leaves enough of his nodes by numbers stays, if one trial for all of them agrees. */
+static uint32_t spare_beside(struct trial *t, uint32_t n, const struct ground *g)
+{
+	for (uint32_t i = n; i-- > 0;) {
+		struct candidate *v = &t->v[i];
+
+		if (t->licenses && licenses_shared(t->job, v->job))
+			continue;
+		trial_weigh(t, v, true);
+		if (!ground_has_room(t->c, g, t->p->base, v->job))
+			trial_weigh(t, v, false);
+	}
+	if (!trial_fits(t))
+		first_go(t, n, n);
+	return gone_first(t, n);
+}
+
+/* More than can be tried one by one. */
+static uint32_t spare_many(struct trial *t, uint32_t n)
+{
+	struct ground g;
+
+	ground_take(t->c, &t->c->sched->preempt_mem, t->job, t->place, &g);
+	n = spare_elsewhere(t, n, &g);
+	if (n <= SPARE_TRIES)
+		return n;
+	ground_take(t->c, &t->c->sched->preempt_mem, t->job, t->place, &g);
+	return spare_beside(t, n, &g);
 }
 
 static void claims_find(struct trial *t)
@@ -458,6 +532,8 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 			return PREEMPT_NONE;
 		if (n > 1 && !youngest_first(c) && !strict_order(c))
 			n = one_alone(&t, n);
+		if (n > SPARE_TRIES)
+			n = spare_many(&t, n);
 		n = spare_some(&t, n);
 		answer = PREEMPT_THESE;
 	}

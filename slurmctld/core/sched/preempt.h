@@ -66,6 +66,17 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 /* Would a job that is not in the queue have others give way and so start now? */
 bool preempt_would(struct core *c, struct job *j, struct victims *out);
 
+/* ---- preempt_ground.c -------------------------------------------------- */
+struct ground {
+	struct bitset *nodes, *whole;           /* whole: those of them on which nobody else may be */
+	const struct job_share **share;         /* by node; NULL where it has none */
+};
+/* place has one placement for each component of j. */
+void ground_take(struct core *c, struct arena *mem, const struct job *j, const struct placement *place, struct ground *g);
+bool ground_is_touched(struct core *c, const struct ground *g, const struct job *k);
+/* Is there enough on the nodes of k, by numbers alone, under loads that count k? */
+bool ground_has_room(const struct core *c, const struct ground *g, const struct load *load, const struct job *k);
+
 /* ---- stopped.c --------------------------------------------------------- */
 /* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt. */
 void stopped_keep_cores(struct core *c, struct requirements *r);

@@ -131,9 +131,7 @@ static uint32_t count_change(uint32_t have, uint32_t by, bool add)
 	return add ? have + by : have > by ? have - by : 0;
 }
 
-/* All nodes of the blocks that a job has to itself; in scratch space.  NULL: it has none. */
-static struct bitset *alone_nodes(struct core *c, const struct job *j, const struct part *p,
-				  const struct bitset *nodes)
+struct bitset *profile_alone_nodes(struct core *c, const struct job *j, const struct part *p, const struct bitset *nodes)
 {
 	const struct topo *t = alone_in(c, j, p);
 	struct bitset *set;
@@ -149,7 +147,7 @@ static struct bitset *alone_nodes(struct core *c, const struct job *j, const str
 /* Such nodes are as good as full. */
 static void alone_weigh(struct core *c, struct profile *p, const struct job *j, bool there)
 {
-	const struct bitset *set = alone_nodes(c, j, j->part, j->alloc->nodes);
+	const struct bitset *set = profile_alone_nodes(c, j, j->part, j->alloc->nodes);
 
 	if (!set)
 		return;
@@ -187,7 +185,7 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 
 static void job_ends(struct core *c, struct profile *p, const struct job *j, int64_t step)
 {
-	const struct bitset *alone = alone_nodes(c, j, j->part, j->alloc->nodes);
+	const struct bitset *alone = profile_alone_nodes(c, j, j->part, j->alloc->nodes);
 	int64_t end = round_up(p->expected ? foresee_end(c, j) : j->run->end_time, c->now, step);
 	struct repeat last = { 0 };
 	uint64_t sum = 0;
@@ -446,7 +444,7 @@ static const struct bitset *promise_rest(struct core *c, const struct job *j,
 	bitset_init(own, c->node_count);
 	for (uint32_t i = 0; i < pl->node_count; i++)
 		bitset_set(own, pl->share[i].node);
-	all = alone_nodes(c, j, pl->part, own);
+	all = profile_alone_nodes(c, j, pl->part, own);
 	bitset_and_not(all, own);
 	return all;
 }

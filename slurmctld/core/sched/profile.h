@@ -64,6 +64,8 @@ void profile_fini(struct profile *p);
 /* As if none of the running jobs ever ended; promises are forgotten too. */
 void profile_forget_ends(struct profile *p);
 void profile_add(struct core *c, struct profile *p, const struct promise *pr);
+/* All nodes of the blocks that a job has to itself; in scratch space.  NULL: it has none. */
+struct bitset *profile_alone_nodes(struct core *c, const struct job *j, const struct part *p, const struct bitset *nodes);
 /* What is in use now, as if this job were (not) there; all: its memory and gres too. */
 void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool all, bool there);
 /* For all nodes of set: the highest load in [from, to) into p->load.  PL_GRES:

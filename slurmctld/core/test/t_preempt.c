@@ -539,8 +539,50 @@ static void warned_and_requeued(void)
 	world_end(&W);
 }
 
+/* Jobs of one CPU fill 200 nodes; which of them is the younger has nothing to do with their nodes. */
+static void among_many(const char *what, uint32_t nodes, uint32_t cpus, uint16_t shared, const char *licenses, uint32_t want)
+{
+	enum { JOBS = 4 * 200 };
+	uint32_t low[JOBS], high, gone = 0;
+	struct job_desc_msg *d;
+
+	with("CANCEL\nNodeName=d[1-196] CPUs=4 RealMemory=4000\nLicenses=lic:100\nPreemptParameters=reclaim_licenses", "");
+	for (uint32_t i = 0; i < JOBS; i++)
+		low[i] = put_licensed("low", i < 100 ? "lic:1" : NULL);
+	sched(&W);
+	for (uint32_t i = 0; i < JOBS; i++)
+		job_find(W.c, low[i])->start_time -= i < 100 ? 100 : i * 2654435761u % 97;
+	d = desc(&W, true);
+	d->partition = "high";
+	d->min_nodes = d->max_nodes = d->num_tasks = nodes;
+	d->cpus_per_task = (uint16_t)cpus;
+	d->min_cpus = nodes * cpus;
+	d->shared = shared;
+	d->licenses = licenses;
+	high = submit(&W, d);
+	sched(&W);
+	for (uint32_t i = 0; i < JOBS; i++)
+		if (base_of(low[i]) == JOB_PREEMPTED)
+			clean(&W, low[i]);
+	sched(&W);
+	for (uint32_t i = 0; i < JOBS; i++)
+		gone += base_of(low[i]) != JOB_RUNNING;
+	ok(base_of(high) == JOB_RUNNING && gone == want, "of hundreds %u make room for %s: %u did", want, what, gone);
+	world_end(&W);
+}
+
+static void no_more_than_needed(void)
+{
+	among_many("one node", 1, 4, NO_VAL16, NULL, 4);
+	among_many("30 nodes", 30, 4, NO_VAL16, NULL, 120);
+	among_many("halves of 150 nodes", 150, 2, NO_VAL16, NULL, 300);
+	among_many("30 nodes that it shares with nobody", 30, 1, 0, NULL, 120);
+	among_many("a CPU and two licenses", 1, 1, NO_VAL16, "lic:2", 2);
+}
+
 int main(void)
 {
+	no_more_than_needed();
 	components();
 	turns_together();
 	licenses();
