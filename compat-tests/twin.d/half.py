@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One of the two clusters: stock daemons of a release, or ours.  Clients, and what jobs find on their
-nodes, are of that release on both."""
+"""One of the two clusters: stock daemons of a release, or ours.  What jobs find on their nodes is of that
+release on both, and so are the clients, unless older ones are asked for."""
 import errno
 import glob
 import os
@@ -45,10 +45,10 @@ def with_options(lines: str, first: str, options: list[str]) -> str:
 class Half(slcluster.Cluster):
     """A cluster with accounting on which lines of a stream are typed."""
 
-    def __init__(self, directory: str, daemons: str, release: str) -> None:
+    def __init__(self, directory: str, daemons: str, release: str, clients: str) -> None:
         os.makedirs(directory, 0o755)
         super().__init__(directory)
-        self.daemons, self.release = daemons, release
+        self.daemons, self.release, self.clients = daemons, release, clients
         self.files: dict[str, str] = {}
         for n in range(4):
             os.makedirs(self.path("dev"), exist_ok=True)
@@ -74,7 +74,7 @@ class Half(slcluster.Cluster):
     # ------------------------------------------------------------ daemons
 
     def default_client(self) -> str:
-        return self.release
+        return self.clients
 
     def write_conf(self, **changes: str) -> None:
         """Keys that name a file are not for slurm.conf: they choose its text."""
@@ -82,7 +82,7 @@ class Half(slcluster.Cluster):
         files = {name: site.FILES[name, conf.pop(name)] for name in list(conf) if name.endswith(".conf")}
         self.files = self.files | files
         super().write_conf(**changes)
-        for release in {"ours", self.release}:
+        for release in {"ours", self.release, self.clients}:
             for name, text in self.files.items():
                 with open(self.path("etc", release, name), "w") as f:
                     f.write(text.replace("{dir}", self.dir))
@@ -112,9 +112,9 @@ class Half(slcluster.Cluster):
         self.dbd.level = "info"
         self.dbd.start()
         self.sacctmgr("add cluster linux\n" + site.PEOPLE)
-        self.start(nodes=list(site.NAMES), clients=[self.release], wait=90)
+        self.start(nodes=list(site.NAMES), clients=[self.clients], wait=90)
         limit = time.monotonic() + 30
-        while self.run(self.release, ["sbatch", "--test-only", "--wrap", "true"], user="alice").returncode:
+        while self.run(self.clients, ["sbatch", "--test-only", "--wrap", "true"], user="alice").returncode:
             if time.monotonic() > limit:
                 raise slcluster.ClusterError(f"{self.daemons}: alice may not submit")
             time.sleep(.2)
@@ -128,7 +128,7 @@ class Half(slcluster.Cluster):
 
     def sacctmgr(self, lines: str) -> None:
         """Orders to the accounts, that have to be taken."""
-        said = self.run(self.release, ["sh", "-c", "".join(f"sacctmgr -i {o} >&2 &&\n" for o in lines.splitlines()) + ":"])
+        said = self.run(self.clients, ["sh", "-c", "".join(f"sacctmgr -i {o} >&2 &&\n" for o in lines.splitlines()) + ":"])
         if said.returncode and "Nothing new" not in said.stderr and "already exists" not in said.stderr:
             raise slcluster.ClusterError(f"{self.daemons}: accounts: {said.stderr[-500:]}")
 
@@ -144,7 +144,7 @@ class Half(slcluster.Cluster):
 
     def look(self) -> sight.Seen:
         """Everything there is to see, by a new scontrol: one that asks again prints its records otherwise."""
-        seen = self.sight.read(self.run(self.release, ["scontrol", "-a", "-d"], input=sight.ASK, timeout=20).stdout)
+        seen = self.sight.read(self.run(self.clients, ["scontrol", "-a", "-d"], input=sight.ASK, timeout=20).stdout)
         return seen | traces.of_jobs(self.sight, seen, self.processes)
 
     # ------------------------------------------------------------ typing
@@ -166,7 +166,7 @@ class Half(slcluster.Cluster):
         if not NO_COMMAND.match(line):
             who, command = line.split(None, 1)
             self.others |= bool(re.match(r"sacctmgr -i (add|delete)|sacctmgr .*AdminLevel", command))
-            said = self.run(self.release, ["sh", "-c", self.put(command)], timeout=30,
+            said = self.run(self.clients, ["sh", "-c", self.put(command)], timeout=30,
                             user=None if who == "root#" else who.rstrip("$"))
             name = re.search(r"-J (\w+)", command)
             if said.returncode and name:            # of some of those stock keeps a record
@@ -225,7 +225,7 @@ class Half(slcluster.Cluster):
         self.write_conf(**({} if key in ("PartitionName", "NodeName") else {key: value}))
         if restart:
             self.restart("slurmctld")
-        said = self.run(self.release, ["scontrol", "reconfigure"], timeout=30)
+        said = self.run(self.clients, ["scontrol", "reconfigure"], timeout=30)
         return Said(said.returncode, said.stdout, said.stderr)
 
     def restart(self, name: str, *flags: str) -> Said:
@@ -241,7 +241,7 @@ class Half(slcluster.Cluster):
             self.start_node(name, *flags)
         limit = time.monotonic() + 60
         while time.monotonic() < limit:
-            if self.run(self.release, ["scontrol", "ping"]).stdout.count("UP"):
+            if self.run(self.clients, ["scontrol", "ping"]).stdout.count("UP"):
                 return Said()
             time.sleep(.1)
         return Said(1, "", f"{name} does not answer")
@@ -256,16 +256,16 @@ class Half(slcluster.Cluster):
             if not self.pid(name):
                 self.start_node(name)
         for n in range(80):
-            said = self.run(self.release, ["squeue", "-h", "-t", "all", "-o", "%A %T"]).stdout.split()
+            said = self.run(self.clients, ["squeue", "-h", "-t", "all", "-o", "%A %T"]).stdout.split()
             live = [i for i, state in zip(said[::2], said[1::2]) if state not in sight.ENDED]
             if not live:
                 break
             if n % 20 == 0:
-                self.run(self.release, ["scancel", *dict.fromkeys(live)])
+                self.run(self.clients, ["scancel", *dict.fromkeys(live)])
             changed = changed or n > 40
             time.sleep(.15)
         if self.others:         # most of these have nothing to do
-            self.run(self.release, ["sh", "-c", "".join(f"sacctmgr -i {o}\n" for o in rarer.NOBODY.splitlines())])
+            self.run(self.clients, ["sh", "-c", "".join(f"sacctmgr -i {o}\n" for o in rarer.NOBODY.splitlines())])
             self.others = False
         if limited:
             self.sacctmgr(rarer.UNLIMITED + site.UNLIMITED)

@@ -64,6 +64,8 @@ class Better(NamedTuple):
 
 
 ANY = r".*"
+OLDER = " with older clients"      # after the release
+THEIRS = "ours answers a client as the daemons of its own release do"
 OUR_ENV = "a node daemon of ours gives batch scripts the variables of our controller's release, 26.05"
 GUESS = "how many nodes a waiting job will have is a guess, that each release of stock writes otherwise"
 ALONE = "stock finds that a component that waits cannot be cancelled alone, and does it all the same"
@@ -77,6 +79,9 @@ TURN = "its nodes are kept for others: stock has the words of whichever of its s
 TWO = "it waits for two things: stock goes on telling the one that it found first"
 TOGETHER = "the components of a job are beyond a limit together"
 TABLE: tuple[Known, ...] = (
+    Known(OLDER, "scontrol", "^command err$", r"slurm_update error: Unknown error \d+", r"slurm_update error: [A-Z].*",
+          "stock sends codes for which such a client has no words"),
+    Known(OLDER, "MinMemory", "^command err$", ".*Requested operation not supported.*", ".*Job is no longer pending execution.*", THEIRS),
     Known(ANY, r"sbatch.* : ", "^command err$", r".*accounting/QOS policy.*", r"sbatch: error: (Assoc|QOS|Max)\w+\n.*|.*\nsbatch: error: (Assoc|QOS|Max)\w+",
           "ours says which limit"),
     Known(ANY, "sacctmgr", r"^job \S+\+\d+ Reason$", "Resources", r"(Assoc|QOS|Max)\w+", "ours tells of each component the limit that one breaks"),
@@ -420,6 +425,8 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle("^command err$", r"(?<=_)\[|\](?=:)", THEIRS, "scontrol", OLDER),
+    Idle("^command out$", r"DIR/shared/(?=slurm-)", THEIRS, "(?i)stdout", OLDER),
     Idle("^command out$", r"(?m)^\w+\|[^|\n]*\|[^|\n]*\|{20,}$|\n", "26.05 also lists the accounts that the user has not",
          "show account withassoc where user="),
     Idle("^command out$", r"\w+\|\w+\|\|Account has no users|\n", "stock counts users who were deleted", "show problems"),
@@ -663,7 +670,7 @@ def granted_nothing(line: str, seen: Seen, stock: str) -> str:
 def left_over(release: str, line: str, stock: str) -> str:
     """Of a heterogeneous job that it refuses for a limit 26.05 keeps a component, as a job of its own: its name."""
     job = re.search(r" -J (j\d+) .*: ", line)
-    return job[1] if job and release == "26.05" and "accounting/QOS policy" in stock else ""
+    return job[1] if job and release.startswith("26.05") and "accounting/QOS policy" in stock else ""
 
 
 def first_of_parts(typed: list[str], stock: str, ours: str) -> bool:

@@ -37,11 +37,11 @@ def whole(name: str) -> str:
 class Pair:
     """A stock cluster and another, ours as a rule."""
 
-    def __init__(self, directory: str, release: str, other: str = "ours", pause: float = .15) -> None:
-        self.release, self.directory = release, directory
+    def __init__(self, directory: str, release: str, clients: str, other: str = "ours", pause: float = .15) -> None:
+        self.release, self.directory = release + known.OLDER * (clients != release), directory      # as the table has it
         self.pause = pause                              # between two looks
         self.pool = concurrent.futures.ThreadPoolExecutor(2)
-        self.halves = [Half(f"{directory}/{name}", daemons, release)
+        self.halves = [Half(f"{directory}/{name}", daemons, release, clients)
                        for name, daemons in (("stock", release), ("other", other))]
         self.muted: set[tuple[str, str]] = set()        # told already; (object, "*"): all of it
         self.typed: list[str] = []                      # since the clusters were empty
@@ -169,7 +169,7 @@ class Pair:
 
         def lines(half: Half) -> collections.Counter[str]:
             ids = {i for i in half.sight.ids if i not in half.sight.old}
-            said = half.run(self.release, ask).stdout.splitlines()
+            said = half.run(half.clients, ask).stdout.splitlines()
             return collections.Counter(half.sight.words(x) for x in said if re.match(r"\d+", x)[0] in ids)
         limit = time.monotonic() + 8
         while True:
@@ -219,7 +219,7 @@ class Pair:
         def cancel(half: Half) -> None:
             ids = [i for i, n in half.sight.ids.items() if whole(f"job {n}") in jobs and i not in half.sight.old]
             if ids:
-                half.run(self.release, ["scancel", *ids])
+                half.run(half.clients, ["scancel", *ids])
         self.both(cancel)
         self.muted |= {(name, "*") for job in jobs for name in (job, job.replace("job", "step"))}
         return self.settle()[1]
