@@ -23,6 +23,8 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/place/place.h"
+#include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/record.h"
 
 #define TO(s) (1u << JOB_##s)
@@ -70,7 +72,12 @@ void job_move(struct core *c, struct job *j, uint32_t new_state)
 		job_str_set(j, JS_PARTITION, job_str(j, JS_PARTITIONS));
 		job_str_set(j, JS_PARTITIONS, NULL);
 	}
-	c->license_turn += from != to;
+	if (from == JOB_PENDING && to == JOB_RUNNING)
+		licenses_started(c, j);
+	else
+		c->license_turn += from != to;
+	if (c->placer && (from == JOB_SUSPENDED) != (to == JOB_SUSPENDED))      /* a step manager has none */
+		c->placer->stopped_valid = false;
 	job_queue_follow(c, j);
 	job_dirty(c, j);
 	/* Room, or a dependency, may have come free. */

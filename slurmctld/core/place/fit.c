@@ -84,6 +84,9 @@ static struct bitset *nodes_for(struct core *c, const struct requirements *r, en
 	if (view == FIT_NOW && s->blocked)
 		bitset_and_not(set, s->blocked);
 	layers_close(c, r->job, view == FIT_EMPTY, set, NULL);
+	/* No other node helps a job that lacks one which it named, or that has named all it can have. */
+	if (r->must && (!bitset_subset(r->must, set) || bitset_count(r->must) == (r->one_node ? 1 : r->max_nodes)))
+		bitset_and(set, r->must);
 	return set;
 }
 

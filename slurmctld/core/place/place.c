@@ -25,6 +25,7 @@ void placer_free(struct placer *p)
 	free(p->runs);
 	free(p->zero_gres);
 	free(p->share_count);
+	free(p->stopped);
 	free(p->link);
 	free(p->link_head);
 	bitset_free(p->share_used);
@@ -49,6 +50,7 @@ void holder_add(struct placer *p, struct holder *h)
 	h->alone = h->job->shared == JOB_SHARED_TOPO;
 	p->alone_jobs += h->alone;
 	p->holders_gen++;
+	p->stopped_valid &= job_base(h->job) != JOB_SUSPENDED;
 }
 
 void holder_remove(struct placer *p, struct holder *h)
@@ -58,6 +60,32 @@ void holder_remove(struct placer *p, struct holder *h)
 	p->holder_count--;
 	p->alone_jobs -= h->alone;
 	p->holders_gen++;
+	p->stopped_valid &= job_base(h->job) != JOB_SUSPENDED;
+}
+
+uint32_t holders_stopped(struct placer *p)
+{
+	if (p->stopped_valid)
+		return p->stopped_count;
+	p->stopped = mem_realloc(p->stopped, (p->holder_count + 1) * sizeof(*p->stopped));
+	p->stopped_count = 0;
+	p->stopped_valid = true;
+	for (const struct holder *h = p->holders; h; h = h->next)
+		if (job_base(h->job) == JOB_SUSPENDED)
+			p->stopped[p->stopped_count++] = h;
+	return p->stopped_count;
+}
+
+const struct holder *holders_since(const struct placer *p, uint32_t gen, uint32_t count)
+{
+	uint32_t come = p->holder_count - count;
+	const struct holder *h = p->holder_last;
+
+	if (!come || come != p->holders_gen - gen)
+		return NULL;
+	while (--come)
+		h = h->prev;
+	return h;
 }
 
 bool powered_enough(const struct core *c, const struct bitset *more)

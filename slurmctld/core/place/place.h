@@ -177,14 +177,18 @@ struct placer {
 
 	struct holder *holders, *holder_last;   /* as they came; the scheduler's queue keeps them */
 	uint32_t holder_count;
-	uint32_t holders_gen;           /* changes when one comes or goes */
+	uint32_t holders_gen;           /* changes when one comes, goes or has less */
+	const struct holder **stopped;  /* those of them that are suspended, in their order; see holders_stopped() */
+	uint32_t stopped_count;
+	bool stopped_valid;             /* job_move() resets this */
 	uint32_t alone_jobs;            /* of them, with --exclusive=topo */
 	struct bitset *shut;            /* alone.c; NULL: no node is */
 	uint32_t shut_gen;
 	bool shut_valid;
 	struct share_link *link;        /* share.c: jobs per node */
 	uint32_t *link_head;
-	uint32_t links_gen, links_nodes;
+	uint32_t link_count, link_cap;
+	uint32_t links_gen, links_holders, links_nodes;
 	struct bitset *share_used;      /* cores of one node, of jobs that share too */
 	uint8_t *share_count;
 	uint64_t *zero_gres;            /* none in use */
@@ -197,6 +201,10 @@ void placer_free(struct placer *p);
 /* A job got resources, or has none any more; h is its owner's. */
 void holder_add(struct placer *p, struct holder *h);
 void holder_remove(struct placer *p, struct holder *h);
+/* Makes p->stopped right; returns how many they are. */
+uint32_t holders_stopped(struct placer *p);
+/* The first who came since holders_gen and holder_count were these.  NULL: nobody did, or that is not all that happened. */
+const struct holder *holders_since(const struct placer *p, uint32_t gen, uint32_t count);
 /* Would these nodes, some of which are powered down, be too many beside those that are
  * up (SlurmctldParameters=max_powered_nodes)? */
 bool powered_enough(const struct core *c, const struct bitset *more);

@@ -19,33 +19,41 @@ struct share_link {
 	uint32_t next;
 };
 
-/* Who is where.  Made anew when a job started or ended since. */
+static void links_add(struct placer *s, const struct job *j)
+{
+	const struct job_alloc *a = j->alloc;
+
+	if (a && s->link_count + a->node_count >= s->link_cap) {
+		s->link_cap = 2 * (s->link_count + a->node_count);
+		s->link = mem_realloc(s->link, s->link_cap * sizeof(*s->link));
+	}
+	for (uint32_t i = 0; a && i < a->node_count; i++) {
+		uint32_t node = a->share[i].node;
+
+		s->link[++s->link_count] = (struct share_link){j, &a->share[i], s->link_head[node]};
+		s->link_head[node] = s->link_count;
+	}
+}
+
+/* Who is where.  Those who started since are added; after any other change it is made anew. */
 static void links_build(struct core *c)
 {
 	struct placer *s = c->placer;
-	uint32_t n = 0;
+	const struct holder *e = holders_since(s, s->links_gen, s->links_holders);
 
 	if (s->links_gen == s->holders_gen && s->links_nodes == c->node_count)
 		return;
-	s->links_gen = s->holders_gen;
-	s->links_nodes = c->node_count;
-	for (const struct holder *e = s->holders; e; e = e->next)
-		n += e->job->alloc ? e->job->alloc->node_count : 0;
-	s->link = mem_realloc(s->link, (n + 1) * sizeof(*s->link));
-	s->link_head = mem_realloc(s->link_head, (c->node_count + 1) * sizeof(uint32_t));
-	memset(s->link_head, 0, (c->node_count + 1) * sizeof(uint32_t));
-	n = 0;
-	for (const struct holder *e = s->holders; e; e = e->next) {
-		const struct job_alloc *a = e->job->alloc;
-
-		for (uint32_t i = 0; a && i < a->node_count; i++) {
-			uint32_t node = a->share[i].node;
-
-			s->link[++n] = (struct share_link){e->job, &a->share[i],
-							   s->link_head[node]};
-			s->link_head[node] = n;
-		}
+	if (!e || s->links_nodes != c->node_count) {
+		s->link_head = mem_realloc(s->link_head, (c->node_count + 1) * sizeof(uint32_t));
+		memset(s->link_head, 0, (c->node_count + 1) * sizeof(uint32_t));
+		s->link_count = 0;
+		e = s->holders;
 	}
+	for (; e; e = e->next)
+		links_add(s, e->job);
+	s->links_gen = s->holders_gen;
+	s->links_holders = s->holder_count;
+	s->links_nodes = c->node_count;
 }
 
 static void add_job(struct placer *s, const struct requirements *r, const struct job *j,
@@ -73,7 +81,7 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 		s->share_count = mem_realloc(s->share_count, CORES_MAX);
 	}
 	bitset_clear_all(s->share_used);
-	memset(s->share_count, 0, CORES_MAX);
+	memset(s->share_count, 0, n->cores < CORES_MAX ? n->cores : CORES_MAX);
 	bitset_foreach(k, n->cores_used)
 		bitset_set(s->share_used, k);
 	links_build(c);

@@ -6,6 +6,8 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 
+#define VAIN_TRIES 4            /* orders in a row in which no more components found nodes than before */
+
 bool sched_is_het(const struct job *j)
 {
 	return j->rare->het_job_id && j->rare->het_job_id == j->id;
@@ -84,11 +86,13 @@ static uint32_t place_in_order(struct core *c, struct het *h, het_try *one, void
  * before it.  A component that finds nothing though it chooses first ends it. */
 bool het_place(struct core *c, struct het *h, het_try *one, void *arg)
 {
-	for (uint32_t tries = 0; tries < h->count; tries++) {
+	for (uint32_t tries = 0, most = 0, vain = 0; tries < h->count && vain < VAIN_TRIES; tries++) {
 		uint32_t n = place_in_order(c, h, one, arg), k;
 
 		if (n == h->count)
 			return true;
+		vain = n > most ? 0 : vain + 1;
+		most = n > most ? n : most;
 		k = h->failed = h->order[n];
 		if (!n)
 			return false;

@@ -41,7 +41,9 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	if (!(c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND)) || !preempt_enabled(c))
 		return;
 	preempt_rank_of(c, r->job, r->part, &mine);
-	for (const struct holder *e = c->placer->holders; e; e = e->next) {
+	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++) {
+		const struct holder *e = c->placer->stopped[i];
+
 		if (!waits_for_cores(e->job))
 			continue;
 		preempt_rank_of(c, e->job, NULL, &its);
@@ -55,7 +57,7 @@ static bool may_go_on(const struct core *c, const struct job *j)
 {
 	uint32_t waiting = 0;
 
-	for (const struct job *k = j; k && !het_is_part(j); k = k->ties->het_next) {
+	for (const struct job *k = j; k; k = k->ties->het_next) {
 		if (!waits_for_cores(k))
 			continue;
 		if (!alloc_cores_free(c, k->alloc))
@@ -83,15 +85,15 @@ static bool goes_first(const struct core *c, const struct job *k, const struct j
 bool preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *out,
 		   const struct job *before, uint32_t tier)
 {
-	struct holder *e, *next;
-
 	if (!ops->go_on || !preempt_enabled(c))
 		return false;
-	for (e = c->placer->holders; e; e = next) {
-		next = e->next;
-		if (!may_go_on(c, e->job) || !goes_first(c, e->job, before, tier))
+	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++) {
+		struct job *j = c->placer->stopped[i]->job;
+		struct job *leader = het_is_part(j) ? het_leader(c, j) : j;
+
+		if (!leader || !may_go_on(c, leader) || !goes_first(c, leader, before, tier))
 			continue;
-		for (struct job *k = e->job; k; k = k->ties->het_next)
+		for (struct job *k = leader; k; k = k->ties->het_next)
 			if (waits_for_cores(k))
 				ops->go_on(c, k, out);
 		c->placer->usable_valid = false;

@@ -249,6 +249,18 @@ uint64_t licenses_in_use(const struct core *c, const char *name, size_t len)
 	return n;
 }
 
+void licenses_started(struct core *c, const struct job *j)
+{
+	struct license_use *u = c->license_use;
+
+	if (u && u->turn == c->license_turn) {
+		for (uint32_t i = 0; i < u->count; i++)
+			u->v[i].in_use += count_of(licenses_taken(j), u->v[i].name, strlen(u->v[i].name));
+		u->turn++;
+	}
+	c->license_turn++;
+}
+
 bool license_kept(const struct core *c, const struct job *j, const struct resv *r)
 {
 	uint32_t min = j->time_limit_min != NO_VAL ? j->time_limit_min :
@@ -340,7 +352,7 @@ void licenses_take(struct core *c, struct job *j)
 			break;
 	}
 	job_str_set(j, JS_LICENSES_ALLOC, b.len ? b.s : NULL);
-	c->license_turn++;
+	c->license_turn += !job_is_pending(j);
 	free(b.s);
 }
 

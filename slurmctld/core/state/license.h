@@ -39,6 +39,8 @@ uint64_t licenses_count(const struct core *c, const char *name, size_t len);
 uint64_t licenses_deficit(const struct core *c, const char *name, size_t len);
 /* How many of one license running jobs have. */
 uint64_t licenses_in_use(const struct core *c, const char *name, size_t len);
+/* The job has just left the queue with what licenses_take() gave it: thousands may, and none has all counted anew. */
+void licenses_started(struct core *c, const struct job *j);
 uint64_t licenses_reserved(const struct core *c, const char *name, size_t len);
 /* One item of a list of licenses: "matlab:4", "power(n[1-16]):30". */
 struct license_text {

@@ -73,7 +73,7 @@ struct possible {
 };
 
 #define LICENSES_NOTED 16
-/* What running jobs have of some licenses, valid until a job begins or ends (license.c). */
+/* What running jobs have of some licenses, valid until a job ends (license.c). */
 struct license_use {
 	uint64_t turn;                  /* of license_turn, when it was counted */
 	uint32_t count;
