@@ -209,6 +209,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "allowedpartitions=", "^command err$", ".*Problem using reservation", ".*Access denied to requested reservation",
           "the reservation is for another partition"),
     Known(ANY, "--deadline=", r"^sacct ", r".*\|00:19:00\|.*", r".*\|00:20:00\|.*", "as its TimeLimit"),
+    Known(ANY, r"jobid=\S+ NodeList=\w", r"^sacct ", r"(\S+\|){5}(?!(billing[^|]+)\|\2\|)billing[^|]+\|billing[^|]+(\|\w+){5}",
+          r"(\S+\|){5}(billing[^|]+)\|\2(\|\w+){5}",
+          "a job that was made smaller has asked for what it has: stock's scontrol says so, its sacct has the first request"),
     Known(ANY, r"NodeList=\w", r"^sacct ", r"\S+\|\S+\|RESIZING\|.*", "", "stock also records a job as resized that keeps all its nodes"),
     Known(ANY, "--deadline=", r"^job \S+ TimeLimit$", "00:19:00", "00:20:00", "the minutes up to a deadline: a second has passed, or not"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
