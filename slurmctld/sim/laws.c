@@ -225,13 +225,13 @@ static void check_asked(struct vcluster *v, const struct job *j)
 	const struct core *c = v->w.c;
 	uint64_t *units = mem_zalloc(3 * (c->gres_type_count + 1) * sizeof(*units));
 	uint64_t *of_node = units + c->gres_type_count + 1, *of_task = of_node + c->gres_type_count + 1;
-	uint32_t tasks = j->bitflags & JOB_NTASKS_SET ? j->num_tasks : 1, cpus = 0;
+	uint32_t tasks = j->bitflags & JOB_NTASKS_SET ? j->num_tasks : 1, room = 0;
 
 	gres_parse(c, job_str(j, JS_TRES_PER_JOB), units, NULL);
 	gres_parse(c, job_str(j, JS_TRES_PER_NODE), of_node, NULL);
 	gres_parse(c, job_str(j, JS_TRES_PER_TASK), of_task, NULL);
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
-		cpus += j->alloc->share[i].cpus;
+		room += j->alloc->share[i].cpus / (j->cpus_per_task ? j->cpus_per_task : 1);
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
 		uint64_t job = units[t] > of_task[t] * tasks ? units[t] : of_task[t] * tasks;
 
@@ -244,8 +244,8 @@ static void check_asked(struct vcluster *v, const struct job *j)
 				vcluster_fault(v, "job %u has too few %s of a node", j->id,
 					       c->gres_type[t]);
 	}
-	if (!j->rare->overcommit && cpus < tasks * (j->cpus_per_task ? j->cpus_per_task : 1))
-		vcluster_fault(v, "job %u starts with %u CPUs for %u tasks", j->id, cpus, tasks);
+	if (!j->rare->overcommit && room < tasks)
+		vcluster_fault(v, "job %u starts with CPUs for %u of its %u tasks", j->id, room, tasks);
 	free(units);
 }
 

@@ -577,6 +577,8 @@ enum err request_build(struct core *c, const struct job *j, const struct part *p
 	if (e)
 		return e;
 	request_per_gpu(c, r);
+	if (r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE && !r->tpcore && !r->any_gres)   /* devices may need both threads */
+		r->tpcore = 1;
 	r->max_cpus_node = p->max_cpus_per_node == NO_VAL ? INFINITE : p->max_cpus_per_node;
 	r->contiguous = j->rare->contiguous == 1;
 	request_network(c, r);
