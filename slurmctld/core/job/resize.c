@@ -158,7 +158,7 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 	job_dirty(c, j);
 	c->license_turn++;              /* those that go by nodes */
 	if (c->placer)                  /* a step manager has none */
-		c->placer->holders_gen++;
+		holders_shrunk(c->placer);
 	c->wants_sched = true;
 	/* the nodes given up may have been the last whose prolog was awaited */
 	if (j->alloc->prolog && bitset_next(j->alloc->prolog, 0) == UINT32_MAX)

@@ -725,9 +725,10 @@ bool offer_take(const struct offers *of, const struct requirements *r, struct of
 	if (here < o->tasks)
 		tasks_reduce(of, o, &here);
 	here = least64(here, o->tasks);
-	least = most64(r->overcommit ? r->cpt : r->cpt * here, r->pn_cpus);
-	if (!here || o->cpus < least)
+	least = most64(r->overcommit ? r->cpt : r->cpt * here, r->mem_cpus);
+	if (!here || o->cpus < least)   /* --mincpus was asked of the node, before the offer was cut to the tasks */
 		return false;
+	least = most64(least, r->pn_cpus);
 	for (uint32_t i = 0; i < of->count; i++) {
 		const struct gres_need *g = &of->need[i];
 		uint64_t units = o->gres[i].units, min = most64(g->node, 1);

@@ -49,6 +49,7 @@ void holder_add(struct placer *p, struct holder *h)
 	p->holder_count++;
 	h->alone = h->job->shared == JOB_SHARED_TOPO;
 	p->alone_jobs += h->alone;
+	links_add(p, h);
 	p->holders_gen++;
 	p->stopped_valid &= job_base(h->job) != JOB_SUSPENDED;
 }
@@ -59,6 +60,7 @@ void holder_remove(struct placer *p, struct holder *h)
 	*(h->next ? &h->next->prev : &p->holder_last) = h->prev;
 	p->holder_count--;
 	p->alone_jobs -= h->alone;
+	links_remove(p, h);
 	p->holders_gen++;
 	p->stopped_valid &= job_base(h->job) != JOB_SUSPENDED;
 }
@@ -76,16 +78,10 @@ uint32_t holders_stopped(struct placer *p)
 	return p->stopped_count;
 }
 
-const struct holder *holders_since(const struct placer *p, uint32_t gen, uint32_t count)
+void holders_shrunk(struct placer *p)
 {
-	uint32_t come = p->holder_count - count;
-	const struct holder *h = p->holder_last;
-
-	if (!come || come != p->holders_gen - gen)
-		return NULL;
-	while (--come)
-		h = h->prev;
-	return h;
+	p->holders_gen++;
+	p->links_valid = false;
 }
 
 bool powered_enough(const struct core *c, const struct bitset *more)

@@ -133,6 +133,7 @@ struct holder {
 	struct holder *prev, *next;
 	struct job *job;
 	bool alone;                     /* counted in alone_jobs */
+	uint32_t link_first, links;     /* in placer->link, while that is valid */
 };
 
 /* Room for one question, kept so that the next need not allocate, and what is
@@ -187,8 +188,8 @@ struct placer {
 	bool shut_valid;
 	struct share_link *link;        /* share.c: jobs per node */
 	uint32_t *link_head;
-	uint32_t link_count, link_cap;
-	uint32_t links_gen, links_holders, links_nodes;
+	uint32_t link_count, link_cap, links_gone, links_nodes;
+	bool links_valid;
 	struct bitset *share_used;      /* cores of one node, of jobs that share too */
 	uint8_t *share_count;
 	uint64_t *zero_gres;            /* none in use */
@@ -201,10 +202,13 @@ void placer_free(struct placer *p);
 /* A job got resources, or has none any more; h is its owner's. */
 void holder_add(struct placer *p, struct holder *h);
 void holder_remove(struct placer *p, struct holder *h);
+/* One of them has given up nodes. */
+void holders_shrunk(struct placer *p);
+/* share.c keeps its list of the jobs on each node by these. */
+void links_add(struct placer *s, struct holder *h);
+void links_remove(struct placer *s, const struct holder *h);
 /* Makes p->stopped right; returns how many they are. */
 uint32_t holders_stopped(struct placer *p);
-/* The first who came since holders_gen and holder_count were these.  NULL: nobody did, or that is not all that happened. */
-const struct holder *holders_since(const struct placer *p, uint32_t gen, uint32_t count);
 /* Would these nodes, some of which are powered down, be too many beside those that are
  * up (SlurmctldParameters=max_powered_nodes)? */
 bool powered_enough(const struct core *c, const struct bitset *more);

@@ -16,44 +16,58 @@
 struct share_link {
 	const struct job *job;
 	const struct job_share *share;
-	uint32_t next;
+	uint32_t node, next;
 };
 
-static void links_add(struct placer *s, const struct job *j)
+void links_add(struct placer *s, struct holder *h)
 {
-	const struct job_alloc *a = j->alloc;
+	const struct job_alloc *a = h->job->alloc;
 
-	if (a && s->link_count + a->node_count >= s->link_cap) {
-		s->link_cap = 2 * (s->link_count + a->node_count);
+	h->link_first = s->link_count + 1;
+	h->links = 0;
+	if (a && a->node_count && bitset_last(a->nodes) >= s->links_nodes)
+		s->links_valid = false;
+	if (!a || !s->links_valid)
+		return;
+	if (s->link_count + a->node_count >= s->link_cap) {
+		s->link_cap = 2 * (s->link_count + a->node_count) + 1;
 		s->link = mem_realloc(s->link, s->link_cap * sizeof(*s->link));
 	}
-	for (uint32_t i = 0; a && i < a->node_count; i++) {
-		uint32_t node = a->share[i].node;
+	for (; h->links < a->node_count; h->links++) {
+		uint32_t node = a->share[h->links].node;
 
-		s->link[++s->link_count] = (struct share_link){j, &a->share[i], s->link_head[node]};
+		s->link[++s->link_count] = (struct share_link){h->job, &a->share[h->links], node, s->link_head[node]};
 		s->link_head[node] = s->link_count;
 	}
 }
 
-/* Who is where.  Those who started since are added; after any other change it is made anew. */
+void links_remove(struct placer *s, const struct holder *h)
+{
+	for (uint32_t i = h->link_first; s->links_valid && i < h->link_first + h->links; i++) {
+		uint32_t *at = &s->link_head[s->link[i].node];
+
+		while (*at != i)
+			at = &s->link[*at].next;
+		*at = s->link[i].next;
+	}
+	s->links_gone += h->links;
+	s->links_valid &= s->links_gone <= s->link_count / 2;
+}
+
+/* Who is where.  Made when somebody asks, and kept up until half of its places are those of jobs that went. */
 static void links_build(struct core *c)
 {
 	struct placer *s = c->placer;
-	const struct holder *e = holders_since(s, s->links_gen, s->links_holders);
 
-	if (s->links_gen == s->holders_gen && s->links_nodes == c->node_count)
+	if (s->links_valid && s->links_nodes == c->node_count)
 		return;
-	if (!e || s->links_nodes != c->node_count) {
-		s->link_head = mem_realloc(s->link_head, (c->node_count + 1) * sizeof(uint32_t));
-		memset(s->link_head, 0, (c->node_count + 1) * sizeof(uint32_t));
-		s->link_count = 0;
-		e = s->holders;
-	}
-	for (; e; e = e->next)
-		links_add(s, e->job);
-	s->links_gen = s->holders_gen;
-	s->links_holders = s->holder_count;
+	s->link_head = mem_realloc(s->link_head, (c->node_count + 1) * sizeof(uint32_t));
+	memset(s->link_head, 0, (c->node_count + 1) * sizeof(uint32_t));
+	s->link_count = s->links_gone = 0;
 	s->links_nodes = c->node_count;
+	s->links_valid = true;
+	for (struct holder *e = s->holders; e; e = e->next)
+		links_add(s, e);
 }
 
 static void add_job(struct placer *s, const struct requirements *r, const struct job *j,

@@ -261,12 +261,14 @@ static void time_settle(struct profile *p, uint32_t before)
 
 bool profile_started(struct core *c, struct profile *p, int64_t resolution_sec)
 {
-	const struct holder *first = holders_since(c->placer, p->holders_gen, p->holder_count);
+	uint32_t come = c->placer->holder_count - p->holder_count;
+	const struct holder *h = c->placer->holder_last;
 
 	/* nobody went, and no node belongs to somebody as a whole */
-	if (!first || c->placer->alone_jobs || p->node_count != c->node_count)
+	if (!come || come != c->placer->holders_gen - p->holders_gen || c->placer->alone_jobs ||
+	    p->node_count != c->node_count)
 		return false;
-	for (const struct holder *h = c->placer->holder_last; h != first->prev; h = h->prev) {
+	for (uint32_t n = come; n; n--, h = h->prev) {
 		uint32_t times = p->time_count;
 
 		for (uint32_t i = 0; i < h->job->alloc->node_count; i++)
@@ -274,8 +276,8 @@ bool profile_started(struct core *c, struct profile *p, int64_t resolution_sec)
 		job_ends(c, p, h->job, resolution_sec);
 		time_settle(p, times);
 	}
-	p->holder_count = c->placer->holder_count;
-	p->holders_gen = c->placer->holders_gen;
+	p->holder_count += come;
+	p->holders_gen += come;
 	return true;
 }
 
