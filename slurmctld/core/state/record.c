@@ -493,6 +493,8 @@ static uint64_t batch_cpus(const struct core *c, const struct job *j, const stru
 {
 	uint32_t used = 0, cores = 0;
 
+	if (j->rare->core_spec != NO_VAL16 && j->rare->core_spec & CORE_SPEC_THREAD)    /* those are the system's */
+		return s->cpus;
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		used += j->alloc->share[i].cpus;
 	for (uint32_t k = 0; used < j->run->total_cpus && k < s->cores; k++)
