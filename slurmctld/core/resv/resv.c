@@ -40,19 +40,24 @@ void resv_follow_clock(struct core *c, int32_t utc_offset)
 
 void resv_mark_nodes(struct core *c)
 {
+	struct bitset *reserved = bitset_new(c->node_count), *maintained = bitset_new(c->node_count);
+
+	for (const struct resv *r = c->resv_first; r; r = r->next) {
+		if (!r->nodes || !resv_is_active(c, r))
+			continue;
+		bitset_foreach(i, r->nodes)
+			bitset_set(r->flags & RESV_MAINT ? maintained : reserved, i);
+	}
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
-		uint32_t want = 0, all = NODE_STATE_RES | NODE_STATE_MAINT;
+		uint32_t all = NODE_STATE_RES | NODE_STATE_MAINT;
+		uint32_t want = bitset_test(maintained, i) ? all : bitset_test(reserved, i) ? NODE_STATE_RES : 0;
 
-		if (!n)
-			continue;
-		for (const struct resv *r = c->resv_first; r; r = r->next)
-			if (r->nodes && bitset_test(r->nodes, i) && resv_is_active(c, r))
-				want |= NODE_STATE_RES |
-					(r->flags & RESV_MAINT ? NODE_STATE_MAINT : 0);
-		if ((n->state & all) != want)
+		if (n && (n->state & all) != want)
 			node_move(c, n, (n->state & ~all) | want);
 	}
+	bitset_free(reserved);
+	bitset_free(maintained);
 }
 
 static void name_drop(struct job *j, const char *name)

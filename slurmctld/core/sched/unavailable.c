@@ -129,31 +129,27 @@ static uint32_t too_few_nodes(struct err_text *desc)
 	return WAIT_RESOURCES;
 }
 
-/* Is the node kept for somebody who is first in another partition, or for this job itself in one
- * of those before, where it was refused? */
-static bool node_kept(const struct core *c, struct part *const *before, uint32_t parts, uint32_t node)
-{
-	if (c->placer->blocked && bitset_test(c->placer->blocked, node))
-		return true;
-	for (uint32_t i = 0; i < parts; i++)
-		if (bitset_test(before[i]->nodes, node))
-			return true;
-	return false;
-}
-
 /* Are so many nodes of the partition kept that too few are left?  own: also for this job. */
 static bool kept_by_others(struct core *c, const struct requirements *r, bool own)
 {
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t parts = job_parts(c, r->job, part, JOB_PARTS_MAX), before = 0, left = 0;
+	struct bitset *open;
 
 	for (uint32_t i = 0; own && i < parts && part[i] != r->part; i++)
 		if (!job_may_start(c, r->job, part[i]))
 			part[before++] = part[i];
 	if (!c->placer->blocked && !before)
 		return false;
-	bitset_foreach(i, r->part->nodes) {
-		left += !node_down(c->node[i]) && !node_kept(c, part, before, i);
+	open = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
+	bitset_init(open, c->node_count);
+	bitset_copy(open, r->part->nodes);
+	if (c->placer->blocked)         /* for somebody who is first in another partition */
+		bitset_and_not(open, c->placer->blocked);
+	for (uint32_t i = 0; i < before; i++)   /* for this job itself, where it was refused */
+		bitset_and_not(open, part[i]->nodes);
+	bitset_foreach(i, open) {
+		left += !node_down(c->node[i]);
 		if (left >= r->min_nodes)
 			return false;
 	}
