@@ -822,7 +822,8 @@ static enum err load_past(struct core *c, struct wire_in *in, uint64_t key, stru
 	p.array_id = r.array_id;
 	p.last = r.last;
 	p.runs = r.mem_count;
-	memcpy(p.mem_mb, r.mem, r.mem_count * sizeof(*r.mem));
+	if (r.mem_count)
+		memcpy(p.mem_mb, r.mem, r.mem_count * sizeof(*r.mem));
 	p.failed = r.failed ? bitset_dup(r.failed) : NULL;
 	past_take(c, &p);
 	return E_OK;
