@@ -85,7 +85,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* : ", "^command err$", r".*accounting/QOS policy.*", r"sbatch: error: (Assoc|QOS|Max)\w+\n.*|.*\nsbatch: error: (Assoc|QOS|Max)\w+",
           "ours says which limit"),
     Known(ANY, "sacctmgr", r"^job \S+\+\d+ Reason$", "Resources", r"(Assoc|QOS|Max)\w+", "ours tells of each component the limit that one breaks"),
-    Known(ANY, r"(?=.* -a ).*--deadline=.*--time-min", r"^job j\d+ TimeLimit$", r"00:\d\d:00", "01:00:00",
+    Known(ANY, r"(?=.* -a ).*--deadline=.*--time-min", r"^job j\d+(_\d+)? TimeLimit$", r"00:\d\d:00", "01:00:00",
           "stock leaves to the rest of an array the minutes that were left when a task began", "PENDING|CANCELLED"),
     Known(ANY, "-p learn", r"^job j\d+ (CpusPerTres|MemPerTres|MinMemoryTRES|MinMemoryNode)$", r"\S*", "0?",
           "stock goes on showing the defaults for GPUs that it found for a job, or for its last task, when that is held", "PENDING|CANCELLED"),

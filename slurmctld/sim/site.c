@@ -25,7 +25,7 @@
 	"PartitionName=quantum Nodes=q1 MaxTime=60 DefMemPerCPU=500\n"
 
 const char *const site_plain[] = { SITE, NULL };
-const char *const site_requeueing[] = { SITE "PreemptType=preempt/qos\nPreemptMode=REQUEUE\n", NULL };
+const char *const site_requeueing[] = { SITE "PreemptType=preempt/qos\nPreemptMode=REQUEUE\nSchedulerParameters=bf_licenses\n", NULL };
 const char *const site_suspending[] = { SITE "PreemptType=preempt/qos\nPreemptMode=SUSPEND,GANG\n", NULL };
 
 #define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \

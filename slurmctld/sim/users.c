@@ -46,7 +46,7 @@ static const char *const changing[] = {
 static const char *const plain[] = { HEAD MACHINES, NULL };
 static const char *const requeueing[] = {
 	HEAD MACHINES HIGH "PreemptType=preempt/partition_prio\nPreemptMode=REQUEUE\n"
-	"PreemptParameters=reclaim_licenses\n", NULL
+	"PreemptParameters=reclaim_licenses\nSchedulerParameters=bf_licenses\n", NULL
 };
 static const char *const suspending[] = {
 	HEAD MACHINES HIGH "PreemptType=preempt/partition_prio\nPreemptMode=SUSPEND,GANG\n", NULL

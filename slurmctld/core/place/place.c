@@ -40,8 +40,14 @@ void placer_free(struct placer *p)
 	free(p);
 }
 
+static bool is_stopped(const struct job *j)
+{
+	return job_base(j) == JOB_SUSPENDED || (j->alloc && j->alloc->shares_cores);
+}
+
 void holder_add(struct placer *p, struct holder *h)
 {
+	h->listed = false;
 	h->prev = p->holder_last;
 	h->next = NULL;
 	*(h->prev ? &h->prev->next : &p->holders) = h;
@@ -51,7 +57,7 @@ void holder_add(struct placer *p, struct holder *h)
 	p->alone_jobs += h->alone;
 	links_add(p, h);
 	p->holders_gen++;
-	p->stopped_valid &= job_base(h->job) != JOB_SUSPENDED;
+	p->stopped_valid &= !is_stopped(h->job);
 }
 
 void holder_remove(struct placer *p, struct holder *h)
@@ -62,7 +68,7 @@ void holder_remove(struct placer *p, struct holder *h)
 	p->alone_jobs -= h->alone;
 	links_remove(p, h);
 	p->holders_gen++;
-	p->stopped_valid &= job_base(h->job) != JOB_SUSPENDED;
+	p->stopped_valid &= !h->listed;
 }
 
 uint32_t holders_stopped(struct placer *p)
@@ -72,9 +78,11 @@ uint32_t holders_stopped(struct placer *p)
 	p->stopped = mem_realloc(p->stopped, (p->holder_count + 1) * sizeof(*p->stopped));
 	p->stopped_count = 0;
 	p->stopped_valid = true;
-	for (const struct holder *h = p->holders; h; h = h->next)
-		if (job_base(h->job) == JOB_SUSPENDED)
+	for (struct holder *h = p->holders; h; h = h->next) {
+		h->listed = is_stopped(h->job);
+		if (h->listed)
 			p->stopped[p->stopped_count++] = h;
+	}
 	return p->stopped_count;
 }
 

@@ -133,6 +133,7 @@ struct holder {
 	struct holder *prev, *next;
 	struct job *job;
 	bool alone;                     /* counted in alone_jobs */
+	bool listed;                    /* in placer->stopped */
 	uint32_t link_first, links;     /* in placer->link, while that is valid */
 };
 
@@ -179,7 +180,7 @@ struct placer {
 	struct holder *holders, *holder_last;   /* as they came; the scheduler's queue keeps them */
 	uint32_t holder_count;
 	uint32_t holders_gen;           /* changes when one comes, goes or has less */
-	const struct holder **stopped;  /* those of them that are suspended, in their order; see holders_stopped() */
+	const struct holder **stopped;  /* holders_stopped(): those that are suspended, or were resumed on cores of others */
 	uint32_t stopped_count;
 	bool stopped_valid;             /* job_move() resets this */
 	uint32_t alone_jobs;            /* of them, with --exclusive=topo */

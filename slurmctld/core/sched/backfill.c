@@ -246,6 +246,10 @@ static enum outcome make_room(struct core *c, struct backfill *b, const struct s
 		b->preempts += c->placer->work != before;       /* not who may ask nobody */
 		if (a == PREEMPT_NONE)
 			break;
+		g = group_of_job(j);
+		if (!g)
+			return BF_PROMISED;
+		n = &j->queued->tree;
 		if (free_now)
 			return start_there(c, b, ops, out, g->queue, j) ? BF_STARTED : result;
 		result = BF_PROMISED;
@@ -312,8 +316,8 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	if (none) {
 		enum outcome room = make_room(c, b, ops, out, e);
 
-		if (room == BF_WAITS)
-			misses_add(c, &b->misses, e->group, j);
+		if (room == BF_WAITS && group_of_job(j))
+			misses_add(c, &b->misses, group_of_job(j), j);
 		return room;
 	}
 	if (a.start == c->now) {
@@ -571,6 +575,8 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	struct sched_key before = b->walk.last;
 	bool before_set = b->walk.last_set, in_order = !b->later_sorted;
 	uint32_t left = e->job->array ? bitset_count(e->job->array->pending) : 0;
+	const struct job *j = e->job;
+	enum outcome result;
 
 	if (in_order) {
 		b->walk.last = e->tree.key;
@@ -585,7 +591,11 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		return;
 	c->stats.bf_depth++;
 	c->stats.bf_depth_try++;
-	switch (bf_try(c, b, ops, out, e)) {
+	result = bf_try(c, b, ops, out, e);
+	g = result == BF_STARTED ? NULL : group_of_job(j);
+	if (g && j->reason == WAIT_LICENSES)
+		job_claims_licenses(c, j);
+	switch (result) {
 	case BF_STARTED:
 		b->starts++;
 		plan_started(c, &b->plan);
@@ -595,7 +605,8 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		}
 		return;         /* the group, if it is left, has a new best job */
 	case BF_PROMISED:
-		walk_ahead(&b->walk, g);
+		if (g)
+			walk_ahead(&b->walk, g);
 		break;
 	default:
 		walk_drop(&b->walk, g);

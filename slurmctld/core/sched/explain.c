@@ -222,6 +222,8 @@ void sched_explain(struct core *c, const struct job *j)
 		}
 	if (!licenses_free(c, j))
 		explain_say(s, "; its licenses are in use");
+	else if (job_licenses_are_kept(c, j, p))
+		explain_say(s, "; its licenses are kept for a job that is ahead");
 	else if (count[OB_NONE] >= r.min_nodes)
 		say_why_not(c, s, &r);
 	say_when(c, s, j);

@@ -96,6 +96,27 @@ uint32_t part_refuses(const struct core *c, const struct job *j, const struct pa
 	return wait ? wait : part_people_refuse(c, j, p, access);
 }
 
+void job_claims_licenses(struct core *c, const struct job *j)
+{
+	struct sched_key key = sched_job_key(c, j);
+
+	if (sched_holds_place(c, j))
+		claims_note(c, j, &key);
+}
+
+bool job_licenses_are_kept(const struct core *c, const struct job *j, const struct part *p)
+{
+	const struct job *leader = het_is_part(j) ? het_leader(c, j) : NULL;
+	struct sched_key key;
+
+	if (!c->sched->claims || !job_str(j, JS_LICENSES))
+		return false;
+	key = sched_job_key(c, leader ? leader : j);
+	if (!j->id)             /* it is being submitted */
+		key.first = UINT32_MAX;
+	return claims_forbid(c, j, &key, plan_limit_sec(c, j, p));
+}
+
 uint32_t job_may_start(const struct core *c, const struct job *j, const struct part *p)
 {
 	enum err access = part_job_may_use(c, p, j);
@@ -107,7 +128,7 @@ uint32_t job_may_start(const struct core *c, const struct job *j, const struct p
 		wait = part_people_refuse(c, j, p, access);
 	if (!wait && array_is_full(c, j))
 		wait = WAIT_ARRAY_TASK_LIMIT;
-	if (!wait && !licenses_free(c, j)) {
+	if (!wait && (!licenses_free(c, j) || job_licenses_are_kept(c, j, p))) {
 		wait = assoc_may_ask(c, j, p);  /* what nobody gives back is said first */
 		wait = wait ? wait : WAIT_LICENSES;
 	}

@@ -501,8 +501,11 @@ static bool trial_begin(struct trial *t)
 
 	arena_reset(&c->sched->preempt_mem);
 	placer_reset(c);
-	for (const struct job *k = j; k; k = k->ties->het_next)
+	for (const struct job *k = j; k; k = k->ties->het_next) {
+		if (job_licenses_are_kept(c, k, t->part ? t->part : k->part))
+			return false;
 		t->licenses |= !licenses_free(c, k);
+	}
 	if (t->licenses && !conf_sub_set(c->conf, CONF_SUB(preemptparameters, reclaim_licenses)))
 		return false;
 	if (t->part && ((wait && !job_wait_is_planned(wait)) ||

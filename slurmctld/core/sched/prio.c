@@ -13,26 +13,6 @@
 #include "slurmctld/core/state/tres.h"
 #include "wire/proto/assoc.h"
 
-/* The order, best first:
- *  1. it is for a reservation; then the higher priority tier of its partition (of a list the
- *     best that would have it)
- *  2. higher priority
- *  3. submitted earlier: lower id, an array's tasks by the id of the array
- *  4. lower array task; the record of the tasks not yet started comes last
- *  No two jobs are equal in all four. */
-int sched_key_compare(const struct sched_key *a, const struct sched_key *b)
-{
-	if (a->tier != b->tier)
-		return a->tier > b->tier ? -1 : 1;
-	if (a->priority != b->priority)
-		return a->priority > b->priority ? -1 : 1;
-	if (a->first != b->first)
-		return a->first < b->first ? -1 : 1;
-	if (a->second != b->second)
-		return a->second < b->second ? -1 : 1;
-	return 0;
-}
-
 static uint32_t priority_best(const struct core *c, const struct job *j, struct part *const *part,
 			      uint32_t parts);
 

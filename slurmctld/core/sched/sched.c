@@ -73,6 +73,7 @@ void sched_free(struct core *c)
 	backfill_free(s);
 	outlook_free(s);
 	preempt_free(s);
+	claims_free(s);
 	free(s->first);
 	history_free(s->history);
 	for (uint32_t i = 0; i < s->queue_count; i++)
@@ -127,6 +128,7 @@ void sched_follow(struct core *c)
 		if (j->removed)
 			job_free(j);
 	}
+	stopped_take_back(c);
 }
 
 /* ---- could it ever ----------------------------------------------------- */
@@ -348,9 +350,10 @@ static void note_all(struct core *c, const struct sched_ops *ops, struct tree_no
 /* Tell the reason of a group's best job; the one that had it before is
  * now behind.  by_node: it waits for nodes that it named, and so are all of its group kept from
  * those. */
-static void note_head(struct core *c, const struct sched_ops *ops, struct sched_group *g,
-		      struct sched_entry *e, uint32_t reason, const char *desc, bool by_node)
+static void note_head(struct core *c, const struct sched_ops *ops, struct sched_entry *e, uint32_t reason,
+		      const char *desc, bool by_node)
 {
+	struct sched_group *g = e->group;
 	uint32_t common = reason_is_common(reason) ? reason : 0;
 	const char *all;
 
@@ -376,6 +379,8 @@ static void note_head(struct core *c, const struct sched_ops *ops, struct sched_
 	}
 	queue_fresh_done(c->sched, e);
 	ops->reason(c, e->job, reason, desc);
+	if (reason == WAIT_LICENSES)
+		job_claims_licenses(c, e->job);
 }
 
 /* Is it said by group_check()? */
@@ -471,11 +476,8 @@ static bool main_het_try(struct core *c, struct job *j, struct placement *pl, vo
 }
 
 static bool main_try_het(struct core *c, const struct sched_ops *ops, struct effects *out,
-			 struct sched_group *g)
+			 struct part_queue *q, struct job *j)
 {
-	struct sched_entry *e = group_head(g);
-	struct part_queue *q = g->queue;
-	struct job *j = e->job;
 	struct main_het m;
 	struct het h;
 	bool started;
@@ -490,9 +492,9 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 	if (started)
 		het_start(c, ops, out, &h, false);
 	arena_reset(&c->sched->out_mem);
-	if (started)
+	if (started || !group_of_job(j))
 		return true;
-	note_head(c, ops, g, e, m.ask.reason, m.desc.text, false);
+	note_head(c, ops, j->queued, m.ask.reason, m.desc.text, false);
 	if (m.err != E_PORTS_BUSY && must_hold_back(c, m.err, m.ask.reason))
 		hold_back_het(c, q, j);
 	return false;
@@ -502,9 +504,8 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 static bool main_try(struct core *c, const struct sched_ops *ops, struct effects *out,
 		     struct sched_group *g)
 {
-	struct sched_entry *e = group_head(g);
 	struct part_queue *q = g->queue;
-	struct job *j = e->job;
+	struct job *j = group_head(g)->job;
 	struct placement pl;
 	struct err_text desc;
 	struct gate_ask t = { .mem = &c->sched->out_mem, .place = &pl, .desc = &desc };
@@ -513,7 +514,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	q->cursor = g->tree.key;
 	q->cursor_set = true;
 	if (sched_is_het(j))
-		return main_try_het(c, ops, out, g);
+		return main_try_het(c, ops, out, q, j);
 	if (job_str(j, JS_QOS_LIST) && ops->choose_qos && ops->choose_qos(c, j)) {
 		struct sched_key now = sched_job_key(c, j);
 
@@ -534,7 +535,9 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 		return true;
 	}
 	arena_reset(&c->sched->out_mem);
-	note_head(c, ops, g, e, t.reason, desc.text, t.by_node);
+	if (!group_of_job(j))
+		return true;
+	note_head(c, ops, j->queued, t.reason, desc.text, t.by_node);
 	if (must_hold_back(c, err, t.reason))
 		hold_back(c, q, j, t.by_node);
 	return false;
@@ -586,7 +589,8 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 
 		if (preempt_go_on(c, ops, out, j, g->tree.key.tier & ~TIER_RESERVED))
 			sched_follow(c);
-		if (!main_try_open(c, ops, out, g))
+		g = group_of_job(j);
+		if (g && !main_try_open(c, ops, out, g))
 			continue;
 		/* an array's record stays while tasks are left: it is next again */
 		if (left > 1 && q->cursor_set) {

@@ -16,7 +16,25 @@
 struct sched_key {
 	uint32_t tier, priority, first, second;
 };
-int sched_key_compare(const struct sched_key *a, const struct sched_key *b);
+/* The order, best first:
+ *  1. it is for a reservation; then the higher priority tier of its partition (of a list the
+ *     best that would have it)
+ *  2. higher priority
+ *  3. submitted earlier: lower id, an array's tasks by the id of the array
+ *  4. lower array task; the record of the tasks not yet started comes last
+ *  No two jobs are equal in all four. */
+static inline int sched_key_compare(const struct sched_key *a, const struct sched_key *b)
+{
+	if (a->tier != b->tier)
+		return a->tier > b->tier ? -1 : 1;
+	if (a->priority != b->priority)
+		return a->priority > b->priority ? -1 : 1;
+	if (a->first != b->first)
+		return a->first < b->first ? -1 : 1;
+	if (a->second != b->second)
+		return a->second < b->second ? -1 : 1;
+	return 0;
+}
 struct sched_key sched_job_key(const struct core *c, const struct job *j);
 
 /* Node of a treap ordered by key. */
@@ -108,6 +126,7 @@ struct sched {
 	struct history *history;        /* history.c */
 	struct arena preempt_mem;       /* preempt.c: one choice */
 	struct profile *preempt_profile;
+	struct license_claim *claims;   /* license_claims.c */
 	struct room *rooms;             /* preempt_pass.c: kept for those whom others made room */
 	struct room *room_open;         /* the one that is tried */
 	struct bitset *shut;            /* answer of rooms_shut */
@@ -146,6 +165,12 @@ void queue_fresh_done(struct sched *s, struct sched_entry *e);
 /* Begin times that have come. */
 void queue_wake(struct core *c);
 struct sched_entry *group_head(const struct sched_group *g);
+/* NULL: the job is not ready.  To be asked anew after others were preempted: the end of a task files its array
+ * anew, that of any job those who depend on it, and a group that was empty for a moment is gone. */
+static inline struct sched_group *group_of_job(const struct job *j)
+{
+	return j->queued && j->queued->where == Q_READY ? j->queued->group : NULL;
+}
 /* Best group not yet passed, over all queues; NULL when the pass is done. */
 struct sched_group *queue_next(struct sched *s);
 void queue_rewind(struct sched *s);
@@ -200,6 +225,20 @@ const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, cons
 				const struct bitset *blocked);
 /* The main pass has started that job, or a task of it: room that is free is kept for it no longer. */
 void rooms_used(struct core *c, uint32_t job_id);
+
+/* ---- stopped.c --------------------------------------------------------- */
+/* Jobs that were resumed on cores of others have them again as soon as these have left. */
+void stopped_take_back(struct core *c);
+
+/* ---- license_claims.c -------------------------------------------------- */
+/* The job, or the leader of components, was found to wait for licenses; key is its place in the queue. */
+void claims_note(struct core *c, const struct job *j, const struct sched_key *key);
+/* Would the job have licenses, for so long, that are kept for one ahead of it? */
+bool claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec);
+void claims_free(struct sched *s);
+/* gate.c: these two, for a job with its own key, and with its time limit in p. */
+void job_claims_licenses(struct core *c, const struct job *j);
+bool job_licenses_are_kept(const struct core *c, const struct job *j, const struct part *p);
 /* Jobs that were suspended for others go on where their cores are free again: before
  * anybody starts who is less important or as important.  before: the next in the queue,
  * and its tier; NULL: nobody.  True: some may have, and sched_follow() is due. */

@@ -52,6 +52,16 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	}
 }
 
+void stopped_take_back(struct core *c)
+{
+	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++) {
+		struct job *j = c->placer->stopped[i]->job;
+
+		if (job_is_running(j) && j->alloc->shares_cores && alloc_retake_cores(c, j))
+			c->placer->usable_valid = false;
+	}
+}
+
 /* Components were stopped together and go on together. */
 static bool may_go_on(const struct core *c, const struct job *j)
 {

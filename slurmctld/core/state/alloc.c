@@ -297,6 +297,7 @@ bool alloc_retake_cores(struct core *c, struct job *j)
 		node_settle(c, c->node[a->share[i].node]);
 	}
 	a->yields_cores = false;
+	alloc_share_cores(c, a, false);
 	return true;
 }
 

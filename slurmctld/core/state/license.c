@@ -227,6 +227,11 @@ const char *licenses_taken(const struct job *j)
 	return NULL;                                            /* "a:0" */
 }
 
+uint64_t licenses_held(const struct job *j, const char *name)
+{
+	return count_of(licenses_taken(j), name, strlen(name));
+}
+
 /* Every waiting job asks, and no answer changes while none of them starts. */
 uint64_t licenses_in_use(const struct core *c, const char *name, size_t len)
 {
@@ -255,7 +260,7 @@ void licenses_started(struct core *c, const struct job *j)
 
 	if (u && u->turn == c->license_turn) {
 		for (uint32_t i = 0; i < u->count; i++)
-			u->v[i].in_use += count_of(licenses_taken(j), u->v[i].name, strlen(u->v[i].name));
+			u->v[i].in_use += licenses_held(j, u->v[i].name);
 		u->turn++;
 	}
 	c->license_turn++;
@@ -321,6 +326,19 @@ static bool license_enough(const struct core *c, const struct job *j, const char
 bool licenses_free(const struct core *c, const struct job *j)
 {
 	return licenses_free_without(c, j, NULL, 0);
+}
+
+uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *name)
+{
+	const char *text = job_str(j, JS_LICENSES), *p = text;
+	struct license_text t;
+
+	if (!text || !strchr(text, '|'))
+		return count_of(text, name, strlen(name));
+	while (license_next(&p, &t))
+		if (license_enough(c, j, t.name, t.len, t.count, &(struct without){ NULL, 0 }))
+			return t.len == strlen(name) && !strncmp(t.name, name, t.len) ? t.count : 0;
+	return license_next(&text, &t) && t.len == strlen(name) && !strncmp(t.name, name, t.len) ? t.count : 0;
 }
 
 void licenses_take(struct core *c, struct job *j)

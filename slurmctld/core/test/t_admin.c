@@ -102,6 +102,9 @@ static void resumed_beside(void)
 	batch_complete(&w, b, 0);
 	epilog_complete(&w, b, "c1");
 	ok(state_of(&w, a) == JOB_RUNNING && base(&w, "c1") != NODE_STATE_IDLE, "the other ends first");
+	b = submit(&w, d);
+	sched(&w);
+	ok(state_of(&w, b) == JOB_PENDING && node_find(w.c, "c1")->cpus_alloc == 4, "then the cores are its own again");
 	batch_complete(&w, a, 0);
 	epilog_complete(&w, a, "c1");
 	ok(state_of(&w, a) == JOB_COMPLETE && base(&w, "c1") == NODE_STATE_IDLE &&

@@ -103,10 +103,43 @@ static uint32_t gone(const uint32_t *id, uint32_t n, bool clean_up)
 	return count;
 }
 
+/* The end of the victim files the array anew while the scheduler is at it.  ahead: it is backfill that does. */
+static void own_task(bool ahead)
+{
+	struct job_desc_msg *d = desc(&W, true);
+	struct job *rest;
+	uint32_t id, preempted = 0;
+
+	begin();
+	d->qos = "cheap";
+	d->array_inx = "0-5";
+	d->num_tasks = d->min_cpus = 4;
+	d->user_id = d->group_id = W.uid;
+	id = submit(&W, d);
+	sched(&W);
+	rest = job_find(W.c, id);
+	rest->qos_id = 3;
+	rest->priority -= 2 * ahead;
+	sched_job_changed(W.c, rest);
+	put("firm", 1);
+	for (uint32_t round = 0; round < 4; round++) {
+		later();
+		for (uint32_t task = 0; task < 4; task++) {
+			uint32_t its = job_find_task(W.c, id, task)->id;
+
+			preempted += gone(&its, 1, true) && round == 3;
+		}
+	}
+	ok(preempted == 2 && runs(id), "the rest of an array preempts its own tasks%s: %u", ahead ? ", behind another job" : "", preempted);
+	world_end(&W);
+}
+
 int main(void)
 {
 	uint32_t cheap[4], firm, wide, urgent, more;
 
+	own_task(false);
+	own_task(true);
 	begin();
 	for (uint32_t i = 0; i < 4; i++)
 		cheap[i] = put("cheap", 1);

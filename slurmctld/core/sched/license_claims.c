@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * SchedulerParameters=bf_licenses: the first job that waits for a license claims all that it needs, for the time when
+ * running jobs will have given enough back.  Those behind it get such a license if they end before, or leave enough.
+ * No two claims name the same license, so no two jobs can keep from each other what both need. */
+#include <stdlib.h>
+
+#include "conf/suboptions.h"
+#include "slurmctld/core/sched/sched_i.h"
+#include "slurmctld/core/state/license.h"
+
+struct claimed {
+	char *name;
+	uint64_t want;
+	uint64_t spare;                 /* for others, from the claim's time on */
+};
+
+struct license_claim {
+	struct license_claim *next;
+	uint32_t job_id, count;
+	struct sched_key key;           /* its place in the queue, when it was last tried */
+	struct claimed *v;
+	int64_t at;
+	uint64_t turn;                  /* at and spare are of this license_turn, */
+	int64_t when;                   /* and of this second */
+};
+
+static void claim_free(struct license_claim *k)
+{
+	for (uint32_t i = 0; i < k->count; i++)
+		free(k->v[i].name);
+	free(k->v);
+	free(k);
+}
+
+void claims_free(struct sched *s)
+{
+	for (struct license_claim *k; (k = s->claims); claim_free(k))
+		s->claims = k->next;
+}
+
+static const struct job *leader_of(const struct core *c, const struct job *j)
+{
+	const struct job *leader = het_is_part(j) ? het_leader(c, j) : NULL;
+
+	return leader ? leader : j;
+}
+
+static uint64_t wanted(const struct core *c, const struct job *j, const char *name)
+{
+	uint64_t n = 0;
+
+	for (j = leader_of(c, j); j; j = j->ties->het_next)
+		n += licenses_wanted(c, j, name);
+	return n;
+}
+
+/* A job in a reservation has licenses of its own, and comes first anyway. */
+static bool takes_part(const struct core *c, const struct job *j)
+{
+	return !job_str(j, JS_RESERVATION) && conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_licenses));
+}
+
+/* NULL: its job has started, or waits for something that licenses do not bring nearer. */
+static const struct job *claimant(const struct core *c, const struct license_claim *k)
+{
+	const struct job *j = job_find(c, k->job_id);
+
+	if (!j || !group_of_job(j) || !job_is_pending(j) || !takes_part(c, j))
+		return NULL;
+	for (uint32_t i = 0; i < k->count; i++)
+		if (wanted(c, j, k->v[i].name) != k->v[i].want)
+			return NULL;
+	if (j->reason == WAIT_RESOURCES || j->reason == WAIT_PRIORITY)  /* without a promise its nodes may never come */
+		return j->start_time >= c->now ? j : NULL;
+	return j->reason == WAIT_LICENSES ? j : NULL;
+}
+
+static bool is_named(const struct core *c, const struct license_claim *k, const struct job *j)
+{
+	for (uint32_t i = 0; i < k->count; i++)
+		if (wanted(c, j, k->v[i].name))
+			return true;
+	return false;
+}
+
+/* ---- when ---------------------------------------------------------------- */
+
+struct giving {
+	int64_t end;
+	const struct job *job;
+};
+
+static int giving_cmp(const void *x, const void *y)
+{
+	const struct giving *a = x, *b = y;
+
+	return (a->end > b->end) - (a->end < b->end);
+}
+
+/* Free now; less than none where a reservation's are in use. */
+static int64_t free_now(const struct core *c, const char *name)
+{
+	size_t len = strlen(name);
+
+	return (int64_t)(licenses_count(c, name, len) - licenses_in_use(c, name, len) - licenses_deficit(c, name, len) -
+			 licenses_reserved(c, name, len));
+}
+
+static void claim_reckon(const struct core *c, struct license_claim *k, const struct job *j)
+{
+	struct giving *v = mem_alloc((c->placer->holder_count + 1) * sizeof(*v));
+	uint32_t n = 0;
+
+	for (const struct holder *h = c->placer->holders; h; h = h->next)
+		if (job_is_running(h->job) && licenses_taken(h->job))
+			v[n++] = (struct giving){ h->job->run->end_time, h->job };
+	qsort(v, n, sizeof(*v), giving_cmp);
+	k->at = j->start_time > c->now ? j->start_time : c->now;        /* it has no nodes before */
+	for (struct claimed *l = k->v; l < k->v + k->count; l++) {
+		int64_t have = free_now(c, l->name);
+
+		for (uint32_t i = 0; i < n && have < (int64_t)l->want; i++) {
+			have += (int64_t)licenses_held(v[i].job, l->name);
+			k->at = v[i].end > k->at ? v[i].end : k->at;
+		}
+		if (have < (int64_t)l->want)    /* nobody knows when */
+			k->at = INT64_MAX;
+	}
+	for (struct claimed *l = k->v; l < k->v + k->count; l++) {
+		int64_t have = free_now(c, l->name) - (int64_t)l->want;
+
+		for (uint32_t i = 0; i < n && v[i].end <= k->at; i++)
+			have += (int64_t)licenses_held(v[i].job, l->name);
+		l->spare = have > 0 ? (uint64_t)have : 0;
+	}
+	k->turn = c->license_turn;
+	k->when = c->now;
+	free(v);
+}
+
+bool claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec)
+{
+	for (struct license_claim *k = takes_part(c, j) ? c->sched->claims : NULL; k; k = k->next) {
+		const struct job *first = is_named(c, k, j) ? claimant(c, k) : NULL;
+
+		if (!first || first == leader_of(c, j) || sched_key_compare(key, &k->key) < 0)
+			continue;
+		if (k->turn != c->license_turn || k->when != c->now)
+			claim_reckon(c, k, first);
+		for (uint32_t i = 0; i < k->count && c->now + limit_sec > k->at; i++)
+			if (wanted(c, j, k->v[i].name) > k->v[i].spare)
+				return true;
+	}
+	return false;
+}
+
+/* ---- who ----------------------------------------------------------------- */
+
+static void claim_add(const struct core *c, struct license_claim *k, const struct job *j, const struct license_text *t)
+{
+	char *name = mem_strndup(t->name, t->len);
+	uint64_t want = licenses_count(c, t->name, t->len) ? wanted(c, j, name) : 0;    /* not those that go by nodes */
+
+	for (uint32_t i = 0; i < k->count; i++)
+		want *= !streq(k->v[i].name, name);
+	if (!want) {
+		free(name);
+		return;
+	}
+	k->v = mem_realloc(k->v, (k->count + 1) * sizeof(*k->v));
+	k->v[k->count++] = (struct claimed){ name, want, 0 };
+}
+
+void claims_note(struct core *c, const struct job *j, const struct sched_key *key)
+{
+	struct license_claim **at = &c->sched->claims, *k;
+	struct license_text t;
+
+	if (!takes_part(c, j))
+		return;
+	for (k = *at; k; k = k->next) {
+		const struct job *first = is_named(c, k, j) ? claimant(c, k) : NULL;
+
+		if (first == j)
+			k->key = *key;
+		if (first && sched_key_compare(key, &k->key) >= 0)
+			return;
+	}
+	while ((k = *at)) {
+		if (claimant(c, k) && !is_named(c, k, j)) {
+			at = &k->next;
+			continue;
+		}
+		*at = k->next;
+		claim_free(k);
+	}
+	*at = k = mem_zalloc(sizeof(*k));
+	k->job_id = j->id;
+	k->key = *key;
+	for (const struct job *part = j; part; part = part->ties->het_next)
+		for (const char *p = job_str(part, JS_LICENSES); license_next(&p, &t);)
+			claim_add(c, k, j, &t);
+}
