@@ -62,6 +62,19 @@ static int64_t pending_due_at(const struct core *c, const struct job *j)
 	return t;
 }
 
+/* The first record of an array has its throttle: it stays as long as a task may want to start. */
+static int64_t purge_due(const struct core *c, const struct job *j)
+{
+	int64_t at = het_purge_at(c, j);
+
+	if (at > c->now || j->id != j->array_job_id || !array_most_running(j))
+		return at;
+	for (const struct job *t = job_array_first(c, j->id); t; t = job_array_next(t))
+		if (!job_is_finished(t))
+			return c->now + c->conf->minjobage;
+	return at;
+}
+
 static int64_t job_due(const struct core *c, const struct job *j)
 {
 	if (job_is_completing(j))
@@ -77,7 +90,7 @@ static int64_t job_due(const struct core *c, const struct job *j)
 		/* components go with their leader */
 		if (!c->conf->minjobage || (het_is_part(j) && het_leader(c, j)))
 			return NEVER;
-		return het_purge_at(c, j);
+		return purge_due(c, j);
 	}
 }
 
@@ -190,7 +203,7 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 		} else {
 			steps_time_limits(c, j, out);
 		}
-	} else if (job_is_finished(j) && c->now >= het_purge_at(c, j)) {
+	} else if (job_is_finished(j) && c->now >= purge_due(c, j)) {
 		job_purge(c, j, out);
 		return;
 	}

@@ -279,6 +279,33 @@ static void throttle(void)
 	world_end(&W);
 }
 
+static void throttle_outlives_last_task(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	site(SITE);
+	d = asks(1000, 1, 1);
+	d->array_inx = "0-2%1";
+	d->time_limit = 60;
+	id = submit(&W, d);
+	hold(id, 0, 0);
+	hold(id, 1, 0);
+	sched(&W);
+	over(id);
+	tick(&W, W.c->conf->minjobage + 1);
+	hold(id, 0, INFINITE);
+	hold(id, 1, INFINITE);
+	sched(&W);
+	ok(job_is_running(job_find_task(W.c, id, 0)) && job_find_task(W.c, id, 1)->reason == WAIT_ARRAY_TASK_LIMIT,
+	   "the throttle holds when the last task has ended long ago");
+	over(job_find_task(W.c, id, 0)->id);
+	over(job_find_task(W.c, id, 1)->id);
+	tick(&W, W.c->conf->minjobage + 1);
+	ok(!W.c->job_count, "then all are forgotten");
+	world_end(&W);
+}
+
 /* Who needs nodes that somebody ahead waits for by name is told so, be he alike or not. */
 static void kept_nodes(void)
 {
@@ -311,5 +338,6 @@ int main(void)
 	lists_of_partitions();
 	best_partition();
 	throttle();
+	throttle_outlives_last_task();
 	return tap_done();
 }
