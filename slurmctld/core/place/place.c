@@ -76,12 +76,13 @@ uint32_t holders_stopped(struct placer *p)
 	if (p->stopped_valid)
 		return p->stopped_count;
 	p->stopped = mem_realloc(p->stopped, (p->holder_count + 1) * sizeof(*p->stopped));
-	p->stopped_count = 0;
+	p->stopped_count = p->resumed_count = 0;
 	p->stopped_valid = true;
 	for (struct holder *h = p->holders; h; h = h->next) {
 		h->listed = is_stopped(h->job);
 		if (h->listed)
 			p->stopped[p->stopped_count++] = h;
+		p->resumed_count += h->listed && job_is_running(h->job);
 	}
 	return p->stopped_count;
 }

@@ -181,7 +181,7 @@ struct placer {
 	uint32_t holder_count;
 	uint32_t holders_gen;           /* changes when one comes, goes or has less */
 	const struct holder **stopped;  /* holders_stopped(): those that are suspended, or were resumed on cores of others */
-	uint32_t stopped_count;
+	uint32_t stopped_count, resumed_count;  /* all of them; the second kind */
 	bool stopped_valid;             /* job_move() resets this */
 	uint32_t alone_jobs;            /* of them, with --exclusive=topo */
 	struct bitset *shut;            /* alone.c; NULL: no node is */

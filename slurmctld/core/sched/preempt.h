@@ -78,7 +78,8 @@ bool ground_is_touched(struct core *c, const struct ground *g, const struct job 
 bool ground_has_room(const struct core *c, const struct ground *g, const struct load *load, const struct job *k);
 
 /* ---- stopped.c --------------------------------------------------------- */
-/* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt. */
+/* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt,
+ * and those of jobs that were resumed beside others. */
 void stopped_keep_cores(struct core *c, struct requirements *r);
 
 /* ---- preempt_pass.c: in a round of backfill ---------------------------- */

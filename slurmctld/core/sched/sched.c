@@ -128,7 +128,6 @@ void sched_follow(struct core *c)
 		if (j->removed)
 			job_free(j);
 	}
-	stopped_take_back(c);
 }
 
 /* ---- could it ever ----------------------------------------------------- */
@@ -716,6 +715,7 @@ bool sched_pass(struct core *c, const struct sched_ops *ops, struct effects *out
 	bool more;
 
 	sched_follow(c);
+	stopped_take_back(c);
 	fit_scratch(c);
 	more = pass_run(c, ops, out, slice);
 	tell_blocked(c, ops);

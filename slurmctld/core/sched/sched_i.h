@@ -227,7 +227,7 @@ const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, cons
 void rooms_used(struct core *c, uint32_t job_id);
 
 /* ---- stopped.c --------------------------------------------------------- */
-/* Jobs that were resumed on cores of others have them again as soon as these have left. */
+/* Jobs that were resumed on cores of others are counted on their nodes again once these have left. */
 void stopped_take_back(struct core *c);
 
 /* ---- license_claims.c -------------------------------------------------- */

@@ -34,31 +34,43 @@ static void close_cores(struct core *c, struct requirements *r, const struct job
 	}
 }
 
+/* An administrator has resumed it though another job had some of its cores: the nodes count none of them. */
+static bool runs_uncounted(const struct job *k)
+{
+	return job_is_running(k) && k->alloc->shares_cores;
+}
+
 void stopped_keep_cores(struct core *c, struct requirements *r)
 {
+	bool suspends = c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND) && preempt_enabled(c);
+	uint32_t n = holders_stopped(c->placer);
 	struct preempt_rank mine, its;
 
-	if (!(c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND)) || !preempt_enabled(c))
+	if (!n || (!suspends && !c->placer->resumed_count))
 		return;
 	preempt_rank_of(c, r->job, r->part, &mine);
-	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++) {
-		const struct holder *e = c->placer->stopped[i];
+	for (uint32_t i = 0; i < n; i++) {
+		const struct job *k = c->placer->stopped[i]->job;
 
-		if (!waits_for_cores(e->job))
+		if (runs_uncounted(k))
+			close_cores(c, r, k->alloc);
+		if (!suspends || !waits_for_cores(k))
 			continue;
-		preempt_rank_of(c, e->job, NULL, &its);
-		if (!preempt_allowed(c, &mine, r->job->priority, &its, e->job->priority))
-			close_cores(c, r, e->job->alloc);
+		preempt_rank_of(c, k, NULL, &its);
+		if (!preempt_allowed(c, &mine, r->job->priority, &its, k->priority))
+			close_cores(c, r, k->alloc);
 	}
 }
 
 void stopped_take_back(struct core *c)
 {
-	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++) {
+	uint32_t n = holders_stopped(c->placer);
+
+	for (uint32_t i = 0; i < n && c->placer->resumed_count; i++) {
 		struct job *j = c->placer->stopped[i]->job;
 
-		if (job_is_running(j) && j->alloc->shares_cores && alloc_retake_cores(c, j))
-			c->placer->usable_valid = false;
+		if (runs_uncounted(j) && alloc_retake_cores(c, j))
+			c->placer->usable_valid = c->placer->stopped_valid = false;
 	}
 }
 
