@@ -3,17 +3,9 @@
  * Not a test: how long the core takes for many pending jobs, and what they
  * weigh.  bench_core [jobs] */
 #include <malloc.h>
-#include <time.h>
 
+#include "compat-tests/bench/cpu_clock.h"
 #include "slurmctld/core/test/world.h"
-
-static double cpu_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &t);
-	return (double)t.tv_sec * 1e3 + (double)t.tv_nsec / 1e6;
-}
 
 struct kept {
 	uint64_t key;

@@ -5,98 +5,9 @@
  *
  *   bench_grow [SHAPE|all [N]]      without: the shapes */
 #include <math.h>
-#include <time.h>
 
-#include "slurmctld/core/place/place.h"
-#include "slurmctld/core/test/accounts.h"
-#include "wire/proto/resv.h"
-
-static struct world W;
-
-static double cpu_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &t);
-	return (double)t.tv_sec * 1e3 + (double)t.tv_nsec / 1e6;
-}
-
-/* ---- a cluster --------------------------------------------------------- */
-
-static void begin(uint32_t nodes, const char *more)
-{
-	char *text = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\n"
-		"SelectType=select/cons_tres\nSelectTypeParameters=CR_Core_Memory\n"
-		"MaxJobCount=2000000\nMaxArraySize=1000001\nMinJobAge=60\nGresTypes=gpu\n"
-		"NodeName=n[1-%u] Sockets=2 CoresPerSocket=16 RealMemory=64000 Gres=gpu:4 Feature=a\n"
-		"PartitionName=p Nodes=ALL Default=YES DefMemPerCPU=100 MaxTime=INFINITE\n%s",
-		nodes, more);
-
-	world_begin(&W, text);
-	free(text);
-	W.rowless = true;
-	register_all(&W);
-}
-
-static void passes(void)
-{
-	struct core_event ev = { .kind = EV_SCHED };
-
-	do {
-		step(&W, &ev);
-		ev.kind = EV_SCHED_SLICE;
-	} while (W.c->stats.bf_active);
-}
-
-/* All that run now end; false: nobody did. */
-static bool end_all(void)
-{
-	uint32_t n = 0, *id = mem_alloc((W.c->placer->holder_count + 1) * sizeof(*id));
-
-	for (const struct holder *h = W.c->placer->holders; h; h = h->next)
-		id[n++] = h->job->id;
-	for (uint32_t i = 0; i < n; i++) {
-		struct job *j;
-
-		batch_complete(&W, id[i], 0);
-		while ((j = job_find(W.c, id[i])) && j->alloc && j->alloc->completing &&
-		       bitset_next(j->alloc->completing, 0) != UINT32_MAX)
-			epilog_complete(&W, id[i], W.c->node[bitset_next(j->alloc->completing, 0)]->name);
-	}
-	free(id);
-	return n;
-}
-
-/* Until nobody waits, and all are forgotten. */
-static void run_out(void)
-{
-	do {
-		W.now++;
-		passes();
-	} while (end_all());
-	tick(&W, 61);
-	if (W.c->job_count)
-		printf("# %u jobs are left\n", W.c->job_count);
-}
-
-static struct job_desc_msg *like(uint32_t i)
-{
-	struct job_desc_msg *d = desc(&W, true);
-
-	d->user_id = d->group_id = 1000 + i % 40;
-	d->min_cpus = d->num_tasks = 1 + i % 7;
-	d->time_limit = 10 + i % 100;
-	return d;
-}
-
-static void send(struct job_desc_msg *d)
-{
-	W.uid = d->user_id;
-	if (!submit(&W, d) && W.c->job_count < 2)
-		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
-}
-
-/* ---- shapes ------------------------------------------------------------ */
+#include "compat-tests/bench/cluster.h"
+#include "wire/proto/step.h"
 
 /* One array of so many tasks, run and forgotten. */
 static void shape_array(uint32_t n)
@@ -178,31 +89,12 @@ static void shape_mixed(uint32_t n)
 /* As many reservations of a node each, on different days, and a thousand jobs. */
 static void shape_resv(uint32_t n)
 {
-	static const uint32_t uid = 1000;
-	static const struct event_name alice = { "alice", true, &uid, 1 };
-	struct update_resv_msg m;
 	char name[40], node[40];
-	struct core_event ev = {
-		.kind = EV_RPC, .conn = 7, .type = REQUEST_CREATE_RESERVATION, .body = &m,
-		.names = &alice, .name_count = 1,
-		.caller = { .root_or_slurm = true, .operator_ = true, .version = V24_11 },
-	};
 
 	for (uint32_t i = 0; i < n; i++) {
-		wire_init(&update_resv_msg_desc, &m);
 		snprintf(name, sizeof(name), "r%u", i);
 		snprintf(node, sizeof(node), "n%u", 1 + i % W.c->node_count);
-		m.name = name;
-		m.start_time = W.now + 7200 + (int64_t)i / W.c->node_count * 7200;
-		m.end_time = (int64_t)NO_VAL;
-		m.duration = 60;
-		m.max_start_delay = m.purge_comp_time = m.node_cnt = m.core_cnt = NO_VAL;
-		m.flags = 0;
-		m.node_list = node;
-		m.users = "alice";
-		step(&W, &ev);
-		if (reply_rc(&W) != -999 && !i)
-			printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
+		reserve(name, node, W.now + 7200 + (int64_t)i / W.c->node_count * 7200, 60);
 	}
 	for (uint32_t i = 0; i < 1000; i++)
 		send(like(i));
@@ -286,31 +178,45 @@ static void shape_wide(uint32_t n)
 	run_out();
 }
 
+/* One job over so many nodes, in which four steps of one task for each node run side by side. */
+static void shape_steps(uint32_t n)
+{
+	struct job_desc_msg *d = like(0);
+	uint32_t id = W.c->next_job_id;
+	struct job_step_create_request_msg m;
+	struct step_complete_msg over;
+
+	d->min_nodes = n;
+	d->min_cpus = d->num_tasks = 4 * n;
+	d->ntasks_per_node = 4;
+	send(d);
+	passes();
+	wire_init(&job_step_create_request_msg_desc, &m);
+	m.step_id.job_id = id;
+	m.step_id.step_id = m.time_limit = NO_VAL;
+	m.user_id = W.uid;
+	m.min_nodes = m.max_nodes = m.cpu_count = m.num_tasks = 1;
+	m.name = m.host = "login";
+	m.flags = SSF_EXCLUSIVE;
+	m.pn_min_memory = 100;
+	m.task_dist = DIST_BLOCK;
+	m.plane_size = m.relative = m.resv_port_cnt = m.ntasks_per_tres = m.threads_per_core = NO_VAL16;
+	m.ntasks_per_core = INFINITE16;
+	for (uint32_t i = 0; i < 4 * n; i++)
+		rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, &m);
+	if (!reply(&W, RESPONSE_JOB_STEP_CREATE))
+		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
+	wire_init(&step_complete_msg_desc, &over);
+	over.step_id.job_id = id;
+	for (over.step_id.step_id = 0; over.step_id.step_id < 4 * n; over.step_id.step_id++)
+		rpc_as(&W, 0, REQUEST_STEP_COMPLETE, &over);
+	run_out();
+}
+
 /* Users with limits of their own, one job each. */
 static void shape_limits(uint32_t n)
 {
-	struct slurmdb_assoc_rec *a = mem_zalloc((n + 2) * sizeof(*a));
-	struct slurmdb_user_rec *u = mem_zalloc(n * sizeof(*u));
-	struct accounts_lists all = { .user = u, .assoc = a, .users = n, .assocs = n + 2 };
-	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
-	struct slurmdb_qos_rec q[2];
-
-	qos(&q[0], 1, "normal");
-	qos(&q[1], 2, "high");
-	all.qos = q;
-	all.qoses = 2;
-	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
-	assoc(&a[1], 2, 1, "all", NULL, NO_VAL);
-	for (uint32_t i = 0; i < n; i++) {
-		wire_init(&slurmdb_user_rec_desc, &u[i]);
-		u[i].name = mem_printf("u%u", i);
-		u[i].uid = 1000 + i;
-		u[i].default_acct = "all";
-		assoc(&a[i + 2], i + 3, 2, "all", u[i].name, u[i].uid);
-		a[i + 2].grp_tres = "cpu=100,node=10";
-		a[i + 2].max_jobs = 20;
-	}
-	step(&W, &ev);
+	people(n, "cpu=100,node=10", 20);
 	for (uint32_t i = 0; i < n; i++) {
 		struct job_desc_msg *d = like(i);
 
@@ -318,14 +224,9 @@ static void shape_limits(uint32_t n)
 		send(d);
 	}
 	run_out();
-	for (uint32_t i = 0; i < n; i++)
-		free((char *)(uintptr_t)u[i].name);
-	free(u);
-	free(a);
 }
 
 #define TWO_PARTS "PartitionName=q Nodes=n[1-100] DefMemPerCPU=100 PriorityTier=2\n"
-#define ACCOUNTS "AccountingStorageType=accounting_storage/slurmdbd\n"
 
 static const struct shape {
 	const char *name;
@@ -342,6 +243,7 @@ static const struct shape {
 	{ "reservations", shape_resv, 250, 100, "" },
 	{ "register", shape_register, 2500, 0, "" },
 	{ "wide", shape_wide, 2500, 0, "PrologFlags=Alloc\n" },
+	{ "steps", shape_steps, 250, 0, "" },
 	{ "busy", shape_busy, 5000, 0, "" },
 	{ "limits", shape_limits, 2500, 1000, ACCOUNTS "AccountingStorageEnforce=limits,safe,qos\n" },
 	{ "unlimited", shape_limits, 2500, 1000, ACCOUNTS },    /* the same, not enforced */

@@ -5,18 +5,9 @@
  *
  *   bench_sched [JOBS [NODES [KINDS [LEAF]]]]    KINDS: different requests;
  *                           LEAF: nodes of a leaf switch, 20 of these to the next */
-#include <time.h>
-
+#include "compat-tests/bench/cpu_clock.h"
 #include "conf/topo.h"
 #include "slurmctld/core/sched/test/world.h"
-
-static double cpu(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &t);
-	return (double)t.tv_sec * 1e3 + (double)t.tv_nsec / 1e6;
-}
 
 /* Three levels of switches over all nodes. */
 static void network(uint32_t nodes, uint32_t leaf)
@@ -67,35 +58,35 @@ int main(int argc, char **argv)
 		snprintf(args, sizeof(args), "-n%u -t %u", 1 + k * 7 % 97, 10 + k * 13 % 1997);
 		v[i] = world_job(args);
 	}
-	t0 = cpu();
+	t0 = cpu_ms();
 	for (uint32_t i = 0; i < jobs; i++)
 		sched_job_added(W.c, v[i]);
-	t1 = cpu();
+	t1 = cpu_ms();
 	printf("%u jobs, %u nodes, %u kinds\nsubmit: %.2f ms, %.2f us each\n", jobs, nodes,
 	       W.c->sched->group_count, t1 - t0, (t1 - t0) * 1e3 / jobs);
-	t0 = cpu();
+	t0 = cpu_ms();
 	sched_pass(W.c, &world_ops, &W.out, false);
-	t1 = cpu();
+	t1 = cpu_ms();
 	for (uint32_t i = 0; i < jobs; i++)
 		started += v[i]->alloc != NULL;
 	printf("first pass, main and a slice: %.2f ms, %u started\n", t1 - t0, started);
-	t0 = cpu();
+	t0 = cpu_ms();
 	while (sched_pass(W.c, &world_ops, &W.out, true))
 		slices++;
-	t1 = cpu();
+	t1 = cpu_ms();
 	for (uint32_t i = started = 0; i < jobs; i++)
 		started += v[i]->alloc != NULL;
 	printf("rest of the backfill round: %.2f ms in %u slices, %u started, %u looked at\n",
 	       t1 - t0, slices, started, W.c->stats.bf_depth);
 	W.c->now_usec += 100000000;
-	t0 = cpu();
+	t0 = cpu_ms();
 	sched_pass(W.c, &world_ops, &W.out, false);
 	while (sched_pass(W.c, &world_ops, &W.out, true))
 		;
-	t1 = cpu();
+	t1 = cpu_ms();
 	printf("a full round where nothing fits: %.2f ms\n", t1 - t0);
 	W.c->now++;
-	t0 = cpu();
+	t0 = cpu_ms();
 	for (uint32_t i = 0, n = 0; i < jobs && n < 100; i++) {
 		if (!v[i]->alloc)
 			continue;
@@ -103,7 +94,7 @@ int main(int argc, char **argv)
 		sched_pass(W.c, &world_ops, &W.out, false);
 		n++;
 	}
-	t1 = cpu();
+	t1 = cpu_ms();
 	printf("100 times a job ends and a pass: %.2f ms each\n", (t1 - t0) / 100);
 	return 0;
 }

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * A large cluster of which only the controller's core exists, for measurements. */
+#ifndef COMPAT_TESTS_BENCH_CLUSTER_H
+#define COMPAT_TESTS_BENCH_CLUSTER_H
+
+#include "compat-tests/bench/cpu_clock.h"
+#include "slurmctld/core/place/place.h"
+#include "slurmctld/core/test/accounts.h"
+#include "wire/proto/resv.h"
+
+#define ACCOUNTS "AccountingStorageType=accounting_storage/slurmdbd\n"
+
+static struct world W;
+
+static void begin(uint32_t nodes, const char *more)
+{
+	char *text = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\n"
+		"SelectType=select/cons_tres\nSelectTypeParameters=CR_Core_Memory\n"
+		"MaxJobCount=2000000\nMaxArraySize=1000001\nMinJobAge=60\nGresTypes=gpu\n"
+		"NodeName=n[1-%u] Sockets=2 CoresPerSocket=16 RealMemory=64000 Gres=gpu:4 Feature=a\n"
+		"PartitionName=p Nodes=ALL Default=YES DefMemPerCPU=100 MaxTime=INFINITE\n%s",
+		nodes, more);
+
+	world_begin(&W, text);
+	free(text);
+	W.rowless = true;
+	register_all(&W);
+}
+
+static void passes(void)
+{
+	struct core_event ev = { .kind = EV_SCHED };
+
+	do {
+		step(&W, &ev);
+		ev.kind = EV_SCHED_SLICE;
+	} while (W.c->stats.bf_active);
+}
+
+static void end_job(uint32_t id)
+{
+	struct job *j;
+
+	batch_complete(&W, id, 0);
+	while ((j = job_find(W.c, id)) && j->alloc && j->alloc->completing && bitset_next(j->alloc->completing, 0) != UINT32_MAX)
+		epilog_complete(&W, id, W.c->node[bitset_next(j->alloc->completing, 0)]->name);
+}
+
+/* All that run now end; false: nobody did. */
+static bool end_all(void)
+{
+	uint32_t n = 0, *id = mem_alloc((W.c->placer->holder_count + 1) * sizeof(*id));
+
+	for (const struct holder *h = W.c->placer->holders; h; h = h->next)
+		id[n++] = h->job->id;
+	for (uint32_t i = 0; i < n; i++)
+		end_job(id[i]);
+	free(id);
+	return n;
+}
+
+/* Until nobody waits, and all are forgotten. */
+static void run_out(void)
+{
+	do {
+		W.now++;
+		passes();
+	} while (end_all());
+	tick(&W, 61);
+	if (W.c->job_count)
+		printf("# %u jobs are left\n", W.c->job_count);
+}
+
+static struct job_desc_msg *like(uint32_t i)
+{
+	struct job_desc_msg *d = desc(&W, true);
+
+	d->user_id = d->group_id = 1000 + i % 40;
+	d->min_cpus = d->num_tasks = 1 + i % 7;
+	d->time_limit = 10 + i % 100;
+	return d;
+}
+
+static void send(struct job_desc_msg *d)
+{
+	W.uid = d->user_id;
+	if (!submit(&W, d) && W.c->job_count < 2)
+		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
+}
+
+/* For the user with uid 1000. */
+static void reserve(const char *name, const char *nodes, int64_t start, uint32_t minutes)
+{
+	static const uint32_t uid = 1000;
+	static const struct event_name alice = { "alice", true, &uid, 1 };
+	struct update_resv_msg m;
+	struct core_event ev = {
+		.kind = EV_RPC, .conn = 7, .type = REQUEST_CREATE_RESERVATION, .body = &m,
+		.names = &alice, .name_count = 1,
+		.caller = { .root_or_slurm = true, .operator_ = true, .version = V24_11 },
+	};
+
+	wire_init(&update_resv_msg_desc, &m);
+	m.name = name;
+	m.start_time = start;
+	m.end_time = (int64_t)NO_VAL;
+	m.duration = minutes;
+	m.max_start_delay = m.purge_comp_time = m.node_cnt = m.core_cnt = NO_VAL;
+	m.flags = 0;
+	m.node_list = nodes;
+	m.users = "alice";
+	step(&W, &ev);
+	if (reply_rc(&W) != -999 && W.c->next_resv_id < 2)
+		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
+}
+
+/* Users from uid 1000 on, each with these limits. */
+static void people(uint32_t n, const char *grp_tres, uint32_t max_jobs)
+{
+	struct slurmdb_assoc_rec *a = mem_zalloc((n + 2) * sizeof(*a));
+	struct slurmdb_user_rec *u = mem_zalloc(n * sizeof(*u));
+	struct accounts_lists all = { .user = u, .assoc = a, .users = n, .assocs = n + 2 };
+	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
+	struct slurmdb_qos_rec q[2];
+
+	qos(&q[0], 1, "normal");
+	qos(&q[1], 2, "high");
+	all.qos = q;
+	all.qoses = 2;
+	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
+	assoc(&a[1], 2, 1, "all", NULL, NO_VAL);
+	for (uint32_t i = 0; i < n; i++) {
+		wire_init(&slurmdb_user_rec_desc, &u[i]);
+		u[i].name = mem_printf("u%u", i);
+		u[i].uid = 1000 + i;
+		u[i].default_acct = "all";
+		assoc(&a[i + 2], i + 3, 2, "all", u[i].name, u[i].uid);
+		a[i + 2].grp_tres = grp_tres;
+		a[i + 2].max_jobs = max_jobs;
+	}
+	step(&W, &ev);
+	for (uint32_t i = 0; i < n; i++)
+		free((char *)(uintptr_t)u[i].name);
+	free(u);
+	free(a);
+}
+
+#endif
