@@ -209,6 +209,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "allowedpartitions=", "^command err$", ".*Problem using reservation", ".*Access denied to requested reservation",
           "the reservation is for another partition"),
     Known(ANY, "--deadline=", r"^sacct ", r".*\|00:19:00\|.*", r".*\|00:20:00\|.*", "as its TimeLimit"),
+    Known(ANY, "srun .* -i ", r"^sacct \S+ \S+\.\d+$", r"\S+\|CANCELLED by \d+\|\|.*", r"\S+\|CANCELLED by \d+\|0:0\|.*",
+          "stock has no exit code for a step that srun gave up before its tasks began"),
     Known(ANY, r"jobid=\S+ NodeList=\w", r"^sacct ", r"(\S+\|){5}(?!(billing[^|]+)\|\2\|)billing[^|]+\|billing[^|]+(\|\w+){5}",
           r"(\S+\|){5}(billing[^|]+)\|\2(\|\w+){5}",
           "a job that was made smaller has asked for what it has: stock's scontrol says so, its sacct has the first request"),
@@ -458,6 +460,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task).*--mincpus=", "Requested node configuration is not available", r"\1",
+           "--mincpus says which nodes will do: stock refuses where it is more than the tasks that the GPUs allow"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gres=none", "cpus_per_gres also requires", r"\1",
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -G1 )(?=.* -n\d).*enforce-binding", "Requested node configuration is not available", r"\1",
