@@ -73,7 +73,7 @@ static void single(struct job_desc_msg *d, uint32_t i)
 static void reserved(struct job_desc_msg *d, uint32_t i)
 {
 	if (!i)
-		reserve("r", strcat(strcpy(word + 32, numbered("n[1-", W.c->node_count / 2)), "]"), W.now, 6000);
+		reserve("r", strcat(strcpy(word + 32, numbered("n[1-", W.c->node_count / 2)), "]"), W.now);
 	d->reservation = i % 2 ? "r" : NULL;
 	d->user_id = d->group_id = i % 2 ? 1000 : d->user_id;
 }
@@ -81,7 +81,7 @@ static void reserved(struct job_desc_msg *d, uint32_t i)
 static void maintenance(struct job_desc_msg *d, uint32_t i)
 {
 	if (!i)
-		reserve("r", "ALL", W.now + 86400, 60);
+		reserve("r", "ALL", W.now + 86400);
 	(void)d;
 }
 
@@ -105,7 +105,7 @@ static void many_reserved(struct job_desc_msg *d, uint32_t i)
 
 	for (uint32_t n = 1; !i && n <= 200; n++) {
 		snprintf(name, sizeof(name), "r%u", n);
-		reserve(name, numbered("n", n), W.now + (n % 2) * 3600, 600);
+		reserve(name, numbered("n", n), W.now + (n % 2) * 3600);
 	}
 	(void)d;
 }

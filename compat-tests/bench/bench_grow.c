@@ -94,7 +94,7 @@ static void shape_resv(uint32_t n)
 	for (uint32_t i = 0; i < n; i++) {
 		snprintf(name, sizeof(name), "r%u", i);
 		snprintf(node, sizeof(node), "n%u", 1 + i % W.c->node_count);
-		reserve(name, node, W.now + 7200 + (int64_t)i / W.c->node_count * 7200, 60);
+		reserve(name, node, W.now + 7200 + (int64_t)i / W.c->node_count * 7200);
 	}
 	for (uint32_t i = 0; i < 1000; i++)
 		send(like(i));

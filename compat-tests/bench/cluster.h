@@ -7,7 +7,6 @@
 #include "compat-tests/bench/cpu_clock.h"
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/test/accounts.h"
-#include "wire/proto/resv.h"
 
 #define ACCOUNTS "AccountingStorageType=accounting_storage/slurmdbd\n"
 
@@ -89,28 +88,9 @@ static void send(struct job_desc_msg *d)
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
 }
 
-/* For the user with uid 1000. */
-static void reserve(const char *name, const char *nodes, int64_t start, uint32_t minutes)
+static void reserve(const char *name, const char *nodes, int64_t start)
 {
-	static const uint32_t uid = 1000;
-	static const struct event_name alice = { "alice", true, &uid, 1 };
-	struct update_resv_msg m;
-	struct core_event ev = {
-		.kind = EV_RPC, .conn = 7, .type = REQUEST_CREATE_RESERVATION, .body = &m,
-		.names = &alice, .name_count = 1,
-		.caller = { .root_or_slurm = true, .operator_ = true, .version = V24_11 },
-	};
-
-	wire_init(&update_resv_msg_desc, &m);
-	m.name = name;
-	m.start_time = start;
-	m.end_time = (int64_t)NO_VAL;
-	m.duration = minutes;
-	m.max_start_delay = m.purge_comp_time = m.node_cnt = m.core_cnt = NO_VAL;
-	m.flags = 0;
-	m.node_list = nodes;
-	m.users = "alice";
-	step(&W, &ev);
+	world_reserve(&W, name, nodes, NULL, 0, start);
 	if (reply_rc(&W) != -999 && W.c->next_resv_id < 2)
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
 }

@@ -91,7 +91,7 @@ def over(p, j, *steps):
     for s in steps:
         ended(s, "a step ends with the job")
     same(wait_end(j, 40, c), "CANCELLED", "over")
-    # Not sooner: salloc spins for ever if its command ends at the moment when it hears that the job has
+    # The shell ends after the job: salloc spins for ever if it hears of both ends at the same moment
     p.communicate(timeout=40)
 
 

@@ -203,7 +203,7 @@ void placer_free(struct placer *p);
 /* A job got resources, or has none any more; h is its owner's. */
 void holder_add(struct placer *p, struct holder *h);
 void holder_remove(struct placer *p, struct holder *h);
-/* One of them has given up nodes. */
+/* A holder has given up nodes. */
 void holders_shrunk(struct placer *p);
 /* share.c keeps its list of the jobs on each node by these. */
 void links_add(struct placer *s, struct holder *h);

@@ -101,7 +101,7 @@ void job_claims_licenses(struct core *c, const struct job *j)
 	struct sched_key key = sched_job_key(c, j);
 
 	if (sched_holds_place(c, j))
-		claims_note(c, j, &key);
+		license_claims_note(c, j, &key);
 }
 
 bool job_licenses_are_kept(const struct core *c, const struct job *j, const struct part *p)
@@ -114,7 +114,7 @@ bool job_licenses_are_kept(const struct core *c, const struct job *j, const stru
 	key = sched_job_key(c, leader ? leader : j);
 	if (!j->id)             /* it is being submitted */
 		key.first = UINT32_MAX;
-	return claims_forbid(c, j, &key, plan_limit_sec(c, j, p));
+	return license_claims_forbid(c, j, &key, plan_limit_sec(c, j, p));
 }
 
 uint32_t job_may_start(const struct core *c, const struct job *j, const struct part *p)

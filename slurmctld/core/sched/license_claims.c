@@ -33,7 +33,7 @@ static void claim_free(struct license_claim *k)
 	free(k);
 }
 
-void claims_free(struct sched *s)
+void license_claims_free(struct sched *s)
 {
 	for (struct license_claim *k; (k = s->claims); claim_free(k))
 		s->claims = k->next;
@@ -61,7 +61,7 @@ static bool takes_part(const struct core *c, const struct job *j)
 	return !job_str(j, JS_RESERVATION) && conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_licenses));
 }
 
-/* NULL: its job has started, or waits for something that licenses do not bring nearer. */
+/* The job of a claim; NULL: it has started, or waits for something that licenses do not bring nearer. */
 static const struct job *claimant(const struct core *c, const struct license_claim *k)
 {
 	const struct job *j = job_find(c, k->job_id);
@@ -98,7 +98,7 @@ static int giving_cmp(const void *x, const void *y)
 	return (a->end > b->end) - (a->end < b->end);
 }
 
-/* Free now; less than none where a reservation's are in use. */
+/* How many of a license are free now; less than none where a reservation's are in use. */
 static int64_t free_now(const struct core *c, const char *name)
 {
 	size_t len = strlen(name);
@@ -139,7 +139,7 @@ static void claim_reckon(const struct core *c, struct license_claim *k, const st
 	free(v);
 }
 
-bool claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec)
+bool license_claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec)
 {
 	for (struct license_claim *k = takes_part(c, j) ? c->sched->claims : NULL; k; k = k->next) {
 		const struct job *first = is_named(c, k, j) ? claimant(c, k) : NULL;
@@ -157,25 +157,38 @@ bool claims_forbid(const struct core *c, const struct job *j, const struct sched
 
 /* ---- who ----------------------------------------------------------------- */
 
-static void claim_add(const struct core *c, struct license_claim *k, const struct job *j, const struct license_text *t)
+static void claim_name(struct license_claim *k, const struct license_text *t)
 {
-	char *name = mem_strndup(t->name, t->len);
-	uint64_t want = licenses_count(c, t->name, t->len) ? wanted(c, j, name) : 0;    /* not those that go by nodes */
-
 	for (uint32_t i = 0; i < k->count; i++)
-		want *= !streq(k->v[i].name, name);
-	if (!want) {
-		free(name);
-		return;
-	}
+		if (license_is(t, k->v[i].name))
+			return;
 	k->v = mem_realloc(k->v, (k->count + 1) * sizeof(*k->v));
-	k->v[k->count++] = (struct claimed){ name, want, 0 };
+	k->v[k->count++] = (struct claimed){ .name = mem_strndup(t->name, t->len) };
 }
 
-void claims_note(struct core *c, const struct job *j, const struct sched_key *key)
+/* Each license is counted once, however often the job and its components name it. */
+static void claim_fill(const struct core *c, struct license_claim *k, const struct job *j)
+{
+	struct license_text t;
+	uint32_t kept = 0;
+
+	for (const struct job *part = j; part; part = part->ties->het_next)
+		for (const char *p = job_str(part, JS_LICENSES); license_next(&p, &t);)
+			if (licenses_count(c, t.name, t.len))   /* not those that go by nodes */
+				claim_name(k, &t);
+	for (uint32_t i = 0; i < k->count; i++) {
+		k->v[i].want = wanted(c, j, k->v[i].name);
+		if (k->v[i].want)
+			k->v[kept++] = k->v[i];
+		else
+			free(k->v[i].name);
+	}
+	k->count = kept;
+}
+
+void license_claims_note(struct core *c, const struct job *j, const struct sched_key *key)
 {
 	struct license_claim **at = &c->sched->claims, *k;
-	struct license_text t;
 
 	if (!takes_part(c, j))
 		return;
@@ -198,7 +211,5 @@ void claims_note(struct core *c, const struct job *j, const struct sched_key *ke
 	*at = k = mem_zalloc(sizeof(*k));
 	k->job_id = j->id;
 	k->key = *key;
-	for (const struct job *part = j; part; part = part->ties->het_next)
-		for (const char *p = job_str(part, JS_LICENSES); license_next(&p, &t);)
-			claim_add(c, k, j, &t);
+	claim_fill(c, k, j);
 }

@@ -274,7 +274,7 @@ static bool trial_fits(struct trial *t)
 	return true;
 }
 
-/* Of the first `among` candidates the first n are gone. */
+/* Takes the first n candidates out of the trial, and puts back the others up to `among`. */
 static void first_go(struct trial *t, uint32_t n, uint32_t among)
 {
 	for (uint32_t i = 0; i < among; i++)
@@ -347,7 +347,7 @@ static uint32_t fewest_of(struct trial *t, uint32_t lo, uint32_t hi)
 	return hi;
 }
 
-/* 0: not even all would do. */
+/* How many candidates, from the first on, have to go; 0: not even all would do. */
 static uint32_t enough_of(struct trial *t)
 {
 	first_go(t, 1, 1);
@@ -357,7 +357,7 @@ static uint32_t enough_of(struct trial *t)
 	return t->all > 1 && trial_fits(t) ? fewest_of(t, 1, t->all) : 0;
 }
 
-/* Those of the first n who are gone come first; returns how many they are. */
+/* Moves the candidates that are gone, of the first n, to the front of the list; returns how many they are. */
 static uint32_t gone_first(struct trial *t, uint32_t n)
 {
 	uint32_t gone = 0;
@@ -372,7 +372,8 @@ static uint32_t gone_first(struct trial *t, uint32_t n)
 	return gone;
 }
 
-/* Until one node of thousands is empty, the list has taken somebody from most of the others. */
+/* Spares candidates that do not run on the job's ground: before one node of thousands is empty, the list has taken
+ * a job from most of the others. */
 static uint32_t spare_elsewhere(struct trial *t, uint32_t n, const struct ground *g)
 {
 	uint32_t near = 0;
@@ -391,7 +392,7 @@ static uint32_t spare_elsewhere(struct trial *t, uint32_t n, const struct ground
 	return n;
 }
 
-/* Whoever leaves enough of his nodes by numbers stays, if one trial for all of them agrees. */
+/* Spares candidates that leave enough of their nodes by numbers, if one trial for all of them agrees. */
 static uint32_t spare_beside(struct trial *t, uint32_t n, const struct ground *g)
 {
 	for (uint32_t i = n; i-- > 0;) {
@@ -408,7 +409,7 @@ static uint32_t spare_beside(struct trial *t, uint32_t n, const struct ground *g
 	return gone_first(t, n);
 }
 
-/* More than can be tried one by one. */
+/* Spares candidates where there are more than can be tried one by one. */
 static uint32_t spare_many(struct trial *t, uint32_t n)
 {
 	struct ground g;

@@ -71,7 +71,7 @@ struct ground {
 	struct bitset *nodes, *whole;           /* whole: those of them on which nobody else may be */
 	const struct job_share **share;         /* by node; NULL where it has none */
 };
-/* place has one placement for each component of j. */
+/* The ground of j at a place, which has one placement for each of its components. */
 void ground_take(struct core *c, struct arena *mem, const struct job *j, const struct placement *place, struct ground *g);
 bool ground_is_touched(struct core *c, const struct ground *g, const struct job *k);
 /* Is there enough on the nodes of k, by numbers alone, under loads that count k? */

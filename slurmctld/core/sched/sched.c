@@ -73,7 +73,7 @@ void sched_free(struct core *c)
 	backfill_free(s);
 	outlook_free(s);
 	preempt_free(s);
-	claims_free(s);
+	license_claims_free(s);
 	free(s->first);
 	history_free(s->history);
 	for (uint32_t i = 0; i < s->queue_count; i++)

@@ -165,7 +165,7 @@ void queue_fresh_done(struct sched *s, struct sched_entry *e);
 /* Begin times that have come. */
 void queue_wake(struct core *c);
 struct sched_entry *group_head(const struct sched_group *g);
-/* NULL: the job is not ready.  To be asked anew after others were preempted: the end of a task files its array
+/* The group of a job; NULL: it is not ready.  Ask anew after a preemption: the end of a task files its array
  * anew, that of any job those who depend on it, and a group that was empty for a moment is gone. */
 static inline struct sched_group *group_of_job(const struct job *j)
 {
@@ -232,11 +232,11 @@ void stopped_take_back(struct core *c);
 
 /* ---- license_claims.c -------------------------------------------------- */
 /* The job, or the leader of components, was found to wait for licenses; key is its place in the queue. */
-void claims_note(struct core *c, const struct job *j, const struct sched_key *key);
+void license_claims_note(struct core *c, const struct job *j, const struct sched_key *key);
 /* Would the job have licenses, for so long, that are kept for one ahead of it? */
-bool claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec);
-void claims_free(struct sched *s);
-/* gate.c: these two, for a job with its own key, and with its time limit in p. */
+bool license_claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec);
+void license_claims_free(struct sched *s);
+/* gate.c calls license_claims_note() and license_claims_forbid() with the job's own key, and its time limit in p. */
 void job_claims_licenses(struct core *c, const struct job *j);
 bool job_licenses_are_kept(const struct core *c, const struct job *j, const struct part *p);
 /* Jobs that were suspended for others go on where their cores are free again: before

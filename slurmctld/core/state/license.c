@@ -35,6 +35,11 @@ bool license_next(const char **p, struct license_text *out)
 	return true;
 }
 
+bool license_is(const struct license_text *t, const char *name)
+{
+	return !strncmp(name, t->name, t->len) && !name[t->len];
+}
+
 /* One item of a list; *p goes to the next.  False at the end. */
 static bool license_do_item(const char **p, const char **name, size_t *len, uint64_t *count)
 {
@@ -337,8 +342,8 @@ uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *
 		return count_of(text, name, strlen(name));
 	while (license_next(&p, &t))
 		if (license_enough(c, j, t.name, t.len, t.count, &(struct without){ NULL, 0 }))
-			return t.len == strlen(name) && !strncmp(t.name, name, t.len) ? t.count : 0;
-	return license_next(&text, &t) && t.len == strlen(name) && !strncmp(t.name, name, t.len) ? t.count : 0;
+			return license_is(&t, name) ? t.count : 0;
+	return license_next(&text, &t) && license_is(&t, name) ? t.count : 0;
 }
 
 void licenses_take(struct core *c, struct job *j)

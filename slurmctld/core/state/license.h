@@ -53,6 +53,7 @@ struct license_text {
 };
 /* *p goes to the next; false at the end. */
 bool license_next(const char **p, struct license_text *out);
+bool license_is(const struct license_text *t, const char *name);
 /* Does the cluster have the licenses, in that number? */
 bool licenses_valid(const struct core *c, const char *text, unsigned allowed);
 enum {

@@ -192,26 +192,7 @@ static void fewer(void)
 static void reserve(struct world *w, const char *name, const char *nodes, const char *tres,
 		    uint64_t flags)
 {
-	static const uint32_t uid = 1000;
-	static const struct event_name alice = { "alice", true, &uid, 1 };
-	struct update_resv_msg m;
-	struct core_event ev = {
-		.kind = EV_RPC, .conn = 7, .type = REQUEST_CREATE_RESERVATION, .body = &m,
-		.names = &alice, .name_count = 1,
-		.caller = { .root_or_slurm = true, .operator_ = true, .version = V24_11 },
-	};
-
-	wire_init(&update_resv_msg_desc, &m);
-	m.name = name;
-	m.start_time = w->now;
-	m.end_time = (int64_t)NO_VAL;
-	m.duration = 60;
-	m.max_start_delay = m.purge_comp_time = m.node_cnt = m.core_cnt = NO_VAL;
-	m.node_list = nodes;
-	m.tres_str = tres;
-	m.users = "alice";
-	m.flags = flags;
-	step(w, &ev);
+	world_reserve(w, name, nodes, tres, flags, w->now);
 }
 
 static void reserved(void)

@@ -14,6 +14,7 @@
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
 #include "wire/proto/part.h"
+#include "wire/proto/resv.h"
 
 #define ROWS 4096
 struct row {
@@ -273,6 +274,33 @@ __attribute__((unused)) static void acknowledge(struct world *w)
 
 	if (w->c->record_next > 1)
 		step(w, &ev);
+}
+
+/* Reserves nodes or TRES for an hour, for the user with uid 1000. */
+__attribute__((unused))
+static void world_reserve(struct world *w, const char *name, const char *nodes, const char *tres, uint64_t flags,
+			  int64_t start)
+{
+	static const uint32_t uid = 1000;
+	static const struct event_name alice = { "alice", true, &uid, 1 };
+	struct update_resv_msg m;
+	struct core_event ev = {
+		.kind = EV_RPC, .conn = 7, .type = REQUEST_CREATE_RESERVATION, .body = &m,
+		.names = &alice, .name_count = 1,
+		.caller = { .root_or_slurm = true, .operator_ = true, .version = V24_11 },
+	};
+
+	wire_init(&update_resv_msg_desc, &m);
+	m.name = name;
+	m.start_time = start;
+	m.end_time = (int64_t)NO_VAL;
+	m.duration = 60;
+	m.max_start_delay = m.purge_comp_time = m.node_cnt = m.core_cnt = NO_VAL;
+	m.node_list = nodes;
+	m.tres_str = tres;
+	m.users = "alice";
+	m.flags = flags;
+	step(w, &ev);
 }
 
 /* An update of a partition that changes nothing yet. */
