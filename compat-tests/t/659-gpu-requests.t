@@ -166,6 +166,19 @@ def by_default():
     run(["scancel", j], c=c)
 
 
+def uneven():
+    """Every task has its GPU where nodes have different numbers of tasks."""
+    cases = {"-p d -n4 -O": "c1 c1 c1 c1"} if REL == "26.05" or OURS else {}
+    if OURS:                # stock takes these jobs, and never starts them
+        cases.update({"-n3 --ntasks-per-node=2": "c1 c1 c2", "-n6 --ntasks-per-node=4": "c1 c1 c1 c1 c2 c2"})
+    for args, nodes in cases.items():
+        r = run(["srun", "-I5", "--gpus-per-task=1", *args.split(), "sh", "-c", "echo $SLURMD_NODENAME:$CUDA_VISIBLE_DEVICES"], c=c)
+        got = sorted(r.out.split())
+        same((" ".join(x[:2] for x in got), len({x for x in got if x[3:].isdigit()})), (nodes, len(nodes.split())),
+             f"--gpus-per-task=1 {args}", r)
+        c.wait_idle(60, client=REL)
+
+
 def numbers():
     """Of nodes whose devices have types or places."""
     run("salloc --no-shell -p s -w q1 --gres=gpu:a100:1", c=c)
@@ -191,4 +204,4 @@ except OSError as e:
     done()
 c.start(clients=[REL])
 c.wait_idle(60, client=REL)
-main(requests, memory, by_default, numbers, refused)
+main(requests, memory, by_default, uneven, numbers, refused)

@@ -501,7 +501,7 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
-    Apart(ANY, r"(?=.*-per-task=gres)(?=.* -n3 ).*--ntasks-per-node=2", "JobState", "PENDING", "|FAILED",
+    Apart(ANY, r"(?=.*(-per-task=gres|--gpus-per-task))(?=.* -n[357] ).*--ntasks-per-node=[24]", "JobState", "PENDING", "RUNNING",
           "with gres for each task the last node may not have fewer tasks: stock takes the job, and lets it wait for ever"),
     Apart(ANY, "SUSPEND,GANG", "JobState", "SUSPENDED", "PENDING|", "stock gives cores that are in use to a job that cannot preempt, "
           "and suspends it at once; here it waits"),

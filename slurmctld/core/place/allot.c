@@ -135,6 +135,18 @@ static void spread_limit(struct spread *d, const struct offers *of, bool hard)
 	}
 }
 
+/* --overcommit: tasks need no CPUs of their own, but their devices. */
+static void spread_to_devices(struct spread *d)
+{
+	for (uint32_t i = 0; i < d->count && d->tid < d->max; i++) {
+		struct job_share *s = &d->share[i];
+		uint32_t room = d->cand[s->node].tasks;
+
+		for (; room != UINT32_MAX && s->tasks < room && d->tid < d->max; d->tid++)
+			s->tasks++;
+	}
+}
+
 /* False: there is no room for all of them. */
 static bool spread_all(struct spread *d, const struct offers *of)
 {
@@ -144,11 +156,12 @@ static bool spread_all(struct spread *d, const struct offers *of)
 	}
 	spread_limit(d, of, true);
 	spread_tasks(d);
-	if (d->tid < d->max && of && !d->r->overcommit) {       /* far from the devices, then */
+	if (d->tid < d->max && of) {    /* far from the devices, then */
 		spread_limit(d, of, false);
-		spread_rounds(d);
+		(d->r->overcommit ? spread_to_devices : spread_rounds)(d);
 	}
-	return d->tid >= d->max || d->r->overcommit;
+	/* beside -n, --ntasks-per-node is a maximum: the last node may have fewer */
+	return d->tid >= d->max || d->r->overcommit || (d->r->tasks_set && d->tid >= d->r->tasks);
 }
 
 static uint32_t placement_tasks(const struct requirements *r, const struct offers *of, uint32_t nodes)

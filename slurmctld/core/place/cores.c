@@ -265,8 +265,11 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 	if (r->mem_counts && r->mem && !r->mem_by_gres)
 		cpus = cpus_for_mem(r, n, cpus, v->mem_total - v->mem_used);
 	/* A whole node is charged in full, and has no more tasks for that. */
-	if (r->whole && !r->any_gres && !r->overcommit)
+	if (r->whole && !r->any_gres && !r->overcommit) {
 		cpus = cpus_for_tasks(r, cpus, tpc, &tasks);
+		if (tasks < r->tpn)
+			return 0;
+	}
 	return r->any_gres ? cpus : cpus_if_enough(r, cpus);    /* offer.c knows more */
 }
 
