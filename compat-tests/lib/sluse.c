@@ -4,6 +4,7 @@
  *
  *   m200    touch 200 MB more          f    give all of it back
  *   c500    compute for 500 ms         s3   sleep for 3 s
+ *   v3      vfork a child that sleeps for 3 s
  *   k4 ... . fork 4 children that do the words up to ".", and wait for them */
 #include <stdlib.h>
 #include <string.h>
@@ -36,6 +37,16 @@ static void compute(long ms)
 	while (t.tv_sec * 1000 + t.tv_nsec / 1000000 < ms);
 }
 
+/* The child has its parent's memory, as one of posix_spawn() has until it starts its program. */
+static void lend(unsigned seconds)
+{
+	if (vfork() == 0) {
+		sleep(seconds);
+		_exit(0);
+	}
+	wait(NULL);
+}
+
 static int end_of(char **v, int i)
 {
 	for (int depth = 1; v[i]; i++)
@@ -60,6 +71,8 @@ int main(int argc, char **v)
 			compute(n);
 		else if (*v[i] == 's')
 			sleep((unsigned)n);
+		else if (*v[i] == 'v')
+			lend((unsigned)n);
 		else if (*v[i] == '.')
 			return 0;
 		else if (*v[i] == 'k') {

@@ -61,6 +61,7 @@ KNOWN = (
     ("k4 m50 s3 . s1", 200, 0, "four children with 50 MB each", True),
     ("k4 c500 . s2", 1, 2, "children that compute and end early", True),
     ("m200 k4 s3 .", 200, 0, "children that share 200 MB with their parent", False),
+    ("m200 v2", 200, 0, "a child of vfork(), which has no memory of its own", False),
 )
 
 

@@ -6,9 +6,11 @@
  * its resident memory, with the peak that the kernel remembers; where processes fork, pages that
  * they share are counted once (PSS), for their sum would say many times what the node gave. */
 #include <fcntl.h>
+#include <linux/kcmp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -83,11 +85,20 @@ static void use_add_shared(struct use *u, const struct proc *p)
 		u->pss += file_number(text, "\nPss:") << 10;
 }
 
+/* A process gives its memory back before it is a zombie, and has no size from then on. */
 static bool is_over(pid_t pid)
 {
 	struct proc_stat st;
 
-	return !proc_stat_read(pid, &st) || st.state == 'Z' || st.state == 'X';
+	return !proc_stat_read(pid, &st) || !st.vsize;
+}
+
+/* A child of vfork() or posix_spawn() lives in the memory of its parent until it starts a program, and
+ * /proc tells all of that memory for both. */
+static bool is_guest(const struct proc *p, const struct proc *parent)
+{
+	return parent && parent->st.vsize == p->st.vsize &&
+		syscall(SYS_kcmp, p->pid, parent->pid, KCMP_VM, 0UL, 0UL) == 0;
 }
 
 static struct timeval ticks_time(uint64_t ticks, uint64_t hz)
@@ -148,7 +159,7 @@ void acct_sample(struct step *s)
 	for (uint32_t i = 0; i < mine.n; i++) {
 		const struct proc *p = proc_find(v, n, mine.v[i]);
 
-		owner[i] = p ? task_of(s, v, n, p) : s->task_count;
+		owner[i] = p && !is_guest(p, proc_find(v, n, p->st.ppid)) ? task_of(s, v, n, p) : s->task_count;
 		if (owner[i] < s->task_count)
 			use_add(&use[owner[i]], p);
 	}
