@@ -64,6 +64,15 @@ def orders_while_it_is_away():
     if OURS or VER >= (26, 5):      # 22.05 tells these once
         ok(wait_for(lambda: stopped(c, "sleep 803") == [True], 40), "that a job was suspended")
         ok(wait_for(lambda: stopped(c, "sleep 804") == [False], 40), "and that another was resumed")
+    if OURS:
+        c.kill("c1", 9)
+        run(f"scontrol resume {paused}", c=c)
+        run(f"scontrol suspend {going}", c=c)
+        c.kill("slurmctld", 9)
+        c.start_ctld()
+        c.start_node("c1")
+        ok(wait_for(lambda: stopped(c, "sleep 803") + stopped(c, "sleep 804") == [False, True], 20),
+           "also from a controller that has started again meanwhile")
     c.stop()
 
 
