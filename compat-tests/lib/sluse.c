@@ -5,7 +5,9 @@
  *   m200    touch 200 MB more          f    give all of it back
  *   c500    compute for 500 ms         s3   sleep for 3 s
  *   v3      vfork a child that sleeps for 3 s
+ *   t60     end the first thread, and leave one that sleeps for 60 s
  *   k4 ... . fork 4 children that do the words up to ".", and wait for them */
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -47,6 +49,21 @@ static void lend(unsigned seconds)
 	wait(NULL);
 }
 
+static void *sleeper(void *seconds)
+{
+	sleep((unsigned)(long)seconds);
+	return NULL;
+}
+
+static void leave_thread(long seconds)
+{
+	pthread_t t;
+
+	if (pthread_create(&t, NULL, sleeper, (void *)seconds) != 0)
+		_exit(3);
+	pthread_exit(NULL);
+}
+
 static int end_of(char **v, int i)
 {
 	for (int depth = 1; v[i]; i++)
@@ -73,6 +90,8 @@ int main(int argc, char **v)
 			sleep((unsigned)n);
 		else if (*v[i] == 'v')
 			lend((unsigned)n);
+		else if (*v[i] == 't')
+			leave_thread(n);
 		else if (*v[i] == '.')
 			return 0;
 		else if (*v[i] == 'k') {

@@ -92,4 +92,26 @@ def meanwhile():
     run(["scancel", j], c=c)
 
 
-main(start, afterwards, meanwhile)
+def first_thread_is_gone():
+    if STOCK:
+        return skip("a process without its first thread", "proctrack/linuxproc of stock takes it for dead")
+    at = shared("pid", c)
+    j = sbatch("-p normal -N1 --mem=100 -o /dev/null", c=c, user="alice", wrap=f"echo $$ > {at}; exec {USE} t100")
+    ok(wait_for(lambda: slurp(at).strip() and ") Z " in slurp(f"/proc/{slurp(at).strip()}/stat")), "a program looks like a zombie, and runs")
+    run(["scancel", j], c=c)
+    ok(wait_for(lambda: not os.path.exists(f"/proc/{slurp(at).strip()}"), 20), "scancel ends it")
+
+
+def in_a_container():
+    """Docker gives root no CAP_SYS_PTRACE: /proc does not tell it what the processes of users share."""
+    if STOCK:
+        return skip("without CAP_SYS_PTRACE", "stock does not ask what is shared")
+    c.kill("c1")
+    c.spawn("c1", "ours", "a", "c1", ["setpriv", "--bounding-set=-sys_ptrace,-sys_admin,-perfmon", c.program("ours", "slurmd"), "-D", "-N", "c1"])
+    j = sbatch("-p normal -w c1 --mem=900 -t 10 -o /dev/null", c=c, user="alice", wrap=f"srun -n1 {USE} k4 m50 s3 .")
+    wait_end(j, 60, c)
+    m, _, all_ = used(f"{j}.0")
+    ok(near(m, 200), "without CAP_SYS_PTRACE four children with 50 MB each add up, too", all_)
+
+
+main(start, afterwards, meanwhile, first_thread_is_gone, in_a_container)

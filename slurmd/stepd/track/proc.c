@@ -43,7 +43,7 @@ bool proc_stat_read(pid_t pid, struct proc_stat *out)
 	int fd;
 	ssize_t n;
 	unsigned long utime, stime, vsize, majflt;
-	long rss, cutime, cstime;
+	long rss, cutime, cstime, threads;
 	int ppid;
 
 	snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
@@ -57,10 +57,12 @@ bool proc_stat_read(pid_t pid, struct proc_stat *out)
 	buf[n] = '\0';
 	/* The name may hold blanks and brackets. */
 	p = strrchr(buf, ')');
-	if (!p || sscanf(p + 1, " %c %d %*d %*d %*d %*d %*u %*u %*u %lu %*u %lu %lu %ld %ld %*d %*d %*d %*d %*u %lu %ld",
+	if (!p || sscanf(p + 1, " %c %d %*d %*d %*d %*d %*u %*u %*u %lu %*u %lu %lu %ld %ld %*d %*d %ld %*d %*u %lu %ld",
 			 &out->state, &ppid, &majflt, &utime, &stime, &cutime,
-			 &cstime, &vsize, &rss) != 9)
+			 &cstime, &threads, &vsize, &rss) != 10)
 		return false;
+	if (out->state == 'Z' && threads > 1)   /* only its first thread has ended */
+		out->state = 'S';
 	out->ppid = (pid_t)ppid;
 	out->utime_ticks = utime + (unsigned long)cutime;
 	out->stime_ticks = stime + (unsigned long)cstime;

@@ -79,8 +79,9 @@ static void use_add_shared(struct use *u, const struct proc *p)
 {
 	char text[2048];
 
+	/* A container's root may not read that file, and kernels before 4.14 have none. */
 	if (!file_read(p->pid, "smaps_rollup", text, sizeof text))
-		u->torn = true;
+		u->pss += p->st.rss;
 	else
 		u->pss += file_number(text, "\nPss:") << 10;
 }
@@ -158,8 +159,9 @@ void acct_sample(struct step *s)
 	owner = mem_zalloc((mine.n + 1) * sizeof *owner);
 	for (uint32_t i = 0; i < mine.n; i++) {
 		const struct proc *p = proc_find(v, n, mine.v[i]);
+		bool counts = p && p->st.vsize && !is_guest(p, proc_find(v, n, p->st.ppid));
 
-		owner[i] = p && !is_guest(p, proc_find(v, n, p->st.ppid)) ? task_of(s, v, n, p) : s->task_count;
+		owner[i] = counts ? task_of(s, v, n, p) : s->task_count;
 		if (owner[i] < s->task_count)
 			use_add(&use[owner[i]], p);
 	}
