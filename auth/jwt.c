@@ -9,12 +9,12 @@
 #include <errno.h>
 #include <json-c/json.h>
 #include <pthread.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "auth/jws.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 
 #define TOKEN_MAX 8192          /* bytes of a token that comes without a frame */
 
@@ -28,28 +28,18 @@ struct jwt {
 /* A user by name or by number, as stock takes either. */
 static bool user_find(const char *name, uid_t *uid, gid_t *gid)
 {
-	size_t size = 1024;
-	struct passwd pw, *found = NULL;
-	char *buf = NULL, *end;
-	unsigned long n;
-	int e;
+	struct passwd *pw = people_user_named(name);
+	char *end;
+	unsigned long n = strtoul(name, &end, 10);
 
-	do {
-		size *= 2;
-		buf = mem_realloc(buf, size);
-		e = getpwnam_r(name, &pw, buf, size, &found);
-		if (!e && !found) {
-			n = strtoul(name, &end, 10);
-			if (*name >= '0' && *name <= '9' && !*end && n < UINT32_MAX)
-				e = getpwuid_r((uid_t)n, &pw, buf, size, &found);
-		}
-	} while (e == ERANGE && size < (size_t)1 << 20);
-	if (found) {
-		*uid = found->pw_uid;
-		*gid = found->pw_gid;
-	}
-	free(buf);
-	return found != NULL;
+	if (!pw && *name >= '0' && *name <= '9' && !*end && n < UINT32_MAX)
+		pw = people_user((uid_t)n);
+	if (!pw)
+		return false;
+	*uid = pw->pw_uid;
+	*gid = pw->pw_gid;
+	free(pw);
+	return true;
 }
 
 #define STOCK(...) err_set(stock_lines, E_FAIL, "auth_p_verify: " __VA_ARGS__)

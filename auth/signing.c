@@ -3,12 +3,11 @@
  * Runs in workers: looks users up (may be slow) and asks munged to sign. */
 #include "auth/signing.h"
 
-#include <grp.h>
 #include <pthread.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <time.h>
 
+#include "wire/base/people.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
@@ -18,76 +17,62 @@
 
 #define USERS 64                /* remembered; power of two */
 #define KEEP_SEC 60
-#define GROUPS_MAX 256
 
 /* A user as the last look-up found it. */
 struct user {
-	bool known;
 	uid_t uid;
 	gid_t gid;
 	time_t when;
-	char name[64], gecos[128], dir[256], shell[128];
+	struct passwd *pw;      /* NULL, and no groups, where this host does not know the user: a node may */
+	gid_t *gids;
 	uint32_t gid_count;
-	gid_t gids[GROUPS_MAX];
 };
 
 /* For all workers; a reconfigure changes it while they sign. */
 static _Atomic bool tell_identity = true, tell_groups;
 
 static pthread_mutex_t users_lock = PTHREAD_MUTEX_INITIALIZER;
-static struct user *users[USERS];
+static struct user users[USERS];
 
-static void user_look_up(uid_t uid, gid_t gid, struct user *u)
+static struct user user_look_up(uid_t uid, gid_t gid)
 {
-	char buf[4096];
-	struct passwd pw, *found = NULL;
-	int n = GROUPS_MAX;
+	struct user u = { .uid = uid, .gid = gid, .when = time(NULL), .pw = people_user(uid) };
 
-	memset(u, 0, sizeof *u);
-	u->uid = uid;
-	u->gid = gid;
-	u->when = time(NULL);
-	u->gid_count = 1;
-	u->gids[0] = gid;
-	if (getpwuid_r(uid, &pw, buf, sizeof buf, &found) || !found)
-		return;
-	u->known = true;
-	snprintf(u->name, sizeof u->name, "%s", pw.pw_name);
-	snprintf(u->gecos, sizeof u->gecos, "%s", pw.pw_gecos ? pw.pw_gecos : "");
-	snprintf(u->dir, sizeof u->dir, "%s", pw.pw_dir ? pw.pw_dir : "");
-	snprintf(u->shell, sizeof u->shell, "%s", pw.pw_shell ? pw.pw_shell : "");
-	if (getgrouplist(pw.pw_name, gid, u->gids, &n) < 0)
-		n = GROUPS_MAX;
-	u->gid_count = (uint32_t)n;
+	if (u.pw)
+		u.gids = people_groups_of(u.pw->pw_name, gid, &u.gid_count);
+	return u;
 }
 
-static void user_get(uid_t uid, gid_t gid, struct user *out)
+static void user_copy(const struct user *u, struct identity *id, struct arena *mem)
 {
-	struct user **slot = &users[uid & (USERS - 1)];
-	bool fresh;
-
-	pthread_mutex_lock(&users_lock);
-	fresh = *slot && (*slot)->uid == uid && (*slot)->gid == gid &&
-		time(NULL) - (*slot)->when < KEEP_SEC;
-	if (fresh)
-		*out = **slot;
-	pthread_mutex_unlock(&users_lock);
-	if (fresh)
-		return;
-	user_look_up(uid, gid, out);
-	pthread_mutex_lock(&users_lock);
-	if (!*slot)
-		*slot = mem_alloc(sizeof **slot);
-	**slot = *out;
-	pthread_mutex_unlock(&users_lock);
-}
-
-static uint32_t gids_into(const struct user *u, uint32_t **gids, struct arena *mem)
-{
-	*gids = arena_alloc(mem, u->gid_count * sizeof **gids + 1);
+	id->gids = arena_alloc(mem, u->gid_count * sizeof *id->gids + 1);
+	id->gids_count = u->gid_count;
 	for (uint32_t i = 0; i < u->gid_count; i++)
-		(*gids)[i] = u->gids[i];
-	return u->gid_count;
+		id->gids[i] = u->gids[i];
+	if (!u->pw)
+		return;
+	id->pw_name = arena_strdup(mem, u->pw->pw_name);
+	id->pw_gecos = arena_strdup(mem, u->pw->pw_gecos ? u->pw->pw_gecos : "");
+	id->pw_dir = arena_strdup(mem, u->pw->pw_dir ? u->pw->pw_dir : "");
+	id->pw_shell = arena_strdup(mem, u->pw->pw_shell ? u->pw->pw_shell : "");
+}
+
+static void user_get(uid_t uid, gid_t gid, struct identity *out, struct arena *mem)
+{
+	struct user *slot = &users[uid & (USERS - 1)], u;
+
+	*out = (struct identity){ .uid = uid, .gid = gid };
+	pthread_mutex_lock(&users_lock);
+	if (slot->uid != uid || slot->gid != gid || time(NULL) - slot->when >= KEEP_SEC) {
+		pthread_mutex_unlock(&users_lock);
+		u = user_look_up(uid, gid);
+		pthread_mutex_lock(&users_lock);
+		free(slot->pw);
+		free(slot->gids);
+		*slot = u;
+	}
+	user_copy(slot, out, mem);
+	pthread_mutex_unlock(&users_lock);
 }
 
 void signing_configure(bool identity, bool group_names)
@@ -99,13 +84,11 @@ void signing_configure(bool identity, bool group_names)
 /* The name of a group, or its number where there is none. */
 static const char *group_name(gid_t gid, struct arena *mem)
 {
-	char buf[65536], number[16];    /* a group may have many members */
-	struct group gr, *found = NULL;
+	char *name = people_group_name(gid);
+	const char *text = name ? arena_strdup(mem, name) : arena_printf(mem, "%u", gid);
 
-	if (!getgrgid_r(gid, &gr, buf, sizeof buf, &found) && found)
-		return arena_strdup(mem, gr.gr_name);
-	snprintf(number, sizeof number, "%u", gid);
-	return arena_strdup(mem, number);
+	free(name);
+	return text;
 }
 
 /* For nss_slurm on the nodes, which has nowhere else to ask. */
@@ -119,20 +102,23 @@ static void groups_fill(struct identity *id, struct arena *mem)
 	id->gr_names_count = id->gids_count;
 }
 
-static void identity_fill(struct identity *id, struct user *u, struct arena *mem)
+/* u is given all that is known of the user, whatever the credential may tell. */
+static void identity_fill(struct identity *id, struct identity *u, struct arena *mem)
 {
-	user_get(id->uid, id->gid, u);
+	user_get(id->uid, id->gid, u, mem);
 	if (!tell_identity)
 		return;
-	if (!id->gids_count)
-		id->gids_count = gids_into(u, &id->gids, mem);
-	if (id->pw_name || !u->known)
+	if (!id->gids_count) {
+		id->gids = u->gids;
+		id->gids_count = u->gids_count;
+	}
+	if (id->pw_name || !u->pw_name)
 		return;
 	/* Step daemons of 26.05 cannot live without. */
-	id->pw_name = arena_strdup(mem, u->name);
-	id->pw_gecos = arena_strdup(mem, u->gecos);
-	id->pw_dir = arena_strdup(mem, u->dir);
-	id->pw_shell = arena_strdup(mem, u->shell);
+	id->pw_name = u->pw_name;
+	id->pw_gecos = u->pw_gecos;
+	id->pw_dir = u->pw_dir;
+	id->pw_shell = u->pw_shell;
 }
 
 /* The request's one number became two; the first changed its meaning. */
@@ -147,7 +133,7 @@ static void sharing_split(struct cred *c, enum wire_version v)
 }
 
 static enum err signing_sign(struct auth *a, struct cred_signed *c, enum wire_version v,
-		     struct user *u, struct arena *mem, struct err_text *why)
+		     struct identity *u, struct arena *mem, struct err_text *why)
 {
 	identity_fill(&c->cred.id, u, mem);
 	groups_fill(&c->cred.id, mem);
@@ -158,7 +144,7 @@ static enum err signing_sign(struct auth *a, struct cred_signed *c, enum wire_ve
 enum err signing_prepare(struct auth *a, uint16_t type, void *body, enum wire_version v,
 			 struct arena *mem, struct err_text *why)
 {
-	struct user *u = arena_alloc(mem, sizeof *u);
+	struct identity *u = arena_alloc(mem, sizeof *u);
 
 	switch (type) {
 	case RESPONSE_JOB_STEP_CREATE: {
@@ -192,8 +178,8 @@ enum err signing_prepare(struct auth *a, uint16_t type, void *body, enum wire_ve
 		struct prolog_launch_msg *m = body;
 		enum err e = signing_sign(a, &m->cred, v, u, mem, why);
 
-		if (!m->user_name && u->known)
-			m->user_name = arena_strdup(mem, u->name);
+		if (!m->user_name)
+			m->user_name = u->pw_name;
 		return e;
 	}
 	case REQUEST_TERMINATE_JOB:

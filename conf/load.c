@@ -4,10 +4,10 @@
  * users. */
 #include "conf/parse.h"
 #include "conf/print.h"
+#include "wire/base/people.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -72,25 +72,12 @@ static enum err file_read(void *ctx, const char *path, char **text,
 
 static bool user_find(void *ctx, const char *name, uid_t *uid)
 {
-	struct passwd pw, *found = NULL;
-	size_t size = 1024;
-	int rc;
+	uint32_t found = streq(name, "root") ? 0 : people_uid(name);
 
 	(void)ctx;
-	if (streq(name, "root")) {
-		*uid = 0;
-		return true;
-	}
-	do {
-		char *buf = mem_alloc(size);
-
-		rc = getpwnam_r(name, &pw, buf, size, &found);
-		if (found)
-			*uid = pw.pw_uid;
-		free(buf);
-		size *= 2;
-	} while (rc == ERANGE && size <= 1 << 20);
-	return found != NULL;
+	if (found != UINT32_MAX)
+		*uid = found;
+	return found != UINT32_MAX;
 }
 
 const struct conf_reader conf_files = { .read = file_read, .uid = user_find };

@@ -255,6 +255,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	for (uint32_t i = 0; i < c->part_count; i++)
 		if (c->part[i] && c->part[i]->allow_groups && !c->part[i]->deleted)
 			effects_add(out, EFF_GROUPS)->part = i;
+	resv_ask_groups(c, out);
 	c->ping_at = now;
 	c->sweep_at = now + inactive_period(c, SWEEP_SEC);
 	c->gang_waiting = 1;

@@ -395,6 +395,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	for (uint32_t i = 0; i < c->part_count; i++)
 		if (c->part[i]->allow_groups && !c->part[i]->deleted)
 			effects_add(out, EFF_GROUPS)->part = i;
+	resv_ask_groups(c, out);
 	node_ask_register(c, fresh, out);
 	if (first_new && !ev->quiet) {
 		struct effect *e = effect_nodes(c, out, REQUEST_RECONFIGURE, NULL);

@@ -2,11 +2,11 @@
  *
  * See accounts.h. */
 #include "slurmctld/dbd/accounts.h"
+#include "wire/base/people.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
 
-#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -17,12 +17,9 @@
 
 static uint32_t uid_by_name(const char *name)
 {
-	char buf[16384];
-	struct passwd pw, *got = NULL;
+	uint32_t uid = people_uid(name);
 
-	if (!name || !*name || getpwnam_r(name, &pw, buf, sizeof buf, &got) || !got)
-		return NO_VAL;
-	return got->pw_uid;
+	return uid == UINT32_MAX ? NO_VAL : uid;
 }
 
 static int user_by_name(const void *a, const void *b)

@@ -3,16 +3,13 @@
  * Which labels a user has. */
 #include "slurmctld/net/labels.h"
 
-#include <grp.h>
 #include <pthread.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <strings.h>
 
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/base/strbuf.h"
-
-#define GROUPS_MOST 1024
 
 struct label {
 	char *name;
@@ -28,17 +25,18 @@ static struct {
 
 static void groups_read(const char *names)
 {
-	char *copy = mem_strdup(names), *save = NULL, buf[16384];
+	char *copy = mem_strdup(names), *save = NULL;
 
 	for (char *s = strtok_r(copy, "|:", &save); s; s = strtok_r(NULL, "|:", &save)) {
-		struct group gr, *found = NULL;
+		struct group *gr = people_group_named(s);
 
-		if (getgrnam_r(s, &gr, buf, sizeof buf, &found) || !found) {
+		if (!gr) {
 			log_error("MCSParameters: there is no group %s", s);
 			continue;
 		}
 		set.group = mem_realloc(set.group, (set.count + 1) * sizeof *set.group);
-		set.group[set.count++] = (struct label){ mem_strdup(s), gr.gr_gid };
+		set.group[set.count++] = (struct label){ mem_strdup(s), gr->gr_gid };
+		free(gr);
 	}
 	free(copy);
 }
@@ -60,15 +58,13 @@ void labels_setup(const struct conf *conf)
 
 static const char *groups_of(const struct passwd *pw, struct arena *mem)
 {
-	gid_t has[GROUPS_MOST];
-	int n = GROUPS_MOST;
+	uint32_t n;
+	gid_t *has = people_groups_of(pw->pw_name, pw->pw_gid, &n);
 	struct strbuf b = { 0 };
 	const char *text;
 
-	if (getgrouplist(pw->pw_name, pw->pw_gid, has, &n) < 0)
-		return NULL;
 	for (uint32_t i = 0; i < set.count; i++) {
-		for (int k = 0; k < n; k++) {
+		for (uint32_t k = 0; k < n; k++) {
 			if (has[k] != set.group[i].gid)
 				continue;
 			strbuf_sep(&b, "|");
@@ -78,19 +74,20 @@ static const char *groups_of(const struct passwd *pw, struct arena *mem)
 	}
 	text = b.len ? arena_strdup(mem, b.s) : NULL;
 	strbuf_fini(&b);
+	free(has);
 	return text;
 }
 
 const char *labels_of(uint32_t uid, struct arena *mem)
 {
-	struct passwd pw, *found = NULL;
 	const char *text = NULL;
-	char buf[4096];
+	struct passwd *pw;
 
 	pthread_rwlock_rdlock(&set.lock);
-	if ((set.by_user || set.count) &&
-	    !getpwuid_r((uid_t)uid, &pw, buf, sizeof buf, &found) && found)
-		text = set.by_user ? arena_strdup(mem, pw.pw_name) : groups_of(&pw, mem);
+	pw = set.by_user || set.count ? people_user(uid) : NULL;
+	if (pw)
+		text = set.by_user ? arena_strdup(mem, pw->pw_name) : groups_of(pw, mem);
 	pthread_rwlock_unlock(&set.lock);
+	free(pw);
 	return text;
 }

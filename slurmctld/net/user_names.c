@@ -3,12 +3,13 @@
  * A table with one place for each of a few numbers: who submits now submits
  * again soon. */
 #include <pthread.h>
-#include <pwd.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "slurmctld/net/user_names.h"
+#include "wire/base/people.h"
 
 #define PLACES 1024
 #define TRUST_SEC 300
@@ -30,9 +31,8 @@ static time_t clock_sec(void)
 
 void uname_of(uint32_t uid, char *name, size_t size)
 {
-	struct passwd pw, *found = NULL;
 	uint32_t k = uid % PLACES;
-	char buf[4096], got[64] = "";
+	char *found, got[64] = "";
 
 	pthread_mutex_lock(&lock);
 	if (place[k].uid == uid && place[k].until > clock_sec()) {
@@ -41,10 +41,11 @@ void uname_of(uint32_t uid, char *name, size_t size)
 		return;
 	}
 	pthread_mutex_unlock(&lock);
+	found = people_user_name(uid);
 	/* a name that does not fit is none */
-	if (!getpwuid_r((uid_t)uid, &pw, buf, sizeof buf, &found) && found &&
-	    strlen(pw.pw_name) < sizeof got)
-		memcpy(got, pw.pw_name, strlen(pw.pw_name) + 1);
+	if (found && strlen(found) < sizeof got)
+		memcpy(got, found, strlen(found) + 1);
+	free(found);
 	pthread_mutex_lock(&lock);
 	place[k].uid = uid;
 	place[k].until = clock_sec() + TRUST_SEC;

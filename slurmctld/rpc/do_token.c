@@ -2,13 +2,13 @@
  *
  * "scontrol token": a worker finds the user's name and signs. */
 #include <errno.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "conf/suboptions.h"
 #include "slurmctld/net/rpc.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/proto/misc.h"
 
 #define LIFESPAN_SEC 1800       /* unless asked otherwise */
@@ -21,24 +21,6 @@ struct token_work {
 	char *token;
 	enum err rc;
 };
-
-/* The name of uid, heap; NULL when there is no such user. */
-static char *user_name(uid_t uid)
-{
-	struct passwd pw, *found = NULL;
-	size_t size = 1024;
-	char *buf = NULL, *name;
-	int e;
-
-	do {
-		size *= 2;
-		buf = mem_realloc(buf, size);
-		e = getpwuid_r(uid, &pw, buf, size, &found);
-	} while (e == ERANGE && size < (size_t)1 << 20);
-	name = found ? mem_strdup(found->pw_name) : NULL;
-	free(buf);
-	return name;
-}
 
 static enum err token_make(struct token_work *k, const char *own)
 {
@@ -72,7 +54,7 @@ static enum err token_make(struct token_work *k, const char *own)
 static void token_run(struct work *w)
 {
 	struct token_work *k = (struct token_work *)w;
-	char *own = user_name(k->req->caller.uid);
+	char *own = people_user_name(k->req->caller.uid);
 
 	k->rc = token_make(k, own);
 	free(own);

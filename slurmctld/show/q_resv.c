@@ -3,8 +3,6 @@
  * Reservations: shown; and the names in requests about them looked up before
  * the core sees them. */
 #include <ctype.h>
-#include <grp.h>
-#include <pwd.h>
 #include <stdlib.h>
 
 #include "slurmctld/core/state/resv.h"
@@ -13,10 +11,10 @@
 #include "slurmctld/show/fill.h"
 #include "slurmctld/net/rpc.h"
 #include "slurmctld/journal/commit.h"
+#include "wire/base/people.h"
 #include "wire/base/words.h"
 #include "wire/proto/resv.h"
 
-#define NAMES_MAX 512
 
 /* ---- showing ----------------------------------------------------------- */
 
@@ -128,63 +126,37 @@ void rpc_q_resv(struct ctld *c, struct request *r)
 struct lookup {
 	struct work work;               /* first member */
 	struct request *r;
-	struct event_name name[NAMES_MAX];
+	struct event_name name[2 * RESV_NAMES_MAX];     /* users and groups; the core refuses more */
 	uint32_t count;
 };
 
-static void uid_add(struct event_name *n, uint32_t uid)
-{
-	uint32_t *v = (uint32_t *)(uintptr_t)n->uids;
-
-	for (uint32_t i = 0; i < n->uid_count; i++)
-		if (v[i] == uid)
-			return;
-	v = mem_realloc(v, (n->uid_count + 1) * sizeof *v);
-	v[n->uid_count++] = uid;
-	n->uids = v;
-	n->found = true;
-}
-
 static void find_user(struct event_name *n)
 {
-	char buf[4096], *end;
-	struct passwd pw, *found = NULL;
-	unsigned long uid;
+	uint32_t uid = people_uid(n->name), *v;
+	char *end;
+	unsigned long number = strtoul(n->name, &end, 10);
 
-	if (!getpwnam_r(n->name, &pw, buf, sizeof buf, &found) && found) {
-		uid_add(n, pw.pw_uid);
+	if (uid == UINT32_MAX && isdigit((unsigned char)*n->name) && !*end && number < UINT32_MAX)
+		uid = (uint32_t)number;
+	if (uid == UINT32_MAX)
 		return;
-	}
-	uid = isdigit((unsigned char)*n->name) ? strtoul(n->name, &end, 10) : 0;
-	if (isdigit((unsigned char)*n->name) && !*end)
-		uid_add(n, (uint32_t)uid);
+	n->uids = v = mem_alloc(sizeof *v);
+	*v = uid;
+	n->uid_count = 1;
+	n->found = true;
 }
 
 static void find_group(struct event_name *n)
 {
-	size_t size = 1 << 18;
-	char *buf = mem_alloc(size), pwbuf[4096];
-	struct group gr, *found = NULL;
-	struct passwd one, *p;
-
-	if (!getgrnam_r(n->name, &gr, buf, size, &found) && found) {
-		for (char **m = gr.gr_mem; *m; m++)
-			if (!getpwnam_r(*m, &one, pwbuf, sizeof pwbuf, &p) && p)
-				uid_add(n, p->pw_uid);
-		setpwent();     /* only this pool's one thread walks the list */
-		while ((p = getpwent()))
-			if (p->pw_gid == gr.gr_gid)
-				uid_add(n, p->pw_uid);
-		endpwent();
-	}
-	free(buf);
+	n->uids = people_members(n->name, &n->uid_count);
+	n->found = n->uid_count;
 }
 
 static void look_up(struct lookup *l, const char *text, void (*find)(struct event_name *))
 {
 	char *copy = arena_strdup(&l->r->mem, text ? text : ""), *save = NULL;
 
-	for (char *p = strtok_r(copy, ",", &save); p && l->count < NAMES_MAX;
+	for (char *p = strtok_r(copy, ",", &save); p && l->count < 2 * RESV_NAMES_MAX;
 	     p = strtok_r(NULL, ",", &save)) {
 		struct event_name *n = &l->name[l->count++];
 

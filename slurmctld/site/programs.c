@@ -8,8 +8,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -21,8 +19,8 @@
 #include "daemon/pool.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 
-#define GROUPS_MAX 1024
 #define EARLY_MAX 256
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -78,8 +76,8 @@ struct programs {
 
 struct who {
 	gid_t gid;
-	gid_t groups[GROUPS_MAX];
-	int count;
+	gid_t *groups;
+	uint32_t count;
 };
 
 /* In the child, which borrows our memory until it executes: system calls
@@ -107,38 +105,35 @@ static void programs_child(const struct program *k, const struct who *id)
 
 static bool who_find(const struct program *k, struct who *id)
 {
-	struct passwd pw, *found = NULL;
-	char buf[4096];
+	struct passwd *pw = people_user(k->uid);
 
-	if (getpwuid_r(k->uid, &pw, buf, sizeof buf, &found) || !found) {
+	if (!pw) {
 		log_error("%s: no user %u", k->argv[0], (unsigned)k->uid);
 		return false;
 	}
-	id->gid = pw.pw_gid;
-	id->count = GROUPS_MAX;
-	if (getgrouplist(pw.pw_name, pw.pw_gid, id->groups, &id->count) < 0)
-		id->count = GROUPS_MAX;
+	id->gid = pw->pw_gid;
+	id->groups = people_groups_of(pw->pw_name, pw->pw_gid, &id->count);
+	free(pw);
 	return true;
 }
 
 /* Room for these was left. */
 static void names_add(struct program *k)
 {
-	struct passwd pw, *u = NULL;
-	struct group gr, *g = NULL;
+	char *user = people_user_name(k->env_uid), *group = people_group_name(k->env_gid);
 	bool record = k->kind == RUN_RECORD;
-	char buf[4096];
 
 	if (record && getenv("TZ"))
 		k->env[k->envs++] = arena_printf(&k->mem, "TZ=%s", getenv("TZ"));
-	if (!getpwuid_r(k->env_uid, &pw, buf, sizeof buf, &u) && u) {
-		k->env[k->envs++] = arena_printf(&k->mem, "%s=%s", record ? "USERNAME" : "SLURM_JOB_USER", pw.pw_name);
+	if (user) {
+		k->env[k->envs++] = arena_printf(&k->mem, "%s=%s", record ? "USERNAME" : "SLURM_JOB_USER", user);
 		if (k->kind == RUN_MAIL && !k->argv[3])
-			k->argv[3] = arena_printf(&k->mem, k->mail_domain ? "%s@%s" : "%s",
-						  pw.pw_name, k->mail_domain);
+			k->argv[3] = arena_printf(&k->mem, k->mail_domain ? "%s@%s" : "%s", user, k->mail_domain);
 	}
-	if (!getgrgid_r(k->env_gid, &gr, buf, sizeof buf, &g) && g)
-		k->env[k->envs++] = arena_printf(&k->mem, "%s=%s", record ? "GROUPNAME" : "SLURM_JOB_GROUP", gr.gr_name);
+	if (group)
+		k->env[k->envs++] = arena_printf(&k->mem, "%s=%s", record ? "GROUPNAME" : "SLURM_JOB_GROUP", group);
+	free(user);
+	free(group);
 }
 
 /* A file without a name, for us and root: the program may start others as
@@ -191,6 +186,7 @@ static void programs_run(struct work *w)
 		log_error("%s: vfork: %s", k->argv[0], strerror(errno));
 		k->pid = 0;
 	}
+	free(id.groups);
 }
 
 /* ---- in the main thread ------------------------------------------------ */

@@ -5,14 +5,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/base/strbuf.h"
 
 /* ---- job completion file ----------------------------------------------- */
@@ -27,25 +26,20 @@ struct comp_work {
  * completed_line. */
 static void comp_word(struct strbuf *b, char kind, long long v)
 {
-	char buf[4096], *text = NULL;
-	struct passwd pw, *u = NULL;
-	struct group gr, *g = NULL;
+	char *name = kind == 'u' ? people_user_name((uid_t)v) : kind == 'g' ? people_group_name((gid_t)v) : NULL;
+	char when[64];
 	struct tm tm;
 	time_t t = (time_t)v;
 
-	if (kind == 'u' && !getpwuid_r((uid_t)v, &pw, buf, sizeof buf, &u) && u)
-		text = pw.pw_name;
-	else if (kind == 'g' && !getgrgid_r((gid_t)v, &gr, buf, sizeof buf, &g) && g)
-		text = gr.gr_name;
-	else if (kind == 't' && t && localtime_r(&t, &tm) &&
-		 strftime(buf, sizeof buf, "%Y-%m-%dT%H:%M:%S", &tm))
-		text = buf;
-	if (text)
-		strbuf_add(b, text);
-	else if (kind == 't')
-		strbuf_add(b, "Unknown");
-	else
+	if (name)
+		strbuf_add(b, name);
+	else if (kind != 't')
 		strbuf_printf(b, "%lld", v);
+	else if (t && localtime_r(&t, &tm) && strftime(when, sizeof when, "%Y-%m-%dT%H:%M:%S", &tm))
+		strbuf_add(b, when);
+	else
+		strbuf_add(b, "Unknown");
+	free(name);
 }
 
 static char *comp_expand(const char *line)
@@ -119,54 +113,30 @@ struct group_work {
 	struct ctld *ctld;
 	uint32_t part, resv_id;
 	char *groups;
-	uint32_t *uids, count, cap;
+	uint32_t *uids, count;
 };
 
-static void add_uid(struct group_work *k, uint32_t uid)
+static void add_members(struct group_work *k, const char *name)
 {
-	for (uint32_t i = 0; i < k->count; i++)
-		if (k->uids[i] == uid)
-			return;
-	if (k->count == k->cap) {
-		k->cap = k->cap ? k->cap * 2 : 16;
-		k->uids = mem_realloc(k->uids, k->cap * sizeof *k->uids);
-	}
-	k->uids[k->count++] = uid;
-}
+	uint32_t count, *uids = people_members(name, &count);
 
-static void add_members(struct group_work *k, const char *name, char *buf, size_t size)
-{
-	struct group gr, *found = NULL;
-	struct passwd *pw;
-
-	if (getgrnam_r(name, &gr, buf, size, &found) || !found) {
+	if (!uids) {
 		log_error("Could not find configured group %s", name);
 		return;
 	}
-	for (char **m = gr.gr_mem; *m; m++) {
-		char pwbuf[4096];
-		struct passwd one, *p = NULL;
-
-		if (!getpwnam_r(*m, &one, pwbuf, sizeof pwbuf, &p) && p)
-			add_uid(k, p->pw_uid);
-	}
-	/* ... and those whose primary group it is; this pool has one thread. */
-	setpwent();
-	while ((pw = getpwent()))
-		if (pw->pw_gid == gr.gr_gid)
-			add_uid(k, pw->pw_uid);
-	endpwent();
+	k->uids = mem_realloc(k->uids, (k->count + count + 1) * sizeof *uids);
+	memcpy(k->uids + k->count, uids, count * sizeof *uids);
+	k->count += count;
+	free(uids);
 }
 
 static void group_run(struct work *w)
 {
 	struct group_work *k = (struct group_work *)w;
-	size_t size = 1 << 18;
-	char *buf = mem_alloc(size), *save = NULL;
+	char *save = NULL;
 
 	for (char *p = strtok_r(k->groups, ",", &save); p; p = strtok_r(NULL, ",", &save))
-		add_members(k, p, buf, size);
-	free(buf);
+		add_members(k, p);
 }
 
 static void group_done(struct work *w)

@@ -8,14 +8,13 @@
 #include "slurmd/job/asuser.h"
 
 #include <errno.h>
-#include <grp.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "wire/base/log.h"
 #include "wire/base/mem.h"
+#include "wire/base/people.h"
 
 static bool ids_set(uid_t uid, gid_t gid)
 {
@@ -32,22 +31,11 @@ static bool ids_set(uid_t uid, gid_t gid)
 /* The groups that this system knows of him; heap, NULL: he is not known. */
 static gid_t *groups_known(uid_t uid, gid_t gid, uint32_t *count)
 {
-	struct passwd pw, *found = NULL;
-	char buf[16384];
+	char *name = people_user_name(uid);
+	gid_t *v = name ? people_groups_of(name, gid, count) : NULL;
 
-	if (getpwuid_r(uid, &pw, buf, sizeof buf, &found) || !found)
-		return NULL;
-	for (int room = 64; room <= 65536; room *= 4) {
-		gid_t *v = mem_alloc((size_t)room * sizeof *v);
-		int n = room;
-
-		if (getgrouplist(found->pw_name, gid, v, &n) >= 0) {
-			*count = (uint32_t)n;
-			return v;
-		}
-		free(v);
-	}
-	return NULL;
+	free(name);
+	return v;
 }
 
 enum err asuser_begin(struct asuser *u, uid_t uid, gid_t gid, const uint32_t *gids,

@@ -5,7 +5,6 @@
 #include "slurmd/job/prolog.h"
 
 #include <glob.h>
-#include <pwd.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -17,6 +16,7 @@
 #include "slurmd/job/plugins.h"
 #include "slurmd/site/gres.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/base/sluid.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/alloc.h"
@@ -214,17 +214,13 @@ static void put_cred(struct env *e, const struct cred *c, enum wire_version rele
 
 static void put_user(struct env *e, const struct prep_job *j)
 {
-	struct passwd pw, *found = NULL;
-	char buf[16384];
+	char *name = j->cred && j->cred->id.pw_name ? mem_strdup(j->cred->id.pw_name) : people_user_name(j->uid);
 
-	if (j->cred && j->cred->id.pw_name) {
-		put_str(e, "SLURM_JOB_USER", j->cred->id.pw_name);
-		return;
-	}
-	if (!getpwuid_r(j->uid, &pw, buf, sizeof buf, &found) && found)
-		put_str(e, "SLURM_JOB_USER", found->pw_name);
+	if (name)
+		put_str(e, "SLURM_JOB_USER", name);
 	else
 		prolog_put(e, "SLURM_JOB_USER", "%u", j->uid);
+	free(name);
 }
 
 /* The devices of one name of gres that the job has here: of the message, or, where a launch

@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
@@ -16,6 +15,7 @@
 #include "auth/rpc.h"
 #include "slurmdbd/net/spool.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/proto/misc.h"
 
 #define PERSIST_DBD 1
@@ -190,12 +190,9 @@ static void rc_answer(struct session *k, uint32_t rc, const char *comment, uint1
 
 static char *user_name(uid_t uid)
 {
-	char buf[4096];
-	struct passwd pw, *found = NULL;
+	char *name = people_user_name(uid);
 
-	if (!getpwuid_r(uid, &pw, buf, sizeof buf, &found) && found)
-		return mem_strdup(pw.pw_name);
-	return mem_printf("%u", (unsigned)uid);
+	return name ? name : mem_printf("%u", (unsigned)uid);
 }
 
 /* Who is it, and which release does he speak? */

@@ -33,6 +33,16 @@ static inline bool words_have_nocase(const char *list, const char *word)
 	return words_have_by(list, word, word ? strlen(word) : 0, strncasecmp);
 }
 
+/* Empty words count, too. */
+static inline size_t words_count(const char *list)
+{
+	size_t n = 0;
+
+	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
+		n++;
+	return n;
+}
+
 /* What stands behind "word=" in the list, up to its next comma; "" for the word alone; NULL: it
  * is not there. */
 static inline const char *words_value(const char *list, const char *word)

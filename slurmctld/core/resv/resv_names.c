@@ -2,16 +2,18 @@
  *
  * Who may use a reservation: lists of users, groups, accounts and partitions,
  * set anew or changed by "+name" and "-name". */
+#include <errno.h>
 #include <stdlib.h>
 #include <strings.h>
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/resv/resv_i.h"
+#include "wire/base/words.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/resv.h"
 
 struct name_list {
-	char *name[256];
+	char **name;
 	uint32_t n;
 };
 
@@ -20,7 +22,8 @@ static void list_read(struct arena *mem, const char *text, struct name_list *l)
 	char *copy = arena_strdup(mem, text ? text : ""), *save = NULL;
 
 	l->n = 0;
-	for (char *p = strtok_r(copy, ",", &save); p && l->n < 256; p = strtok_r(NULL, ",", &save))
+	l->name = arena_alloc(mem, (words_count(copy) + 1) * sizeof(*l->name));
+	for (char *p = strtok_r(copy, ",", &save); p; p = strtok_r(NULL, ",", &save))
 		l->name[l->n++] = p;
 }
 
@@ -65,6 +68,10 @@ static enum err names_change(struct change *k, char **text, bool *not, const cha
 	for (uint32_t i = 0; i < now.n; i++)
 		now.name[i] += *now.name[i] == '-';
 	list_read(&k->out->mem, change, &ask);
+	if (ask.n > RESV_NAMES_MAX)
+		return (enum err)E2BIG;
+	now.name = memcpy(arena_alloc(&k->out->mem, (now.n + ask.n + 1) * sizeof(*now.name)), now.name,
+			  now.n * sizeof(*now.name));
 	for (uint32_t i = 0; i < ask.n; i++) {
 		plus += *ask.name[i] == '+';
 		minus += *ask.name[i] == '-';
@@ -87,10 +94,12 @@ static enum err names_change(struct change *k, char **text, bool *not, const cha
 		if (!add) {
 			memmove(now.name + at, now.name + at + 1,
 				(--now.n - at) * sizeof(now.name[0]));
-		} else if (at == UINT32_MAX && now.n < 256) {
+		} else if (at == UINT32_MAX) {
 			now.name[now.n++] = ask.name[i];
 		}
 	}
+	if (now.n > RESV_NAMES_MAX)
+		return (enum err)E2BIG;
 	if (!now.n)
 		*not = false;
 	list_write(text, &now, *not);

@@ -59,6 +59,8 @@ struct part;
 #define RESV_FORCE_START    RESV_BIT(42)
 #define RESV_REPEATS (RESV_HOURLY | RESV_DAILY | RESV_WEEKLY | RESV_WEEKDAY | RESV_WEEKEND)
 
+#define RESV_NAMES_MAX 4096     /* in one list of users, groups or accounts */
+
 struct resv {
 	uint32_t id;
 	char *name, *users, *groups, *accounts, *features, *licenses, *partition, *comment,

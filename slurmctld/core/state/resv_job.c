@@ -15,7 +15,8 @@ static bool uid_listed(const struct resv *r, uint32_t uid)
 
 bool resv_allows_user(const struct core *c, const struct resv *r, uint32_t uid)
 {
-	return uid == 0 || uid == c->conf->slurm_uid || !r->uid_count ||
+	/* groups that have lost their members are not everybody */
+	return uid == 0 || uid == c->conf->slurm_uid || (!r->uid_count && !r->groups) ||
 		uid_listed(r, uid) != r->user_not;
 }
 

@@ -14,6 +14,7 @@
 
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/proto/cred.h"
 
 static gid_t *saved_groups;
@@ -29,6 +30,7 @@ enum err user_groups(struct step *s)
 	struct passwd *pw = id->pw_name && id->pw_dir ? NULL : getpwuid(s->uid);
 	const uint32_t *gids = id->gids;
 	uint32_t n = id->gids_count;
+	gid_t *own = NULL;
 	struct group *gr;
 
 	if (id->pw_name)
@@ -43,23 +45,12 @@ enum err user_groups(struct step *s)
 	s->group = gr ? arena_strdup(&s->mem, gr->gr_name) : NULL;
 	if (!s->user)
 		return E_USER_ID_MISSING;
-	if (n) {
-		s->gids = arena_alloc(&s->mem, n * sizeof *s->gids);
-		for (uint32_t i = 0; i < n; i++)
-			s->gids[i] = gids[i];
-		s->gid_count = n;
-		return E_OK;
-	}
-	for (int room = 64; room <= 65536; room *= 4) {
-		int count = room;
-
-		s->gids = arena_alloc(&s->mem, (size_t)room * sizeof *s->gids);
-		if (getgrouplist(s->user, s->gid, s->gids, &count) >= 0) {
-			s->gid_count = (uint32_t)count;
-			return E_OK;
-		}
-	}
-	return E_D_GID_NOT_FOUND;
+	if (!n)
+		gids = own = people_groups_of(s->user, s->gid, &n);
+	s->gids = memcpy(arena_alloc(&s->mem, n * sizeof *s->gids), gids, n * sizeof *s->gids);
+	s->gid_count = n;
+	free(own);
+	return E_OK;
 }
 
 static void saved_load(void)

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * Users and groups as this host knows them, of any size.  For any thread; a directory service may
+ * keep the caller waiting.  All answers are one block of the heap, to be freed; NULL: there is none. */
+#ifndef WIRE_BASE_PEOPLE_H
+#define WIRE_BASE_PEOPLE_H
+
+#include <grp.h>
+#include <pwd.h>
+#include <stdint.h>
+
+struct passwd *people_user(uid_t uid);
+struct passwd *people_user_named(const char *name);
+struct group *people_group(gid_t gid);
+struct group *people_group_named(const char *name);
+char *people_user_name(uid_t uid);
+char *people_group_name(gid_t gid);
+/* UINT32_MAX: nobody has that name. */
+uint32_t people_uid(const char *name);
+
+/* The groups of a user, gid among them; never NULL.  No more than a process can have. */
+gid_t *people_groups_of(const char *user, gid_t gid, uint32_t *count);
+/* Those whom the group lists and those whose primary group it is, ascending, each once. */
+uint32_t *people_members(const char *group, uint32_t *count);
+
+#endif
