@@ -22,6 +22,7 @@
 #include "slurmctld/journal/commit.h"
 #include "slurmctld/net/roles.h"
 #include "wire/base/log.h"
+#include "wire/base/words.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/dbd.h"
@@ -226,8 +227,8 @@ enum err dbd_load_tres(struct dbd *d, struct dbd_conn *k, struct err_text *why)
 
 static enum err add_tres(struct dbd *d, struct dbd_conn *k, struct err_text *why)
 {
-	struct slurmdb_tres_rec rec[64];
-	struct dbd_tres_list l = { .list = rec };
+	struct slurmdb_tres_rec *rec;
+	struct dbd_tres_list l = { 0 };
 	struct arena mem = { 0 };
 	struct conf *conf;
 	enum err e = E_OK;
@@ -235,8 +236,8 @@ static enum err add_tres(struct dbd *d, struct dbd_conn *k, struct err_text *why
 	pthread_mutex_lock(&d->lock);
 	conf = conf_ref(d->conf);
 	pthread_mutex_unlock(&d->lock);
-	for (const char *p = conf->accountingstoragetres; p && *p && l.count < 64;
-	     p += strcspn(p, ","), p += *p == ',') {
+	l.list = rec = arena_alloc(&mem, (words_count(conf->accountingstoragetres) + 1) * sizeof *rec);
+	for (const char *p = conf->accountingstoragetres; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		size_t len = strcspn(p, ","), type = strcspn(p, "/,");
 
 		if (!len || dbd_names_tres_id(&d->names, p, len))

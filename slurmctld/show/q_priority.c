@@ -25,21 +25,20 @@ static bool q_priority_wanted(const struct priority_factors_request_msg *q, cons
 	return false;
 }
 
-static void tres_fill(const struct core *c, const struct sched_factors *f,
+static void tres_fill(const struct core *c, const struct job *j,
 		      struct priority_factors_object *o, struct arena *mem)
 {
 	struct priority_factors *p = &o->prio_factors;
-	uint32_t n = f->tres_count;
+	uint32_t n = c->tres_count;
 	const char **name;
 
-	if (!n)
+	if (!c->conf->priorityweighttres)
 		return;
 	name = arena_alloc(mem, n * sizeof *name);
-	o->priority_tres = p->priority_tres = arena_alloc(mem, sizeof f->tres);
-	o->tres_weights = p->tres_weights = arena_alloc(mem, sizeof f->weight);
+	o->priority_tres = p->priority_tres = arena_zalloc(mem, n * sizeof *p->priority_tres);
+	o->tres_weights = p->tres_weights = arena_zalloc(mem, n * sizeof *p->tres_weights);
 	o->tres_names = p->tres_names = name;
-	memcpy(p->priority_tres, f->tres, sizeof f->tres);
-	memcpy(p->tres_weights, f->weight, sizeof f->weight);
+	(void)sched_factor_tres(c, j, p->priority_tres, p->tres_weights);
 	for (uint32_t t = 0; t < n; t++)
 		name[t] = arena_strdup(mem, c->tres[t]);
 	o->priority_tres_count = p->priority_tres_count = n;
@@ -55,7 +54,7 @@ static void factors_fill(const struct core *c, const struct job *j,
 
 	wire_init(&priority_factors_object_desc, o);
 	sched_factors(c, j, &f);
-	tres_fill(c, &f, o, mem);
+	tres_fill(c, j, o, mem);
 	o->job_id = j->id;
 	o->step_id.job_id = j->id;
 	o->step_id.sluid = j->sluid;

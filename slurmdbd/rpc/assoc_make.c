@@ -175,24 +175,21 @@ enum err assoc_default(struct request *r, const char *cluster, const char *user,
 {
 	struct slurmdb_assoc_rec rec;
 	struct query q;
-	uint32_t id[64], n = 0;
 
 	/* controllers are told of those that are it no more */
 	query_begin(&q, r->db, "SELECT id FROM assoc WHERE deleted=0 AND is_def=1 AND user=");
 	query_str(&q, "", user);
 	query_str(&q, " AND cluster=", cluster);
 	query_str(&q, " AND acct<>", acct);
-	while (query_next(&q) && n < 64)
-		id[n++] = (uint32_t)query_col(&q, 0);
-	query_end(&q);
-	for (uint32_t i = 0; i < n; i++) {
+	while (query_next(&q)) {
 		wire_init(&slurmdb_assoc_rec_desc, &rec);
 		limits_unset(assoc_limits, &rec);
 		rec.cluster = cluster;
-		rec.id = id[i];
+		rec.id = (uint32_t)query_col(&q, 0);
 		rec.is_def = 0;
 		change_add(r->changes, CHANGE_MODIFY_ASSOC, &rec);
 	}
+	query_end(&q);
 	query_begin(&q, r->db, "UPDATE assoc SET is_def=(acct=");
 	query_str(&q, "", acct);
 	query_int(&q, "), mod_time=", r->now);

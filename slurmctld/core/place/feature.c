@@ -14,8 +14,6 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/place/place.h"
 
-#define ALT_MAX 64
-
 struct feat_name {
 	struct feat_name *next;
 	const char *name;
@@ -173,15 +171,15 @@ static void alternatives_note(struct parser *ps, struct bitset **alt, uint32_t n
 
 	if (n < 2 || o->alt)
 		return;
-	o->alt = arena_alloc(&ps->c->placer->mem, n * sizeof(struct bitset *));
-	memcpy(o->alt, alt, n * sizeof(struct bitset *));
+	o->alt = alt;
 	o->alt_count = n;
 }
 
 /* Up to the end or a closing sign. */
 static struct bitset *parse_expr(struct parser *ps, char close)
 {
-	struct bitset *set = set_new(ps->c), *alt[ALT_MAX];
+	struct bitset *set = set_new(ps->c);
+	struct bitset **alt = close == ']' ? arena_alloc(&ps->c->placer->mem, (strlen(ps->p) + 1) * sizeof(*alt)) : NULL;
 	uint32_t n = 0;
 	char op = '|';
 
@@ -190,11 +188,12 @@ static struct bitset *parse_expr(struct parser *ps, char close)
 
 		if (op == '|') {
 			bitset_or(set, t);
-			if (n < ALT_MAX)
+			if (alt)
 				alt[n++] = t;
 		} else {
 			bitset_and(set, t);
-			bitset_and(alt[n - 1], t);
+			if (alt)
+				bitset_and(alt[n - 1], t);
 		}
 		if (ps->bad || (*ps->p != '|' && *ps->p != '&' && *ps->p != ','))
 			break;
@@ -202,7 +201,7 @@ static struct bitset *parse_expr(struct parser *ps, char close)
 		if (!close && !*ps->p)
 			break;
 	}
-	if (close != ']')
+	if (!alt)
 		return set;
 	alternatives_note(ps, alt, n);
 	bitset_clear_all(set);

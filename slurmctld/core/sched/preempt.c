@@ -425,17 +425,16 @@ static uint32_t spare_many(struct trial *t, uint32_t n)
 static void claims_find(struct trial *t)
 {
 	struct core *c = t->c;
-	uint32_t components = 0;
+	uint32_t components = 0, most = t->part ? 1 : c->part_count < JOB_PARTS_MAX ? c->part_count : JOB_PARTS_MAX;
 
 	for (const struct job *k = t->job; k; k = k->ties->het_next)
 		components++;
 	t->place = arena_zalloc(&c->sched->preempt_mem, components * sizeof(*t->place));
-	t->claim = arena_alloc(&c->sched->preempt_mem,
-			       components * (t->part ? 1 : JOB_PARTS_MAX) * sizeof(*t->claim));
+	t->claim = arena_alloc(&c->sched->preempt_mem, components * most * sizeof(*t->claim));
 	t->claims = 0;
 	for (const struct job *k = t->job; k; k = k->ties->het_next) {
 		struct part *part[JOB_PARTS_MAX] = { t->part };
-		uint32_t n = t->part ? 1 : job_parts(c, k, part, JOB_PARTS_MAX);
+		uint32_t n = t->part ? 1 : job_parts(c, k, part, most);
 
 		for (uint32_t i = 0; i < n; i++) {
 			struct claim *m = &t->claim[t->claims++];

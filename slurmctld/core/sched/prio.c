@@ -236,31 +236,32 @@ static const uint64_t *part_tres(const struct core *c, const struct part *p)
 }
 
 /* What it asks for, as a part of what its partition has. */
-static void factors_tres(const struct core *c, const struct job *j, struct sched_factors *out)
+double sched_factor_tres(const struct core *c, const struct job *j, double *each, double *weight)
 {
 	const char *weights = c->conf->priorityweighttres;
-	uint32_t count = c->tres_count < SCHED_TRES_MAX ? c->tres_count : SCHED_TRES_MAX;
 	struct arena mem = { 0 };
 	const uint64_t *has;
 	uint64_t *want;
+	double sum = 0;
 
-	for (uint32_t t = 0; weights && t < count; t++) {
-		out->weight[t] = tres_weight(weights, c->tres[t]);
-		out->tres_count = out->weight[t] > 0 ? count : out->tres_count;
-	}
-	if (!out->tres_count || !j->part)
-		return;
+	if (!weights || !j->part)
+		return 0;
 	has = part_tres(c, j->part);
 	want = arena_zalloc(&mem, c->tres_count * sizeof(*want));
 	tres_parse(c, job_str(j, JS_TRES_REQ), 0, want);
-	for (uint32_t t = 0; t < count; t++) {
-		double part = (double)want[t];
+	for (uint32_t t = 0; t < c->tres_count; t++) {
+		double part = (double)want[t], w = want[t] || each ? tres_weight(weights, c->tres[t]) : 0;
 
 		if (!(c->conf->priorityflags & NO_NORMAL_TRES))
 			part = has[t] ? part / (double)has[t] : 0;
-		out->tres[t] = part * out->weight[t];
+		sum += part * w;
+		if (each) {
+			each[t] = part * w;
+			weight[t] = w;
+		}
 	}
 	arena_fini(&mem);
+	return sum;
 }
 
 #define NO_NORMAL_ASSOC BIT(7)
@@ -295,7 +296,6 @@ void sched_factors(const struct core *c, const struct job *j, struct sched_facto
 	const struct conf *f = c->conf;
 
 	memset(out, 0, sizeof(*out));
-	factors_tres(c, j, out);
 	out->age = (double)f->priorityweightage * factor_age(c, j);
 	out->size = (double)f->priorityweightjobsize * factor_size(c, j);
 	out->part = (double)f->priorityweightpartition * factor_part(c, j);
@@ -309,11 +309,9 @@ void sched_factors(const struct core *c, const struct job *j, struct sched_facto
 static uint32_t priority_multifactor(const struct core *c, const struct job *j)
 {
 	struct sched_factors f;
-	double tres = 0;
+	double tres = sched_factor_tres(c, j, NULL, NULL);
 
 	sched_factors(c, j, &f);
-	for (uint32_t t = 0; t < f.tres_count; t++)
-		tres += f.tres[t];
 	/* in this order: fractions decide where sums are nearly whole */
 	return priority_clip(f.age + f.assoc + f.fs + f.size + f.part + f.qos + tres +
 			     (double)job_site(j) -

@@ -47,14 +47,12 @@ uint32_t sched_priority(struct core *c, const struct job *j);
 /* The priority of a job that named several partitions, in the one where it starts. */
 uint32_t sched_priority_there(const struct core *c, const struct job *j);
 /* What each factor adds under priority/multifactor now (sprio). */
-#define SCHED_TRES_MAX 32                /* PriorityWeightTRES counts no more kinds */
-
 struct sched_factors {
 	double age, size, part, fs, qos, assoc;
-	double tres[SCHED_TRES_MAX], weight[SCHED_TRES_MAX];    /* as core->tres */
-	uint32_t tres_count;            /* 0: PriorityWeightTRES has none of them */
 };
 void sched_factors(const struct core *c, const struct job *j, struct sched_factors *out);
+/* What PriorityWeightTRES adds.  each and weight, where given, get its parts, as core->tres. */
+double sched_factor_tres(const struct core *c, const struct job *j, double *each, double *weight);
 bool sched_is_multifactor(const struct core *c);
 
 /* Could this request ever run, with all nodes up and empty (E_OK), and if not,
@@ -72,7 +70,7 @@ enum err sched_place(struct core *c, const struct job *j, struct arena *mem,
 		     struct placement *out, uint32_t *reason, struct err_text *desc);
 /* Partitions of a job in the order they are tried. */
 uint32_t job_parts(const struct core *c, const struct job *j, struct part **part, uint32_t max);
-#define JOB_PARTS_MAX 64
+#define JOB_PARTS_MAX 256
 /* Does it prefer features (--prefer) that a later one of its partitions may have? */
 bool prefers_among_parts(const struct job *j, uint32_t parts);
 /* When and where it could start, considering running jobs' ends (and the

@@ -23,7 +23,7 @@ struct draft {
 	uint64_t mem, bitflags;
 	const char *alloc_node;
 	char *licenses;                 /* of the job and of its tasks; NULL none */
-	struct part *part[32];
+	struct part *part[JOB_PARTS_MAX];
 	uint32_t part_count;
 	struct bitset *req;
 	struct job_array *array;

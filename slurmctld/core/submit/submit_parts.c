@@ -51,19 +51,22 @@ static enum err find_parts(struct core *c, struct draft *t)
 	if (rc != E_OK)
 		return rc;
 	copy = mem_strdup(t->d->partition);
-	for (char *n = strtok_r(copy, ",", &save); n && t->part_count < 32;
-	     n = strtok_r(NULL, ",", &save)) {
+	for (char *n = strtok_r(copy, ",", &save); n && rc == E_OK; n = strtok_r(NULL, ",", &save)) {
 		struct part *p = part_find(c, n);
 		bool seen = false;
 
 		last = submit_parts_alternate(c, &p);
 		for (uint32_t i = 0; i < t->part_count; i++)
 			seen |= t->part[i] == p;
-		if (last == E_OK && !seen)
+		if (last != E_OK || seen)
+			continue;
+		if (t->part_count < JOB_PARTS_MAX)
 			t->part[t->part_count++] = p;
+		else
+			rc = err_set(t->why, E_INVALID_PARTITION_NAME, "a job can name at most %d partitions", JOB_PARTS_MAX);
 	}
 	free(copy);
-	return t->part_count ? E_OK : last;
+	return t->part_count ? rc : last;
 }
 
 static enum err part_limits(const struct core *c, const struct part *p, const struct draft *t)
