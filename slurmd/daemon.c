@@ -25,6 +25,7 @@
 
 #include "auth/sack.h"
 #include "daemon/background.h"
+#include "daemon/descriptors.h"
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmd/job/children.h"
@@ -190,7 +191,7 @@ static void limits_set(const struct options *o)
 			(void)setrlimit(lifted[i], &r);
 		}
 	/* Nor its descriptors. */
-	(void)close_range(3, ~0u, 0);
+	descriptors_close(3, NULL, 0);
 	if (o->nice && setpriority(PRIO_PROCESS, 0, o->nice))
 		log_error("Unable to reset nice value to %d: %m", o->nice);
 	if (o->lock_memory && mlockall(MCL_CURRENT | MCL_FUTURE))

@@ -575,14 +575,21 @@ class Cluster:
                    [self.program(rel, "slurmctld"), "-D", *(flags or ("-i",))],
                    user="slurm", env=env)
 
-    def start_node(self, node, *flags, release=None, env=None):
+    def confinement(self):
+        """What stands before a command that shall run as in a container of Docker, on an old kernel."""
+        path = self.path("slconfine")
+        if not os.path.exists(path):
+            subprocess.run(["cc", "-static", "-o", path, os.path.join(TOP, "compat-tests/lib/slconfine.c")], check=True)
+        return [path]
+
+    def start_node(self, node, *flags, release=None, env=None, confined=False):
         if self.pid(node):
             return
         rel = release or self.meta["nodes"][node]
         os.makedirs(self.path("spool", node), exist_ok=True)
         self.spawn(node, rel, NODES[node][0] if node in NODES else
                    self.meta["hosts"][node], node,
-                   [self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env)
+                   [*(self.confinement() if confined else ()), self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env)
 
     def holder(self, release, host="a"):
         """The process whose namespaces the clients of a release run in."""

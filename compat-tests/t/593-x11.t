@@ -142,6 +142,16 @@ def home():
     ok(wait_for(lambda: "c3/" not in keys(), 20), "and goes when the job ends", keys())
 
 
+def old_kernel():
+    if not own_nodes:
+        return skip("an old kernel", "for our nodes")
+    c.kill("c3")
+    c.start_node("c3", confined=True)
+    c.wait_idle(60, nodes=HOSTS)
+    got, r = look("-p normal -w c3 --x11")
+    same(got, [f"c3 hello-c3 {KEY}"], "on a node whose kernel has no close_range()", r)
+
+
 def refused():
     r = run("srun -p normal --x11 true", c=c, user="alice")
     like(r.err, "^srun: error: No DISPLAY variable set, cannot setup x11 forwarding.$", "without a display")
@@ -162,6 +172,6 @@ def refused():
 
 
 if os.path.exists(slcluster.root_of(REL) + "/usr/bin/xauth"):
-    main(up, talk, ends, home, refused)
+    main(up, talk, ends, home, old_kernel, refused)
 skip("X11 forwarding", f"no xauth beside Slurm {REL}: compat-tests/setup-stock installs it")
 done()

@@ -107,7 +107,7 @@ def in_a_container():
     if STOCK:
         return skip("without CAP_SYS_PTRACE", "stock does not ask what is shared")
     c.kill("c1")
-    c.spawn("c1", "ours", "a", "c1", ["setpriv", "--bounding-set=-sys_ptrace,-sys_admin,-perfmon", c.program("ours", "slurmd"), "-D", "-N", "c1"])
+    c.start_node("c1", confined=True)
     j = sbatch("-p normal -w c1 --mem=900 -t 10 -o /dev/null", c=c, user="alice", wrap=f"srun -n1 {USE} k4 m50 s3 .")
     wait_end(j, 60, c)
     m, _, all_ = used(f"{j}.0")

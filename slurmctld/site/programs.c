@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/descriptors.h"
 #include "daemon/pool.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
@@ -96,7 +97,7 @@ static void programs_child(const struct program *k, const struct who *id)
 		       syscall(SYS_setresgid, id->gid, id->gid, id->gid) ||
 		       syscall(SYS_setresuid, k->uid, k->uid, k->uid)))
 		_exit(126);
-	close_range(3, ~0U, 0);
+	descriptors_close(3, NULL, 0);
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	execve(k->argv[0], k->argv, k->env);

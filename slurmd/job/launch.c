@@ -176,9 +176,9 @@ static pid_t stepd_spawn(struct launch *l, int fd)
 
 	title_fill(q, l->step->step_id, title, sizeof title);
 	argv[0] = title;
-	pid = children_start(q->d, q->site->stepd_path, argv, environ, fd, -1, NULL, NULL);
+	pid = children_start(q->d, q->site->stepd_path, argv, environ, fd, -1, steps_reaped, q->d);
 	if (pid < 0)                    /* what another machine has replaced is gone for us */
-		pid = children_start(q->d, q->d->stepd_file, argv, environ, fd, -1, NULL, NULL);
+		pid = children_start(q->d, q->d->stepd_file, argv, environ, fd, -1, steps_reaped, q->d);
 	if (pid < 0)
 		log_error("cannot start %s: %m", q->d->stepd_file);
 	return pid;

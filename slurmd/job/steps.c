@@ -121,6 +121,14 @@ static void on_exit_seen(evutil_socket_t fd, short what, void *arg)
 		step_gone(s);
 }
 
+void steps_reaped(void *daemon, int status)
+{
+	(void)status;
+	for (struct step *s = steps_first(daemon); s; s = s->next)
+		if (s->ev && s->pidfd < 0)
+			event_active(s->ev, EV_TIMEOUT, 0);
+}
+
 void steps_up(struct daemon *d, struct step *s, pid_t pid)
 {
 	struct timeval second = { .tv_sec = 1 };
@@ -134,9 +142,10 @@ void steps_up(struct daemon *d, struct step *s, pid_t pid)
 	} else if (errno == ESRCH) {
 		s->ev = event_new(d->base, -1, 0, on_exit_seen, s);
 		event_active(s->ev, EV_READ, 0);
-	} else {                        /* an old kernel: look every second */
+	} else {                        /* an old kernel: look now, when a child ends, and every second */
 		s->ev = event_new(d->base, -1, EV_PERSIST, on_exit_seen, s);
 		event_add(s->ev, &second);
+		event_active(s->ev, EV_TIMEOUT, 0);
 	}
 }
 

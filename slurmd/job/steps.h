@@ -29,6 +29,8 @@ struct step *steps_reserve(struct daemon *d, uint32_t job_id, uint32_t step_id,
 void steps_drop(struct daemon *d, struct step *s);      /* it did not start */
 /* It runs: watch it; its end becomes an event of the job. */
 void steps_up(struct daemon *d, struct step *s, pid_t pid);
+/* For children_start(): a step daemon has ended. */
+void steps_reaped(void *daemon, int status);
 struct step *steps_first(const struct daemon *d);
 struct step *steps_find(const struct daemon *d, uint32_t job_id, uint32_t step_id,
 			uint32_t het_comp);

@@ -293,8 +293,13 @@ static void block_run(struct work *w)
 		b->code = file_open(b, m);
 	if (!b->code)
 		b->code = block_write(b->file->fd, m, (int)b->q->site->conf->messagetimeout * 1000);
-	if (!b->code && m->flags & BCAST_LAST_BLOCK)
+	if (!b->code && m->flags & BCAST_LAST_BLOCK) {
 		last_touches(b->q, b->file, m);
+		/* a file server says only now that it has no room */
+		if (close(b->file->fd) < 0 && errno != EINTR)
+			b->code = (uint32_t)errno;
+		b->file->fd = -1;
+	}
 	asuser_end(&u);
 	namespace_return(back);
 }

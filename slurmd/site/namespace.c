@@ -22,6 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/descriptors.h"
 #include "slurmd/site/spool.h"
 #include "slurmd/site/site.h"
 #include "wire/base/log.h"
@@ -205,7 +206,7 @@ static enum err site_script_run(const struct namespaces *n, const struct namespa
 		(void)setpgid(0, 0);
 		for (int fd = 0; fd < 3; fd++)  /* ours are no business of its */
 			(void)dup2(null, fd);
-		close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);
+		descriptors_close_at_exec();
 		execve(s->path, argv, env);
 		_exit(127);
 	}

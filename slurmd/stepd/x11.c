@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "daemon/descriptors.h"
 #include "slurmd/job/stock_stepd.h"
 #include "slurmd/stepd/track/proc.h"
 #include "wire/base/log.h"
@@ -130,7 +131,7 @@ static bool xauth_run(const char *file, const char *command)
 	pid = fork();
 	if (pid == 0) {
 		(void)dup2(p[0], 0);
-		close_range(3, ~0u, 0);
+		descriptors_close(3, NULL, 0);
 		execvpe(argv[0], argv, (char *[]){ "PATH=/usr/bin:/bin:/usr/local/bin", NULL });
 		_exit(127);
 	}

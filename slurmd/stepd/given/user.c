@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/descriptors.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
@@ -101,34 +102,13 @@ enum err user_become(const struct step *s)
 	return E_OK;
 }
 
-/* Close all descriptors but these. */
-static void descriptors_keep(const int *keep, uint32_t n)
-{
-	int low = 0;
-
-	for (uint32_t done = 0; done <= n; done++) {
-		int next = -1;
-
-		for (uint32_t i = 0; i < n; i++)
-			if (keep[i] >= low && (next < 0 || keep[i] < next))
-				next = keep[i];
-		if (next < 0)
-			close_range((unsigned)low, ~0u, 0);
-		else if (next > low)
-			close_range((unsigned)low, (unsigned)next - 1, 0);
-		low = next + 1;
-		if (next < 0)
-			break;
-	}
-}
-
 void user_server(const struct step *s, const int *keep, uint32_t n)
 {
 	int null;
 
 	(void)log_open_file(NULL);      /* the log is not the user's */
 	log_set_levels(LVL_QUIET, LVL_QUIET);
-	descriptors_keep(keep, n);
+	descriptors_close(0, keep, n);
 	null = open("/dev/null", O_RDWR);
 	for (int fd = 0; fd < 3; fd++)
 		if (fd != null)

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "daemon/descriptors.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
 
@@ -36,7 +37,7 @@ static void child_shell(const char *user, int out)
 	dup2(out, 1);
 	dup2(null, 2);
 	(void)setsid();
-	close_range(3, ~0u, 0);
+	descriptors_close(3, NULL, 0);
 	execle("/bin/su", "su", "-", user, "-c",
 	       "echo; echo " START "; env -0; echo " STOP, (char *)NULL, env);
 	_exit(127);

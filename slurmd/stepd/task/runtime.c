@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/descriptors.h"
 #include "wire/base/log.h"
 
 #define LETTERS "%@bejmnprstuUZ"
@@ -304,7 +305,7 @@ void runtime_start(const struct runtime_step *r, struct task *t)
 			(void)signal(sig, SIG_IGN);
 	/* what other tasks read from and write to must not stay open here */
 	(void)log_open_file(NULL);
-	close_range(3, ~0u, 0);
+	descriptors_close(3, NULL, 0);
 	(void)prctl(PR_SET_DUMPABLE, 0);
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 	if ((status = command(r, t, o->runtimecreate, NULL)) != 0) {

@@ -4,7 +4,6 @@
  * together, when process groups are set and everybody can be signalled. */
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/close_range.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -15,6 +14,7 @@
 #include <unistd.h>
 #include <utmp.h>
 
+#include "daemon/descriptors.h"
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/task/plugins.h"
@@ -42,22 +42,6 @@ static void signals_reset(void)
 	sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-/* Children have no use for the poll descriptors of libevent and the like; a and b
- * stay (-1: none). */
-static void descriptors_close(int a, int b)
-{
-	const int keep[] = { a < b ? a : b, a < b ? b : a };
-	int from = 3;
-
-	for (int i = 0; i < 2; i++) {
-		if (keep[i] > from)
-			close_range((unsigned)from, (unsigned)keep[i] - 1, 0);
-		if (keep[i] >= from)
-			from = keep[i] + 1;
-	}
-	close_range((unsigned)from, ~0u, 0);
-}
-
 static void task_stdio(const struct step *s, const struct task *t)
 {
 	if (s->flags & LAUNCH_PTY && t->gtid == 0) {
@@ -78,11 +62,11 @@ static void task_child(struct step *s, struct task *t, int go)
 	signals_reset();
 	task_stdio(s, t);
 	if (!plugins_any()) {
-		descriptors_close(go, mpi_task_fd(t));
+		descriptors_close(3, (int[]){ go, mpi_task_fd(t) }, 2);
 		log_set_levels(shown, LVL_QUIET);
 	} else {
 		/* plugins may use what they opened until the program begins */
-		close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);
+		descriptors_close_at_exec();
 		log_set_levels(shown, log_level_file());
 		if (!plugins_task_privileged(s, t)) {
 			log_error("spank_task_init_privileged failed");
@@ -202,7 +186,7 @@ static void script_child(const struct step *s, const char *path, const struct en
 	dup2(out, 1);
 	if (both)
 		dup2(out, 2);
-	close_range(3, ~0u, 0);
+	descriptors_close(3, NULL, 0);
 	execve(path, argv, env->v);
 	log_error("execve(%s): %s", path, strerror(errno));
 	_exit(127);
