@@ -4,7 +4,7 @@
  *
  * Looked at in this order: the partition's QOS, the job's (the other way round if that has the flag
  * OverPartQOS), the association, the accounts above it.  A limit that an earlier QOS sets hides the
- * same limit of all that follow, resource by resource; `hidden` holds those. */
+ * same limit of all that follow, resource by resource. */
 #include "slurmctld/core/assoc/assoc.h"
 
 #include "slurmctld/core/state/records.h"
@@ -74,14 +74,22 @@ struct gate {
 	bool alone;                     /* what other jobs use, and have used, is left out */
 	double factor;                  /* LimitFactor of a QOS: for resources of associations */
 	uint32_t minutes;               /* the job's limit, by the usage factor */
-	uint64_t hidden[LIMIT_COUNT];   /* bits of resources; the last bit stands for all others */
 	struct limit_hit hit;           /* the last limit that was broken */
 	bool no_grp_jobs, no_grp_wall, no_jobs, no_wall, no_grp_submit, no_submit;
 };
 
-static uint64_t limit_bit(uint32_t tres)
+/* Does a QOS that comes before the owner of limit set the same for resource t? */
+static bool limit_hidden(const struct gate *g, enum limit kind, const uint64_t *limit, uint32_t t)
 {
-	return UINT64_C(1) << (tres < 63 ? tres : 63);
+	for (int i = 0; i < 2; i++) {
+		const uint64_t *before = g->qos[i] ? g->qos[i]->limit[kind] : NULL;
+
+		if (before == limit)
+			break;
+		if (before && before[t] != NO_LIMIT && (kind != LIMIT_MIN || before[t]))
+			return true;
+	}
+	return false;
 }
 
 static double limit_factor(const struct gate *g)
@@ -331,22 +339,20 @@ static bool is_lifted(const struct job *j, uint32_t tres)
 	return j->bitflags & bit;
 }
 
-/* The first resource beyond a limit, or NO_VAL.  takes: this limit hides those that follow. */
+/* The first resource beyond a limit, or NO_VAL. */
 static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 			     const struct used *u, const struct usage_sum *s, const struct want *w,
-			     bool takes)
+			     bool of_qos)
 {
-	/* of a QOS (takes) it is what it says */
-	double factor = takes || (kind != LIMIT_GRP && kind != LIMIT_JOB) ? 1 : g->factor;
+	/* the limit of a QOS is what it says */
+	double factor = of_qos || (kind != LIMIT_GRP && kind != LIMIT_JOB) ? 1 : g->factor;
 
 	for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
 		uint64_t use;
 
 		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && (!limit[t] || w->least)) ||
-		    g->hidden[kind] & limit_bit(t) || is_lifted(g->j, t))
+		    limit_hidden(g, kind, limit, t) || is_lifted(g->j, t))
 			continue;
-		if (takes)
-			g->hidden[kind] |= limit_bit(t);
 		/* who does not want any of it is not stopped by those who did */
 		if (kind != LIMIT_MIN && !w->tres[t])
 			continue;
@@ -630,7 +636,7 @@ uint32_t assoc_min_prio(const struct core *c, const struct job *j)
 /* ---- while it runs ----------------------------------------------------- */
 
 static bool sum_is_used(const struct gate *g, const uint64_t *mins, uint32_t wall, const struct usage_sum *s,
-			bool takes, uint64_t *hidden, bool *no_wall, const char *kind, const char *name,
+			bool takes, bool *no_wall, const char *kind, const char *name,
 			struct err_text *why)
 {
 	if (!*no_wall && limit_is(wall)) {
@@ -639,10 +645,8 @@ static bool sum_is_used(const struct gate *g, const uint64_t *mins, uint32_t wal
 			return err_set(why, E_FAIL, "%s %s has used up its GrpWall of %u minutes", kind, name, wall);
 	}
 	for (uint32_t t = 0; mins && t < g->c->tres_count; t++) {
-		if (mins[t] == NO_LIMIT || *hidden & limit_bit(t))
+		if (mins[t] == NO_LIMIT || limit_hidden(g, LIMIT_GRP_MINS, mins, t))
 			continue;
-		if (takes)
-			*hidden |= limit_bit(t);
 		if (charge_of(g->j->charge, t) && s->tres && s->tres[t] / 60 >= (long double)mins[t])
 			return err_set(why, E_FAIL, "%s %s has used up its GrpTRESMins of %s=%llu", kind, name,
 				       g->c->tres[t], (unsigned long long)mins[t]);
@@ -660,7 +664,7 @@ bool assoc_minutes_limited(const struct core *c)
 /* MaxTRESMins, where it was lowered or the job's time limit was raised since the start. */
 static bool job_is_used_up(const struct gate *g, struct err_text *why)
 {
-	uint64_t min = (uint64_t)(g->c->now - g->j->start_time - g->j->run->tot_sus_sec) / 60, hidden = 0;
+	uint64_t min = (uint64_t)(g->c->now - g->j->start_time - g->j->run->tot_sus_sec) / 60;
 
 	for (int i = 0; i < 3; i++) {
 		const struct qos *q = i < 2 ? g->qos[i] : NULL;
@@ -668,9 +672,8 @@ static bool job_is_used_up(const struct gate *g, struct err_text *why)
 			q ? q->limit[LIMIT_JOB_MINS] : NULL;
 
 		for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
-			if (limit[t] == NO_LIMIT || hidden & limit_bit(t))
+			if (limit[t] == NO_LIMIT || limit_hidden(g, LIMIT_JOB_MINS, limit, t))
 				continue;
-			hidden |= limit_bit(t);
 			if (charge_of(g->j->charge, t) * min >= limit[t] && charge_of(g->j->charge, t))
 				return err_set(why, E_FAIL, "the job has used up its MaxTRESMins of %s=%llu", g->c->tres[t],
 					       (unsigned long long)limit[t]);
@@ -682,7 +685,6 @@ static bool job_is_used_up(const struct gate *g, struct err_text *why)
 bool assoc_is_used_up(const struct core *c, const struct job *j, struct err_text *why)
 {
 	bool no_wall = false;
-	uint64_t hidden = 0;
 	struct gate g;
 
 	if (!j->charge || !j->part || !gate_open(&g, c, j, j->part))
@@ -691,10 +693,10 @@ bool assoc_is_used_up(const struct core *c, const struct job *j, struct err_text
 		return false;
 	for (int i = 0; i < 2; i++)
 		if (g.qos[i] && sum_is_used(&g, g.qos[i]->limit[LIMIT_GRP_MINS], g.qos[i]->rec->grp_wall, &g.qos[i]->sum,
-					    true, &hidden, &no_wall, "QOS", g.qos[i]->rec->name, why))
+					    true, &no_wall, "QOS", g.qos[i]->rec->name, why))
 			return true;
 	for (const struct assoc *a = g.assoc; a; a = a->parent)
-		if (sum_is_used(&g, a->limit[LIMIT_GRP_MINS], a->rec->grp_wall, &a->sum, false, &hidden, &no_wall,
+		if (sum_is_used(&g, a->limit[LIMIT_GRP_MINS], a->rec->grp_wall, &a->sum, false, &no_wall,
 				a->rec->user ? "the user in account" : "account", a->rec->acct, why))
 			return true;
 	return job_is_used_up(&g, why);
@@ -774,17 +776,16 @@ static uint32_t never(struct gate *g, const uint64_t *v)
 	return 0;
 }
 
-/* How long it may run at most when these minutes of resources are all that it gets. */
-static void minutes_least(struct gate *g, enum limit kind, const uint64_t *limit, const uint64_t *v,
-			  uint32_t *least)
+/* The limit on minutes of resource t that is met first: of a QOS, else of the association or an account above. */
+static uint64_t minutes_first(const struct gate *g, enum limit kind, uint32_t t)
 {
-	for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
-		if (limit[t] == NO_LIMIT || !v[t] || g->hidden[kind] & limit_bit(t))
-			continue;
-		g->hidden[kind] |= limit_bit(t);
-		if (limit[t] / v[t] < *least)
-			*least = (uint32_t)(limit[t] / v[t]);
-	}
+	for (int i = 0; i < 2; i++)
+		if (g->qos[i] && g->qos[i]->limit[kind] && g->qos[i]->limit[kind][t] != NO_LIMIT)
+			return g->qos[i]->limit[kind][t];
+	for (const struct assoc *a = g->assoc; a; a = kind == LIMIT_JOB_MINS ? NULL : a->parent)
+		if (a->limit[kind] && a->limit[kind][t] != NO_LIMIT)
+			return a->limit[kind][t];
+	return NO_LIMIT;
 }
 
 static void wall_least(uint32_t limit, bool *hidden, uint32_t *least)
@@ -809,13 +810,13 @@ static void minutes_usual(struct gate *g, const uint64_t *v, uint32_t *least)
 		LIMIT_USER_RUN_MINS,
 	};
 
-	for (size_t k = 0; k < sizeof(of_qos) / sizeof(*of_qos); k++)
-		for (int i = 0; i < 2; i++)
-			if (g->qos[i])
-				minutes_least(g, of_qos[k], g->qos[i]->limit[of_qos[k]], v, least);
-	for (const struct assoc *a = g->assoc; a; a = a->parent)
-		for (size_t k = a != g->assoc; k < 3; k++)
-			minutes_least(g, of_qos[k], a->limit[of_qos[k]], v, least);
+	for (uint32_t t = 0; t < g->c->tres_count; t++)
+		for (size_t k = 0; v[t] && k < sizeof(of_qos) / sizeof(*of_qos); k++) {
+			uint64_t limit = minutes_first(g, of_qos[k], t);
+
+			if (limit != NO_LIMIT && limit / v[t] < *least)
+				*least = (uint32_t)(limit / v[t]);
+		}
 }
 
 uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const struct part *p)
