@@ -172,11 +172,11 @@ def uneven():
     if OURS:                # stock takes these jobs, and never starts them
         cases.update({"-n3 --ntasks-per-node=2": "c1 c1 c2", "-n6 --ntasks-per-node=4": "c1 c1 c1 c1 c2 c2"})
     for args, nodes in cases.items():
+        c.wait_idle(60, client=REL)
         r = run(["srun", "-I5", "--gpus-per-task=1", *args.split(), "sh", "-c", "echo $SLURMD_NODENAME:$CUDA_VISIBLE_DEVICES"], c=c)
         got = sorted(r.out.split())
         same((" ".join(x[:2] for x in got), len({x for x in got if x[3:].isdigit()})), (nodes, len(nodes.split())),
              f"--gpus-per-task=1 {args}", r)
-        c.wait_idle(60, client=REL)
 
 
 def numbers():

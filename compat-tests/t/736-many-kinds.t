@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A site with a hundred partitions, racks and licenses: the last of each counts as the first does."""
+"""A site with hundreds of partitions, racks, licenses and sockets: the last of each counts as the first does."""
 # own
 # once
 import os
@@ -42,8 +42,30 @@ def licenses():
     like(run(f"sprio -h -j {dear} -o %T", c=c).out, "license/l99=500", "as sprio says")
 
 
-c = new_cluster(start=False, part_lines=slcluster.PART_LINES + PARTS, conf={
-    **sldbd.ACCT, "MpiDefault": "none", "PriorityType": "priority/multifactor", "PriorityWeightTRES": "license/l99=1000",
+def limits():
+    run(["sacctmgr", "-i", "modify", "qos", "normal", "set", "MaxTRESPerJob=" + ",".join(f"license/l{i}=1" for i in MANY)], c=c)
+    wait_for(lambda: "license/l99=1" in run("scontrol show assoc flags=qos", c=c).out, 20, .3)
+    j = sbatch(f"-p {OPEN} -L l99:2", wrap="true", c=c)
+    wait_for(lambda: job(j, c=c)["Reason"] != "None", 20, .3)
+    same(job(j, c=c)["Reason"], "QOSMaxLicensePerJob", "a limit on the last of them holds")
+
+
+def sockets():
+    """A line of slurm.conf that names CPUs alone makes a socket of each."""
+    def cpus(args):
+        r = run(f"salloc -Q -I5 -p wide {args} printenv SLURM_JOB_CPUS_PER_NODE", c=c)
+        return r.out.strip() or r.err
+    same(cpus("-c300 -m block:block"), "300", "300 CPUs of 384, block by block")
+    same(cpus("-c100 --gres=qpu:1"), "100", "100 CPUs beside a device")
+    run("salloc -I5 -p wide -c200 --no-shell", c=c)
+    same(cpus("-c8 --gres=qpu:1"), "8", "a device when the first CPUs are taken")
+
+
+NODES = slcluster.NODE_LINES.replace("Port=6838 CPUs=1 ", "Port=6838 CPUs=384 ", 1)
+PARTS += "PartitionName=wide Nodes=q1 DefMemPerCPU=1\n"
+c = new_cluster(start=False, node_lines=NODES, part_lines=slcluster.PART_LINES + PARTS, conf={
+    **sldbd.ACCT, "MpiDefault": "none", "SlurmdParameters": "config_overrides", "SelectTypeParameters": "CR_Core_Memory",
+    "AccountingStorageEnforce": "limits", "PriorityType": "priority/multifactor", "PriorityWeightTRES": "license/l99=1000",
     "Licenses": ",".join(f"l{i}:2" for i in MANY), "AccountingStorageTRES": ",".join(f"license/l{i}" for i in MANY)})
-sldbd.accounted(c, "ours" if OURS else REL)
-main(partitions, racks, licenses)
+sldbd.accounted(c, "ours" if OURS else REL, nodes=("c1", "c3", "q1"))
+main(partitions, racks, licenses, limits, sockets)

@@ -162,18 +162,24 @@ static const char *gres_drain_text(const struct core *c, const struct node *n, s
 /* Sockets that the devices of a type are near: "(S:0-1)". */
 static const char *socket_text(const struct node *n, uint32_t g, struct arena *mem)
 {
-	uint64_t set = 0;
+	struct bitset *set = NULL;
+	const char *text;
+	char *ranges;
 
-	for (uint32_t i = 0; n->devices && i < n->devices->place_count; i++) {
+	for (uint32_t i = 0; n->devices && n->cores_per_socket && i < n->devices->place_count; i++) {
 		const struct gres_place *p = &n->devices->place[i];
 
 		if (p->type != g || !p->cores)
 			continue;
+		set = set ? set : bitset_new(p->cores->bits);
 		bitset_foreach(k, p->cores)
-			if (n->cores_per_socket && k / n->cores_per_socket < 64)
-				set |= UINT64_C(1) << k / n->cores_per_socket;
+			bitset_set(set, k / n->cores_per_socket);
 	}
-	return set ? arena_printf(mem, "(S:%s)", fill_devices(mem, set)) : "";
+	ranges = set ? bitset_to_ranges(set) : NULL;
+	text = ranges && *ranges ? arena_printf(mem, "(S:%s)", ranges) : "";
+	free(ranges);
+	bitset_free(set);
+	return text;
 }
 
 /* As configured, or as an administrator changed it; with the sockets, and with the type that

@@ -36,7 +36,7 @@ static void offers_fit(struct attempt *a, uint32_t from, uint32_t to)
 	struct offers *of = a->of;
 	struct offer_rest rest = { a->gres_left, a->rem_min > 1 ? (uint32_t)a->rem_min : 1, a->first };
 
-	of->now[from] = offer_copy(a->c, of, of->node[from], NULL);
+	of->now[from] = offer_copy(a->c, of, of->node[from]);
 	offer_fit(a->c, of, a->r, a->c->node[from], &rest, of->now[from]);
 	for (uint32_t i = from; i <= to; i++) {
 		of->now[i] = of->now[from];
@@ -116,7 +116,7 @@ static uint32_t offer_accept(struct attempt *a, uint32_t i)
 		cpus_with_gres(a, i);
 	if (!cpus || cpus > a->of->now[i]->cpus)
 		return 0;
-	o = a->of->now[i] = offer_copy(a->c, a->of, a->of->now[i], NULL);
+	o = a->of->now[i] = offer_copy(a->c, a->of, a->of->now[i]);
 	o->cpus = cpus;
 	return offer_take(a->of, a->r, o, later, a->gres_left, &a->tasks_left) ? o->cpus : 0;
 }

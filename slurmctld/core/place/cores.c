@@ -2,6 +2,8 @@
  *
  * One node and one request: how many CPUs are there for it, and which cores.
  * Cores are numbered socket after socket. */
+#include <stdlib.h>
+
 #include "conf/names.h"
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/offer.h"
@@ -113,12 +115,12 @@ static uint32_t free_cores(const struct requirements *r, const struct node *n,
 }
 
 void cores_open(const struct requirements *r, const struct node *n, const struct core_view *v,
-		struct bitset *cores, uint16_t *sock, uint32_t sockets)
+		struct bitset *cores, uint16_t *sock)
 {
 	uint32_t cps = n->cores_per_socket, per = core_cpus(r, n);
 	uint32_t most = r->tps ? (r->tps * r->cpt + per - 1) / per : cps;
 
-	for (uint32_t s = 0; s < n->sockets && s < sockets; s++) {
+	for (uint32_t s = 0; s < n->sockets; s++) {
 		uint32_t free = socket_free(v, n, s), left, skip = cps - free;
 
 		if (r->cr_type & CR_SOCKET && free < cps && !r->share)
@@ -290,21 +292,21 @@ static uint32_t core_next(const struct core_view *v, const struct node *n, uint3
 static uint32_t pick_block(const struct core_view *v, const struct node *n, uint32_t cores,
 			   struct bitset *taken, uint32_t off)
 {
-	uint32_t got = 0, free[256];
+	uint32_t got = 0, *open = mem_alloc(n->sockets * sizeof(*open));
 
-	for (uint32_t s = 0; s < n->sockets && s < 256; s++)
-		free[s] = socket_free(v, n, s);
+	for (uint32_t s = 0; s < n->sockets; s++)
+		open[s] = socket_free(v, n, s);
 	while (got < cores) {
 		uint32_t best = UINT32_MAX, want = cores - got, k;
 
-		for (uint32_t s = 0; s < n->sockets && s < 256; s++) {
-			bool enough = free[s] >= want;
+		for (uint32_t s = 0; s < n->sockets; s++) {
+			bool enough = open[s] >= want;
 
-			if (!free[s])
+			if (!open[s])
 				continue;
-			if (best == UINT32_MAX || (enough && free[best] < want) ||
-			    (enough && free[s] < free[best]) ||
-			    (!enough && free[best] < want && free[s] > free[best]))
+			if (best == UINT32_MAX || (enough && open[best] < want) ||
+			    (enough && open[s] < open[best]) ||
+			    (!enough && open[best] < want && open[s] > open[best]))
 				best = s;
 		}
 		if (best == UINT32_MAX)
@@ -313,8 +315,9 @@ static uint32_t pick_block(const struct core_view *v, const struct node *n, uint
 			bitset_set(taken, off + k);
 			got++;
 		}
-		free[best] = 0;
+		open[best] = 0;
 	}
+	free(open);
 	return got;
 }
 
@@ -340,27 +343,26 @@ static uint32_t pick_tasks(const struct requirements *r, const struct core_view 
 
 /* --ntasks-per-socket: the first sockets that are not needed, with no more tasks on any, are left
  * to others. */
-static uint64_t sockets_spared(const struct requirements *r, const struct core_view *v,
-			       const struct node *n, uint32_t cores)
+static struct bitset *sockets_spared(const struct requirements *r, const struct core_view *v,
+				     const struct node *n, uint32_t cores)
 {
-	uint32_t per = core_cpus(r, n), most = r->tps * r->cpt, total = 0, count[64];
-	uint32_t cpus = cores * per, sockets = n->sockets < 64 ? n->sockets : 64;
-	uint64_t spared = 0;
+	uint32_t per = core_cpus(r, n), most = r->tps * r->cpt, total = 0, cpus = cores * per;
+	uint32_t *count = mem_alloc(n->sockets * sizeof(*count));
+	struct bitset *spared = bitset_new(n->sockets);
 
-	if (!r->tps)
-		return 0;
-	for (uint32_t s = 0; s < sockets; s++)
+	for (uint32_t s = 0; s < n->sockets; s++)
 		total += count[s] = socket_free(v, n, s) * per;
-	for (uint32_t s = 0; s < sockets && total > cpus; s++)
+	for (uint32_t s = 0; s < n->sockets && total > cpus; s++)
 		if (count[s] > most) {
 			total -= count[s] - most;
 			count[s] = most;
 		}
-	for (uint32_t s = 0; s < sockets && total > cpus; s++)
+	for (uint32_t s = 0; s < n->sockets && total > cpus; s++)
 		if (total - count[s] >= cpus) {
-			spared |= UINT64_C(1) << s;
+			bitset_set(spared, s);
 			total -= count[s];
 		}
+	free(count);
 	return spared;
 }
 
@@ -369,13 +371,13 @@ static uint32_t pick_cyclic(const struct requirements *r, const struct core_view
 			    const struct node *n, uint32_t cores, struct bitset *taken, uint32_t off)
 {
 	uint32_t got = r->cpt > 1 && !r->tps ? pick_tasks(r, v, n, cores, taken, off) : 0;
-	uint64_t spared = sockets_spared(r, v, n, cores);
+	struct bitset *spared = r->tps ? sockets_spared(r, v, n, cores) : NULL;
 	uint32_t before;
 
 	do {
 		before = got;
 		for (uint32_t s = 0; s < n->sockets && got < cores; s++) {
-			uint32_t k = s < 64 && spared >> s & 1 ? UINT32_MAX :
+			uint32_t k = spared && bitset_test(spared, s) ? UINT32_MAX :
 				core_next(v, n, s, taken, off);
 
 			if (k == UINT32_MAX)
@@ -384,6 +386,7 @@ static uint32_t pick_cyclic(const struct requirements *r, const struct core_view
 			got++;
 		}
 	} while (got < cores && got > before);
+	bitset_free(spared);
 	return got;
 }
 

@@ -11,7 +11,7 @@
 #include "slurmctld/core/place/node_view.h"
 #include "wire/proto/node.h"
 
-#define SOCKETS_MAX 64
+#define ANY_SOCKET UINT32_MAX
 
 /* A device, and how often it is linked to those that were taken. */
 struct linked {
@@ -26,8 +26,8 @@ struct choice {
 	const struct gres_view *v;
 	struct job_share *s;
 	uint32_t sockets;
-	uint32_t cores[SOCKETS_MAX], core_count;        /* of the job */
-	uint64_t near[SOCKETS_MAX], any;        /* devices by socket; near none or every one */
+	uint32_t *cores, core_count;    /* of the job, by socket and in all */
+	uint64_t *near, any;            /* devices by socket; near none or every one */
 	uint64_t open, got;
 	bool bound;                     /* none but those near its cores will do */
 	const struct gres_place *place[GRES_DEVICES_MAX];
@@ -47,7 +47,9 @@ static void choice_begin(struct choice *x, const struct core *c, const struct re
 	x->n = n;
 	x->v = v;
 	x->s = s;
-	x->sockets = n->sockets < SOCKETS_MAX ? n->sockets : SOCKETS_MAX;
+	x->sockets = n->sockets;
+	x->cores = arena_zalloc(&c->placer->mem, n->sockets * sizeof(*x->cores));
+	x->near = arena_zalloc(&c->placer->mem, n->sockets * sizeof(*x->near));
 	x->bound = gres_bound(c, r->job);
 	for (uint32_t k = 0; k < s->cores && n->cores_per_socket; k++) {
 		if (k / n->cores_per_socket >= x->sockets || !bitset_test(cores, s->core_off + k))
@@ -60,15 +62,12 @@ static void choice_begin(struct choice *x, const struct core *c, const struct re
 /* Where the devices of one place lie. */
 static void choice_add(struct choice *x, const struct gres_place *p)
 {
-	uint64_t all = x->sockets < 64 ? (UINT64_C(1) << x->sockets) - 1 : UINT64_MAX;
-	uint64_t set = p->cores ? gres_sockets(x->n, p->cores) : 0;
-
 	x->open |= p->devs & gres_open(x->c, x->n, p->type, x->v) &
 		~(x->n->gres[p->type].shared ? 0 : x->s->devs[p->type]);
-	if (!set || (set & all) == all)
+	if (!gres_has_sockets(x->n, p))
 		x->any |= p->devs;
 	for (uint32_t k = 0; k < x->sockets && !(x->any & p->devs); k++)
-		x->near[k] |= set >> k & 1 ? p->devs : 0;
+		x->near[k] |= gres_near(x->n, p, k) ? p->devs : 0;
 	for (uint64_t left = p->devs; left; left &= left - 1) {
 		uint32_t d = bits_first(left);
 
@@ -236,8 +235,9 @@ static uint64_t for_sockets(struct choice *x, uint64_t each)
 
 /* How many of its tasks each socket has room for, were they put on its cores in turn: together
  * perhaps more than there are. */
-static void tasks_by_socket(const struct choice *x, const struct bitset *cores, uint32_t *tasks)
+static uint32_t *tasks_by_socket(const struct choice *x, const struct bitset *cores)
 {
+	uint32_t *tasks = arena_zalloc(&x->c->placer->mem, x->sockets * sizeof(*tasks));
 	const struct job_share *s = x->s;
 	uint32_t tpc = node_tpc(x->n), room = 0, skip = 0;
 	uint32_t cpus = s->tasks && s->cpus > s->tasks ? s->cpus / s->tasks : 1, now;
@@ -268,14 +268,14 @@ static void tasks_by_socket(const struct choice *x, const struct bitset *cores, 
 			tasks[k]++;
 			room++;
 		}
+	return tasks;
 }
 
 static uint64_t for_tasks(struct choice *x, const struct bitset *cores, uint64_t each)
 {
-	uint32_t tasks[SOCKETS_MAX] = {0};
+	const uint32_t *tasks = tasks_by_socket(x, cores);
 	uint64_t want = each * x->s->tasks, got = 0;
 
-	tasks_by_socket(x, cores, tasks);
 	for (uint32_t k = 0; k < x->sockets; k++)
 		got += take(x, x->near[k], tasks[k] * each < want - got ? tasks[k] * each : want - got);
 	got += take(x, x->any, want - got);
@@ -447,7 +447,7 @@ static uint64_t parts_take(struct choice *x, uint64_t from, uint64_t want, bool 
 /* Sockets of the job (or the one socket of a task) first. */
 static uint64_t parts_near(struct choice *x, uint32_t socket, uint64_t want, bool one, bool fresh)
 {
-	bool all = socket == SOCKETS_MAX;
+	bool all = socket == ANY_SOCKET;
 	uint64_t got = 0;
 
 	for (uint32_t k = 0; k < x->sockets && got < want; k++)
@@ -463,10 +463,9 @@ static uint64_t parts_near(struct choice *x, uint32_t socket, uint64_t want, boo
 /* Each task has its parts of one device; with --gres-flags=one-task-per-sharing of its own. */
 static bool parts_for_tasks(struct choice *x, const struct bitset *cores, uint64_t each)
 {
-	uint32_t tasks[SOCKETS_MAX] = {0}, left = x->s->tasks;
+	uint32_t *tasks = tasks_by_socket(x, cores), left = x->s->tasks;
 	bool alone = x->r->job->bitflags & GRES_ONE_TASK_PER_SHARING;
 
-	tasks_by_socket(x, cores, tasks);
 	for (uint32_t k = 0; k < x->sockets; k++)
 		for (; tasks[k] && left && parts_near(x, k, each, true, alone) == each; tasks[k]--)
 			left--;
@@ -489,8 +488,8 @@ static bool parts_pick(const struct core *c, const struct requirements *r, uint3
 	order_by_load(&x);
 	if (each && want == each * s->tasks)
 		return parts_for_tasks(&x, cores, each);
-	return parts_near(&x, SOCKETS_MAX, want, true, false) == want ||
-		(s->split && parts_near(&x, SOCKETS_MAX, want, false, false) == want);
+	return parts_near(&x, ANY_SOCKET, want, true, false) == want ||
+		(s->split && parts_near(&x, ANY_SOCKET, want, false, false) == want);
 }
 
 /* ---- what is left to choose -------------------------------------------- */

@@ -217,14 +217,18 @@ uint64_t gres_on_node(const struct gres_need *g, uint32_t tasks, uint32_t socket
 	return by_task > by_socket ? by_task : by_socket;
 }
 
-uint64_t gres_sockets(const struct node *n, const struct bitset *cores)
+bool gres_near(const struct node *n, const struct gres_place *p, uint32_t socket)
 {
-	uint64_t set = 0;
+	return bitset_next(p->cores, socket * n->cores_per_socket) < (socket + 1) * n->cores_per_socket;
+}
 
-	bitset_foreach(k, cores)
-		if (n->cores_per_socket && k / n->cores_per_socket < 64)
-			set |= UINT64_C(1) << k / n->cores_per_socket;
-	return set;
+bool gres_has_sockets(const struct node *n, const struct gres_place *p)
+{
+	uint32_t near = 0;
+
+	for (uint32_t k = 0; p->cores && k < n->sockets; k++)
+		near += gres_near(n, p, k);
+	return near && near < n->sockets;
 }
 
 /* GPUs that a node may have to give for t, at the most. */

@@ -28,11 +28,6 @@ static uint64_t most64(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
-static uint32_t sockets_of(const struct node *n)
-{
-	return n->sockets < OFFER_SOCKETS ? n->sockets : OFFER_SOCKETS;
-}
-
 static bool is_gpu(const struct core *c, uint32_t t)
 {
 	return streq(c->gres_name[t], "gpu");
@@ -120,13 +115,12 @@ struct offers *offers_new(struct core *c, struct requirements *r)
 static void offer_places(const struct core *c, const struct offers *of, const struct node *n,
 			 const struct gres_view *v, uint32_t i, bool alone, struct offer_gres *x)
 {
-	uint64_t all = n->sockets < 64 ? (UINT64_C(1) << n->sockets) - 1 : UINT64_MAX, sum = 0;
+	uint64_t sum = 0;
 	uint32_t t = of->type[i];
 
 	for (uint32_t d = 0; n->devices && d < n->devices->place_count; d++) {
 		const struct gres_place *p = &n->devices->place[d];
 		uint64_t open = gres_asked_by(c, p->type, t) ? p->devs & gres_open(c, n, p->type, v) : 0;
-		uint64_t set = p->cores ? gres_sockets(n, p->cores) : 0;
 		bool shared = n->gres[p->type].shared;
 		uint64_t units = !open ? 0 : shared ? gres_parts(p, v) : bits_count(open);
 
@@ -143,17 +137,18 @@ static void offer_places(const struct core *c, const struct offers *of, const st
 		if (shared && v->live && !gres_may_split(c, n, p->type))
 			x->most = most64(x->most, units);
 		sum += units;
-		if (!set || (set & all) == all)
+		if (!gres_has_sockets(n, p))
 			x->any += units;
-		for (uint32_t k = 0; set && (set & all) != all && k < sockets_of(n); k++)
-			x->near[k] += set >> k & 1 ? units : 0;
+		else
+			for (uint32_t k = 0; k < n->sockets; k++)
+				x->near[k] += gres_near(n, p, k) ? units : 0;
 	}
 	if (!x->placed) {
 		x->any = x->units;
 		return;
 	}
 	/* which devices are promised to others is not known: those of the first sockets */
-	for (uint32_t k = 0; k < sockets_of(n) && sum > x->units; k++) {
+	for (uint32_t k = 0; k < n->sockets && sum > x->units; k++) {
 		uint64_t gone = least64(x->near[k], sum - x->units);
 
 		x->near[k] -= gone;
@@ -167,7 +162,7 @@ static void offer_places(const struct core *c, const struct offers *of, const st
 static void offer_by_socket(const struct node *n, uint64_t each, bool bound, struct offer *o,
 			    struct offer_gres *x)
 {
-	for (uint32_t k = 0; each && x->placed && k < sockets_of(n); k++) {
+	for (uint32_t k = 0; each && x->placed && k < n->sockets; k++) {
 		uint64_t keep = x->near[k] < each ? 0 : each;
 
 		x->units -= least64(x->units, x->near[k] - keep);
@@ -189,7 +184,7 @@ static bool offer_units(struct core *c, const struct offers *of, const struct re
 	x->units = gres_free(c, n, of->type[i], &v->gres);
 	offer_places(c, of, n, &v->gres, i, r->job->bitflags & GRES_ONE_TASK_PER_SHARING, x);
 	offer_by_socket(n, g->socket, bound, o, x);
-	for (uint32_t k = 0; bound && k < sockets_of(n); k++) {
+	for (uint32_t k = 0; bound && k < n->sockets; k++) {
 		if (o->sock[k])
 			continue;
 		x->units -= least64(x->units, x->near[k]);
@@ -247,7 +242,7 @@ static bool offer_limits(const struct core *c, const struct offers *of,
 		limit_most(x, free_mb / g->mem_per);
 		x->units = least64(x->units, free_mb / g->mem_per);
 	}
-	for (uint32_t k = 0; k < sockets_of(n); k++)
+	for (uint32_t k = 0; k < n->sockets; k++)
 		near -= o->sock[k] ? 0 : least64(near, x->near[k]);
 	if (!r->whole)
 		limit_most(x, g->node ? g->node : g->job);
@@ -265,17 +260,30 @@ static bool offer_limits(const struct core *c, const struct offers *of,
 	return true;
 }
 
+static struct offer *offer_empty(struct core *c, const struct offers *of, uint32_t cores, uint32_t sockets)
+{
+	struct arena *mem = &c->placer->mem;
+	struct offer *o = arena_zalloc(mem, sizeof(*o) + of->count * sizeof(*o->gres));
+	uint64_t *near = arena_zalloc(mem, sockets * (of->count * sizeof(*near) + sizeof(*o->sock)));
+
+	o->gres = (struct offer_gres *)(o + 1);
+	for (uint32_t i = 0; i < of->count; i++, near += sockets)
+		o->gres[i].near = near;
+	o->sock = (uint16_t *)near;
+	o->sockets = sockets;
+	o->cores = arena_alloc(mem, bitset_sizeof(cores));
+	bitset_init(o->cores, cores);
+	return o;
+}
+
 struct offer *offer_new(struct core *c, const struct offers *of, const struct requirements *r,
 			const struct node *n, const struct core_view *v, uint32_t cpus)
 {
-	struct offer *o = arena_zalloc(&c->placer->mem, sizeof(*o));
+	struct offer *o = offer_empty(c, of, n->cores, n->sockets);
 
 	o->cpus = cpus;
 	o->tasks = ANY_TASKS;
-	o->cores = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
-	bitset_init(o->cores, n->cores);
-	cores_open(r, n, v, o->cores, o->sock, OFFER_SOCKETS);
-	o->gres = arena_zalloc(&c->placer->mem, (of->count + 1) * sizeof(*o->gres));
+	cores_open(r, n, v, o->cores, o->sock);
 	for (uint32_t i = 0; i < of->count; i++)
 		if (!offer_units(c, of, r, n, v, i, o))
 			return NULL;
@@ -286,25 +294,21 @@ struct offer *offer_new(struct core *c, const struct offers *of, const struct re
 	return o;
 }
 
-struct offer *offer_copy(struct core *c, const struct offers *of, const struct offer *from,
-			 struct offer *to)
+struct offer *offer_copy(struct core *c, const struct offers *of, const struct offer *from)
 {
-	struct bitset *cores;
-	struct offer_gres *gres;
+	struct offer *to = offer_empty(c, of, from->cores->bits, from->sockets), own = *to;
 
-	if (!to) {
-		to = arena_alloc(&c->placer->mem, sizeof(*to));
-		to->cores = arena_alloc(&c->placer->mem, bitset_sizeof(from->cores->bits));
-		bitset_init(to->cores, from->cores->bits);
-		to->gres = arena_alloc(&c->placer->mem, (of->count + 1) * sizeof(*to->gres));
-	}
-	cores = to->cores;
-	gres = to->gres;
 	*to = *from;
-	to->cores = cores;
-	to->gres = gres;
-	bitset_copy(cores, from->cores);
-	memcpy(gres, from->gres, of->count * sizeof(*gres));
+	to->cores = own.cores;
+	bitset_copy(to->cores, from->cores);
+	to->sock = memcpy(own.sock, from->sock, from->sockets * sizeof(*to->sock));
+	to->gres = own.gres;
+	for (uint32_t i = 0; i < of->count; i++) {
+		uint64_t *near = to->gres[i].near;
+
+		to->gres[i] = from->gres[i];
+		to->gres[i].near = memcpy(near, from->gres[i].near, from->sockets * sizeof(*near));
+	}
 	return to;
 }
 
@@ -324,7 +328,7 @@ struct fitting {
 	uint32_t least, most;           /* tasks there */
 	uint32_t cores, left;           /* of all sockets; of those that are still looked at */
 	uint32_t least_cores;
-	bool needed[OFFER_SOCKETS];     /* its devices are near */
+	bool *needed;                   /* by socket: the job's devices are near */
 };
 
 static bool shares_gpu(const struct fitting *f, uint32_t t)
@@ -459,7 +463,7 @@ static uint32_t cpus_for_unit(struct fitting *f, uint32_t t)
 /* Sockets, those with the most cores first. */
 static void sockets_order(const struct fitting *f, uint32_t *order)
 {
-	for (uint32_t i = 0; i < sockets_of(f->n); i++) {
+	for (uint32_t i = 0; i < f->n->sockets; i++) {
 		uint32_t at = i;
 
 		for (; at && f->o->sock[order[at - 1]] < f->o->sock[i]; at--)
@@ -473,7 +477,7 @@ static uint64_t units_found(struct fitting *f, uint32_t t, struct offer_gres *x,
 			    uint32_t per, uint32_t *needed)
 {
 	const struct gres_need *g = &f->of->need[t];
-	uint32_t order[OFFER_SOCKETS], least;
+	uint32_t *order = arena_alloc(&f->c->placer->mem, f->n->sockets * sizeof(*order)), least;
 	uint64_t sum = x->any;
 	bool enough = false;
 
@@ -481,7 +485,7 @@ static uint64_t units_found(struct fitting *f, uint32_t t, struct offer_gres *x,
 	sockets_order(f, order);
 	f->left = 0;
 	*needed = 0;
-	for (uint32_t i = 0; i < sockets_of(f->n); i++) {
+	for (uint32_t i = 0; i < f->n->sockets; i++) {
 		uint32_t k = order[i];
 		uint64_t here = x->near[k];
 
@@ -579,7 +583,7 @@ static uint32_t cores_for_units(struct fitting *f, uint32_t t, uint64_t units, u
  * fullest socket after the other. */
 static void cores_trim(struct fitting *f, uint32_t cores, uint32_t sockets)
 {
-	uint32_t n = sockets_of(f->n);
+	uint32_t n = f->n->sockets;
 
 	for (uint32_t k = 0; k < n && !near_counts(f) && sockets != n && f->left > cores; k++) {
 		uint32_t gone = f->needed[k] ? 0 : f->left - cores;
@@ -632,7 +636,7 @@ static bool fit_one(struct fitting *f, uint32_t t, struct offer_gres *x)
 	units = units_for_tasks(f, t, x, g->node ? least64(units, g->node) : units, per, others);
 	if (!f->most)
 		return false;
-	for (uint32_t k = 0; near_counts(f) && needed != sockets_of(f->n) && k < sockets_of(f->n);
+	for (uint32_t k = 0; near_counts(f) && needed != f->n->sockets && k < f->n->sockets;
 	     k++)
 		if (!f->needed[k])
 			cores_drop(f, k, &f->left, 0);
@@ -671,10 +675,11 @@ void offer_fit(const struct core *c, const struct offers *of, const struct requi
 			     .bound = gres_bound(c, r->job), .per_core = node_tpc(n) };
 	bool good;
 
+	f.needed = arena_zalloc(&c->placer->mem, n->sockets * sizeof(*f.needed));
 	if (r->use_threads && r->use_threads < f.per_core)
 		f.per_core = r->use_threads;
 	tasks_there(&f);
-	for (uint32_t k = 0; k < sockets_of(n); k++)
+	for (uint32_t k = 0; k < n->sockets; k++)
 		f.cores += o->sock[k];
 	good = f.most;
 	/* those that want certain sockets come first */
@@ -755,7 +760,7 @@ uint32_t offer_settle(const struct requirements *r, const struct node *n, struct
 {
 	uint32_t cps = n->cores_per_socket, per = node_tpc(n), cpus;
 
-	for (uint32_t s = 0; s < sockets_of(n); s++) {
+	for (uint32_t s = 0; s < n->sockets; s++) {
 		uint32_t have = 0;
 
 		for (uint32_t k = s * cps; k < (s + 1) * cps; k++) {

@@ -6,14 +6,12 @@
 
 #include "slurmctld/core/place/node_view.h"
 
-#define OFFER_SOCKETS 64
-
 /* One kind of gres that the request names, on one node. */
 struct offer_gres {
 	uint64_t units;                 /* that it may have there */
 	uint64_t most;                  /* under limits that a placement may lift again; 0 none */
 	uint64_t any;                   /* of the units, those near no socket or near all */
-	uint64_t near[OFFER_SOCKETS];   /* those near each */
+	uint64_t *near;                 /* those near each */
 	uint64_t tasks;                 /* parts of devices: tasks that find theirs on one device */
 	bool parts;
 	bool placed;                    /* they are devices, and not only a number */
@@ -26,7 +24,8 @@ struct offer {
 	uint32_t close;                 /* GPUs near free cores: nodes with more are taken first */
 	uint32_t gpus;
 	struct bitset *cores;           /* that it may have ... */
-	uint16_t sock[OFFER_SOCKETS];   /* ... but no more than so many of each socket */
+	uint16_t *sock;                 /* ... but no more than so many of each socket */
+	uint32_t sockets;
 	struct offer_gres *gres;        /* of each kind that is asked for */
 };
 
@@ -55,9 +54,8 @@ struct offers *offers_new(struct core *c, struct requirements *r);
 /* What a node gives of so many free CPUs (cores_avail).  In scratch; NULL: nothing. */
 struct offer *offer_new(struct core *c, const struct offers *of, const struct requirements *r,
 			const struct node *n, const struct core_view *v, uint32_t cpus);
-/* A copy, in scratch; to: one that was made of an offer of the same node before, or NULL. */
-struct offer *offer_copy(struct core *c, const struct offers *of, const struct offer *from,
-			 struct offer *to);
+/* A copy, in scratch. */
+struct offer *offer_copy(struct core *c, const struct offers *of, const struct offer *from);
 /* Leave of o what the job can make use of on one node.  o->cpus is 0 when that is nothing. */
 void offer_fit(const struct core *c, const struct offers *of, const struct requirements *r,
 	       const struct node *n, const struct offer_rest *rest, struct offer *o);
@@ -72,10 +70,9 @@ uint32_t offer_settle(const struct requirements *r, const struct node *n, struct
 uint64_t gres_asked_sum(const struct core *c, uint32_t t, const uint64_t *v);
 /* cores.c: CPUs that the request uses of each core. */
 uint32_t core_cpus(const struct requirements *r, const struct node *n);
-/* The free cores of a node that the request may have, and how many of each of the first
- * so many sockets. */
+/* The free cores of a node that the request may have, and how many of each socket. */
 void cores_open(const struct requirements *r, const struct node *n, const struct core_view *v,
-		struct bitset *cores, uint16_t *sock, uint32_t sockets);
+		struct bitset *cores, uint16_t *sock);
 /* choose.c: choose from s->cand; NULL when it cannot be done.  In scratch. */
 struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_view view,
 			    struct offers *of);
