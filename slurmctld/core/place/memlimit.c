@@ -182,6 +182,8 @@ void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
 	if (!memlimit_within(c, p, &a) || (a.mem == was.mem && a.pn_cpus == was.pn_cpus &&
 				  a.cpt == was.cpt && a.min_cpus == was.min_cpus))
 		return;
+	if (a.cpt >= NO_VAL16 || a.pn_cpus >= NO_VAL16)         /* no node has so many: it is refused as it stands */
+		return;
 	j->pn_min_memory = a.mem;
 	j->cpus_per_task = (uint16_t)a.cpt;
 	j->pn_min_cpus = (uint16_t)a.pn_cpus;

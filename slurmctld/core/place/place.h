@@ -192,7 +192,7 @@ struct placer {
 	uint32_t link_count, link_cap, links_gone, links_nodes;
 	bool links_valid;
 	struct bitset *share_used;      /* cores of one node, of jobs that share too */
-	uint8_t *share_count;
+	uint16_t *share_count;
 	uint64_t *zero_gres;            /* none in use */
 	uint32_t gres_size;
 };

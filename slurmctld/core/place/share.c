@@ -92,10 +92,10 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 	if (!s->share_used || s->share_used->bits < n->cores) {
 		bitset_free(s->share_used);
 		s->share_used = bitset_new(CORES_MAX);
-		s->share_count = mem_realloc(s->share_count, CORES_MAX);
+		s->share_count = mem_realloc(s->share_count, CORES_MAX * sizeof(*s->share_count));
 	}
 	bitset_clear_all(s->share_used);
-	memset(s->share_count, 0, n->cores < CORES_MAX ? n->cores : CORES_MAX);
+	memset(s->share_count, 0, (n->cores < CORES_MAX ? n->cores : CORES_MAX) * sizeof(*s->share_count));
 	bitset_foreach(k, n->cores_used)
 		bitset_set(s->share_used, k);
 	links_build(c);
