@@ -12,10 +12,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "slurmd/site/cpu_order.h"
 #include "slurmd/site/hw.h"
 #include "wire/base/bitset.h"
 
-#define CPUS_MAX 8192
 
 struct pci {
 	unsigned domain, bus, device, function;
@@ -25,22 +25,15 @@ struct pci {
  * the kernel does not say.  On the heap. */
 static char *cores_near(const char *root, const struct pci *a)
 {
-	char path[512], text[4096] = "", *cores = NULL;
-	struct bitset *near = bitset_new(CPUS_MAX), *set = bitset_new(CPUS_MAX);
+	struct bitset *near = cpu_list_read(root, "/sys/bus/pci/devices/%04x:%02x:%02x.%x/local_cpulist", a->domain, a->bus,
+					    a->device, a->function), *set = bitset_new(CPUS_MAX);
+	char *cores = NULL;
 	struct hw h;
 	int *cpu;
-	FILE *f;
 
-	snprintf(path, sizeof path, "%s/sys/bus/pci/devices/%04x:%02x:%02x.%x/local_cpulist", root,
-		 a->domain, a->bus, a->device, a->function);
-	f = fopen(path, "re");
-	if (f && fgets(text, sizeof text, f))
-		text[strcspn(text, "\n")] = '\0';
-	if (f)
-		fclose(f);
 	hw_read_sys(root, &h);
-	if (*text && h.threads && bitset_from_ranges(near, text)) {
-		cpu = hw_cpus_in_order(root, h.cpus);
+	if (near && h.threads) {
+		cpu = cpu_order(root, h.cpus);
 		for (uint32_t i = 0; i < h.cpus; i++)
 			if (cpu[i] < CPUS_MAX && bitset_test(near, (uint32_t)cpu[i]))
 				bitset_set(set, i / h.threads);

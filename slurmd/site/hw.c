@@ -7,7 +7,6 @@
 #include <dirent.h>
 #include <dlfcn.h>
 #include <hwloc.h>
-#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,10 +16,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "wire/base/bitset.h"
+#include "slurmd/site/cpu_order.h"
 #include "wire/base/mem.h"
-
-#define CPUS_MAX 8192
 
 static long sys_number(const char *root, unsigned cpu, const char *leaf)
 {
@@ -57,31 +54,9 @@ static unsigned hw_distinct(long *v, unsigned n)
 	return k;
 }
 
-/* Efficient cores, as the kernel's counters tell them apart; NULL: there are none. */
-static struct bitset *efficient(const char *root)
-{
-	char path[512], text[4096];
-	struct bitset *b = NULL;
-	FILE *f;
-
-	snprintf(path, sizeof path, "%s/sys/devices/cpu_atom/cpus", root);
-	f = fopen(path, "re");
-	if (f && fgets(text, sizeof text, f)) {
-		text[strcspn(text, "\n")] = 0;
-		b = bitset_new(CPUS_MAX);
-		if (!*text || !bitset_from_ranges(b, text)) {
-			bitset_free(b);
-			b = NULL;
-		}
-	}
-	if (f)
-		fclose(f);
-	return b;
-}
-
 static void read_sys(const char *root, struct hw *out, bool all)
 {
-	struct bitset *skip = all ? NULL : efficient(root);
+	struct bitset *skip = all ? NULL : cpu_efficient(root);
 	long *package = mem_alloc(CPUS_MAX * sizeof *package);
 	long *core = mem_alloc(CPUS_MAX * sizeof *core);
 	unsigned n = 0, sockets, cores;
@@ -89,7 +64,7 @@ static void read_sys(const char *root, struct hw *out, bool all)
 	memset(out, 0, sizeof *out);
 	for (unsigned cpu = 0; cpu < CPUS_MAX; cpu++) {
 		long p = sys_number(root, cpu, "physical_package_id");
-		long c = sys_number(root, cpu, "core_id");
+		long c = sys_number(root, cpu, "thread_siblings_list");         /* the first of them */
 
 		if (p < 0 && c < 0) {
 			if (cpu > n + 64)
@@ -101,7 +76,7 @@ static void read_sys(const char *root, struct hw *out, bool all)
 			continue;
 		}
 		package[n] = p;
-		core[n++] = p * 65536 + c;
+		core[n++] = c;
 	}
 	if (n) {
 		sockets = hw_distinct(package, n);
@@ -120,55 +95,6 @@ static void read_sys(const char *root, struct hw *out, bool all)
 void hw_read_sys(const char *root, struct hw *out)
 {
 	read_sys(root, out, false);
-}
-
-struct cpu {
-	long package, core;
-	int id;
-};
-
-static int cpu_cmp(const void *a, const void *b)
-{
-	const struct cpu *x = a, *y = b;
-
-	if (x->package != y->package)
-		return x->package < y->package ? -1 : 1;
-	if (x->core != y->core)
-		return x->core < y->core ? -1 : 1;
-	return x->id < y->id ? -1 : x->id > y->id;
-}
-
-int *hw_cpus_in_order(const char *root, uint32_t count)
-{
-	long n = sysconf(_SC_NPROCESSORS_CONF), most = *root ? CPUS_MAX : n > 0 ? n : 1;
-	struct cpu *v = mem_zalloc((size_t)most * sizeof *v);
-	int *order = mem_zalloc((count + 1) * sizeof *order);
-	struct bitset *slow = efficient(root);
-	uint32_t k = 0, others = 0;
-
-	for (int id = 0; id < most && id < CPU_SETSIZE; id++) {
-		v[k].id = id;
-		v[k].package = sys_number(root, (unsigned)id, "physical_package_id");
-		v[k].core = sys_number(root, (unsigned)id, "core_id");
-		if (v[k].package < 0 || v[k].core < 0)
-			continue;
-		others += !slow || !bitset_test(slow, (uint32_t)id);
-		k++;
-	}
-	if (count <= others && others < k) {
-		uint32_t kept = 0;
-
-		for (uint32_t i = 0; i < k; i++)
-			if (!bitset_test(slow, (uint32_t)v[i].id))
-				v[kept++] = v[i];
-		k = kept;
-	}
-	bitset_free(slow);
-	qsort(v, k, sizeof *v, cpu_cmp);
-	for (uint32_t i = 0; i < count; i++)
-		order[i] = k ? v[i % k].id : (int)i;
-	free(v);
-	return order;
 }
 
 /* hwloc through dlopen: only the calls needed. */

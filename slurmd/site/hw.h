@@ -22,11 +22,6 @@ void hw_read_all(struct hw *out);
 /* Only /sys; also used by tests with another root.  0 cpus: cannot tell. */
 void hw_read_sys(const char *root, struct hw *out);
 
-/* The kernel's numbers of so many processors in the order in which they are counted:
- * socket by socket, core by core.  Efficient cores are among them only where so many are
- * asked for.  On the heap. */
-int *hw_cpus_in_order(const char *root, uint32_t count);
-
 uint32_t hw_tmp_disk_mb(const char *dir);
 uint32_t hw_up_time_sec(void);
 uint32_t hw_cpu_load(void);             /* load average times 100 */

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "slurmd/site/cpu_order.h"
 #include "slurmd/site/gpus.h"
 #include "slurmd/site/gres.h"
 #include "slurmd/site/site.h"
@@ -288,18 +289,39 @@ static void neuron_files(void)
 	free(text);
 }
 
-static void cpu_file(unsigned cpu, int package, int core)
+static void sys_file(const char *format, unsigned n, const char *text)
 {
-	char path[512], text[16];
+	char path[512];
 
-	snprintf(text, sizeof text, "%d\n", package);
-	snprintf(path, sizeof path, "sys/devices/system/cpu/cpu%u/topology/physical_package_id",
-		 cpu);
+	snprintf(path, sizeof path, format, n);
 	dirs_make(path);
 	file_make(path, text);
-	snprintf(text, sizeof text, "%d\n", core);
-	snprintf(path, sizeof path, "sys/devices/system/cpu/cpu%u/topology/core_id", cpu);
-	file_make(path, text);
+}
+
+/* Of sixteen; eight are the second threads of the first eight. */
+static void cpu_file(unsigned cpu, unsigned package)
+{
+	char text[16];
+
+	sys_file("sys/devices/system/cpu/cpu%u/topology/physical_package_id", cpu, package ? "1\n" : "0\n");
+	sys_file("sys/devices/system/cpu/cpu%u/topology/core_siblings_list", cpu, package ? "4-7,12-15\n" : "0-3,8-11\n");
+	snprintf(text, sizeof text, "%u,%u\n", cpu % 8, cpu % 8 + 8);
+	sys_file("sys/devices/system/cpu/cpu%u/topology/thread_siblings_list", cpu, text);
+}
+
+/* Sub-NUMA clusters: every second core of a package has other memory. */
+static void memory_nodes(void)
+{
+	static const char *const cpus[] = { "0,2,8,10\n", "1,3,9,11\n", "4,6,12,14\n", "5,7,13,15\n" };
+	static const int want[] = { 0, 8, 2, 10, 1, 9, 3, 11, 4, 12, 6, 14, 5, 13, 7, 15 };
+	int *order;
+
+	for (unsigned node = 0; node < 4; node++)
+		sys_file("sys/devices/system/node/node%u/cpulist", node, cpus[node]);
+	file_make("sys/devices/system/node/online", "0-3\n");
+	order = cpu_order(dir, 16);
+	ok(memcmp(order, want, sizeof want) == 0, "cores of one memory node are neighbours");
+	free(order);
 }
 
 /* The second package of sys_files() has them all, which no processor does: the sum is what counts. */
@@ -313,10 +335,10 @@ static void efficient_cores(void)
 	hw_read_sys(dir, &h);
 	ok(h.cpus == 8 && h.sockets == 1 && h.cores == 4 && h.threads == 2 && h.left_out == 8,
 	   "efficient cores are not counted");
-	order = hw_cpus_in_order(dir, 8);
+	order = cpu_order(dir, 8);
 	ok(order[0] == 0 && order[1] == 8 && order[6] == 3 && order[7] == 11, "and tasks not bound to them");
 	free(order);
-	order = hw_cpus_in_order(dir, 16);
+	order = cpu_order(dir, 16);
 	ok(order[8] == 4 && order[15] == 15, "except where all are asked for");
 	free(order);
 	file_make("sys/devices/cpu_atom/cpus", "\n");
@@ -327,11 +349,13 @@ static void sys_files(void)
 	struct hw h;
 
 	for (unsigned cpu = 0; cpu < 16; cpu++)
-		cpu_file(cpu, cpu / 4 % 2, (int)(cpu % 4));
+		cpu_file(cpu, cpu / 4 % 2);
+	file_make("sys/devices/system/cpu/online", "0-15\n");
 	hw_read_sys(dir, &h);
 	ok(h.cpus == 16 && h.sockets == 2 && h.cores == 4 && h.threads == 2 && h.boards == 1,
 	   "two packages of four cores of two threads");
 	efficient_cores();
+	memory_nodes();
 	hw_read_sys("/nonexistent", &h);
 	ok(h.cpus == 0, "nothing to read");
 	hw_read(&h);

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "auth/cred.h"
-#include "slurmd/site/hw.h"
+#include "slurmd/site/cpu_order.h"
 #include "slurmd/stepd/given/bind.h"
 #include "slurmd/stepd/given/layout.h"
 #include "slurmd/stepd/step.h"
@@ -37,7 +37,7 @@ struct place {
 /* ---- the machine ------------------------------------------------------- */
 
 /* The memory node of a CPU; 0 where the kernel shows none. */
-static unsigned numa_of(int cpu)
+static unsigned numa_look(int cpu)
 {
 	char path[96];
 
@@ -48,6 +48,18 @@ static unsigned numa_of(int cpu)
 			return node;
 	}
 	return 0;
+}
+
+/* Asked of each CPU for each task. */
+static unsigned numa_of(int cpu)
+{
+	static uint8_t known[CPUS_MAX];         /* one more than the node */
+
+	if (cpu >= CPUS_MAX)
+		return 0;
+	if (!known[cpu])
+		known[cpu] = (uint8_t)(numa_look(cpu) + 1);
+	return known[cpu] - 1u;
 }
 
 static unsigned numa_count(const struct place *p)
@@ -116,7 +128,7 @@ static bool place_read(const struct step *s, struct place *p)
 	if (spec != NO_VAL16 && spec & CORE_SPEC_THREAD)
 		p->spec = spec & ~CORE_SPEC_THREAD;
 	p->size = layout_size(&p->m);
-	p->cpu = hw_cpus_in_order("", p->size);
+	p->cpu = cpu_order("", p->size);
 	layout_avail(&p->m, share.step_cores,
 		     (uint32_t)share.sockets * share.cores_per_socket, p->spec, &p->avail);
 	layout_whole_count(&p->m, &p->avail, &p->whole);

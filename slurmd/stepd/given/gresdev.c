@@ -9,7 +9,7 @@
 #include <strings.h>
 
 #include "auth/cred.h"
-#include "slurmd/site/hw.h"
+#include "slurmd/site/cpu_order.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/hostlist.h"
 #include "wire/proto/cred.h"
@@ -177,8 +177,8 @@ static struct gres_near *gpus_near(const struct step *s, uint32_t last, const st
 		cpu_set_t set;
 
 		if (cores && !cpu)
-			cpu = hw_cpus_in_order("", (uint32_t)s->start.sockets * s->start.cores *
-						   (s->start.threads ? s->start.threads : 1));
+			cpu = cpu_order("", (uint32_t)s->start.sockets * s->start.cores *
+					(s->start.threads ? s->start.threads : 1));
 		if (cores && cpus_of_cores(s, cores, cpu, &set))
 			for (uint32_t t = 0; t <= last; t++)
 				near_add(&v[t], s->tasks[t].cpus, &set, i);
