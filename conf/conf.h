@@ -276,8 +276,18 @@ struct conf {
  * to *problems (may be NULL), also on success (warnings).  E_FAIL when any is
  * fatal; *out is then untouched.  Problems of gres.conf (nodes_only) do not count in that. */
 enum err conf_load(const char *path, struct conf **out, struct conf_problems *problems);
-/* The same for who does not need the network: topology.conf is not read. */
-enum err conf_load_step(const char *path, struct conf **out, struct conf_problems *problems);
+/* Files as they were read. */
+struct conf_texts {
+	struct stepd_file *v;
+	uint32_t count;
+};
+/* conf_load(), which leaves in mem what conf_load_step() will need. */
+enum err conf_load_keeping(const char *path, struct arena *mem, struct conf_texts *kept, struct conf **out,
+			   struct conf_problems *problems);
+/* conf_load() for who does not need the network: topology.conf is not read.  Files that are among the kept
+ * ones are taken from there, whatever has become of them. */
+enum err conf_load_step(const char *path, const struct conf_texts *kept, struct conf **out,
+			struct conf_problems *problems);
 /* Read the oci.conf beside the slurm.conf of *c, which nobody else may use yet.
  * E_CONTAINER_NOT_CONFIGURED: there is none; E_FAIL as above. */
 enum err conf_read_oci(struct conf *c, struct conf_problems *problems);

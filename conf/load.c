@@ -5,6 +5,7 @@
 #include "conf/parse.h"
 #include "conf/print.h"
 #include "wire/base/people.h"
+#include "wire/proto/local.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -82,9 +83,25 @@ static bool user_find(void *ctx, const char *name, uid_t *uid)
 
 const struct conf_reader conf_files = { .read = file_read, .uid = user_find };
 
-enum err conf_load_step(const char *path, struct conf **out, struct conf_problems *problems)
+static enum err kept_read(void *ctx, const char *path, char **text, struct err_text *why)
 {
-	return conf_parse_reader(&conf_files, path, out, problems);
+	const struct conf_texts *kept = ctx;
+
+	for (uint32_t i = 0; i < kept->count; i++)
+		if (streq(kept->v[i].path, path)) {
+			*text = mem_strdup(kept->v[i].text);
+			return E_OK;
+		}
+	return file_read(NULL, path, text, why);
+}
+
+enum err conf_load_step(const char *path, const struct conf_texts *kept, struct conf **out,
+			struct conf_problems *problems)
+{
+	struct conf_texts texts = *kept;
+	const struct conf_reader reader = {kept_read, user_find, &texts, NULL};
+
+	return conf_parse_reader(&reader, path, out, problems);
 }
 
 struct strings {

@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#include "wire/proto/local.h"
+
 struct with {
 	const char *path, *more;
 	bool alone;                     /* more stands for the whole file */
@@ -53,6 +55,46 @@ enum err conf_load(const char *path, struct conf **out,
 {
 	const struct conf_reader reader = {conf_files.read, conf_files.uid, NULL, conf_topo_read};
 
+	return conf_parse_reader(&reader, path, out, problems);
+}
+
+struct keeper {
+	struct arena *mem;
+	struct conf_texts *kept;        /* NULL: the rest is not kept */
+	uint32_t room;
+};
+
+static enum err keeping_read(void *ctx, const char *path, char **text, struct err_text *why)
+{
+	struct keeper *k = ctx;
+	struct conf_texts *t = k->kept;
+	enum err e = conf_files.read(NULL, path, text, why);
+
+	if (e || !t)
+		return e;
+	if (t->count == k->room) {
+		struct stepd_file *v = arena_alloc(k->mem, (k->room = 2 * k->room + 8) * sizeof(*v));
+
+		t->v = t->count ? memcpy(v, t->v, t->count * sizeof(*v)) : v;
+	}
+	t->v[t->count++] = (struct stepd_file){.path = arena_strdup(k->mem, path), .text = arena_strdup(k->mem, *text)};
+	return E_OK;
+}
+
+/* The network is read last. */
+static void keeping_topo(struct parse *p)
+{
+	((struct keeper *)p->reader->ctx)->kept = NULL;
+	conf_topo_read(p);
+}
+
+enum err conf_load_keeping(const char *path, struct arena *mem, struct conf_texts *kept, struct conf **out,
+			   struct conf_problems *problems)
+{
+	struct keeper k = {mem, kept, 0};
+	const struct conf_reader reader = {keeping_read, conf_files.uid, &k, keeping_topo};
+
+	*kept = (struct conf_texts){0};
 	return conf_parse_reader(&reader, path, out, problems);
 }
 

@@ -90,3 +90,30 @@ enum err process_own_dir(const char *key, const char *dir, uid_t owner, struct e
 		return err_set(why, E_FAIL, "%s %s is not a directory", key, dir);
 	return E_OK;
 }
+
+void process_oom_adjust(const char *variable, const char *usual)
+{
+	const char *text = variable && getenv(variable) ? getenv(variable) : usual;
+	int fd = text ? open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC) : -1;
+
+	if (fd < 0)
+		return;
+	(void)!write(fd, text, strlen(text));
+	close(fd);
+}
+
+uint32_t process_env_fit(char **env)
+{
+	size_t most = 32 * (size_t)sysconf(_SC_PAGESIZE);       /* MAX_ARG_STRLEN of execve(2) */
+	uint32_t n = 0;
+
+	if (!env)
+		return 0;
+	for (char **p = env; *p; p++)
+		if (strlen(*p) < most)
+			env[n++] = *p;
+		else
+			log_error("environment variable %.*s is too long", (int)strcspn(*p, "="), *p);
+	env[n] = NULL;
+	return n;
+}

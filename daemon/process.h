@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What a daemon makes of its process before it serves: limits, the user it
- * runs as, and the files that this user will need.  Start-up only: these
- * functions may end the program. */
+ * runs as, and the files that this user will need; the same for programs that it starts.
+ * Start-up only: these functions may end the program. */
 #ifndef DAEMON_PROCESS_H
 #define DAEMON_PROCESS_H
 
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "wire/base/err.h"
@@ -21,5 +22,11 @@ void process_own_log(const char *path, uid_t owner);
 /* Make the last component of dir when it is missing, owned by owner.  key: the
  * configuration key that names it, for *why. */
 enum err process_own_dir(const char *key, const char *dir, uid_t owner, struct err_text *why);
+/* How soon the kernel ends this process when it has no memory: as that variable says (NULL: none does), else
+ * as usual says (NULL: as it is).  Only root of the machine can make it later. */
+void process_oom_adjust(const char *variable, const char *usual);
+/* Takes those variables out of env, with an error in the log, with which no program could be started.  How many
+ * are left. */
+uint32_t process_env_fit(char **env);
 
 #endif

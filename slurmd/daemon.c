@@ -26,6 +26,7 @@
 #include "auth/sack.h"
 #include "daemon/background.h"
 #include "daemon/descriptors.h"
+#include "daemon/process.h"
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmd/job/children.h"
@@ -192,6 +193,7 @@ static void limits_set(const struct options *o)
 		}
 	/* Nor its descriptors. */
 	descriptors_close(3, NULL, 0);
+	process_oom_adjust("SLURMD_OOM_ADJ", NULL);
 	if (o->nice && setpriority(PRIO_PROCESS, 0, o->nice))
 		log_error("Unable to reset nice value to %d: %m", o->nice);
 	if (o->lock_memory && mlockall(MCL_CURRENT | MCL_FUTURE))

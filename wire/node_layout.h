@@ -17,8 +17,9 @@
 #define VN5 NODE_LAYOUT(5)              /* the cores near them */
 #define VN6 NODE_LAYOUT(6)              /* the number of the layout goes before it */
 #define VN7 NODE_LAYOUT(7)              /* the controller's resources */
+#define VN8 NODE_LAYOUT(8)              /* the texts of the configuration */
 #define NODE_LAYOUT_OLDEST VN1
-#define NODE_LAYOUT_NEWEST VN7
+#define NODE_LAYOUT_NEWEST VN8
 
 _Static_assert(WIRE_LAYOUT_COUNT <= 41, "the journal's layouts end before these");
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What tasks have from their node: a session of PAM with its limits (UsePAM), the host's name in
 names of files, and what slurmstepd says (--slurmd-debug), where there is one."""
+import glob
 import os
 import sys
 
@@ -27,7 +28,8 @@ def up():
     C.start(nodes=[], clients=[REL], wait=0)
     rel = C.meta["nodes"]["c1"]
     os.makedirs(C.path("spool", "c1"))
-    C.spawn("c1", rel, "a", "machine.site", [C.program(rel, "slurmd"), "-D", "-N", "c1"], binds=((C.path("pam"), "/etc/pam.d"),))
+    C.spawn("c1", rel, "a", "machine.site", [C.program(rel, "slurmd"), "-D", "-N", "c1"],
+            env={"SLURMD_OOM_ADJ": "200", "SLURMSTEPD_OOM_ADJ": "300"}, binds=((C.path("pam"), "/etc/pam.d"),))
     same(wait_nodes({"c1": "idle"}, 60, C), True, "a node whose host has another name")
 
 
@@ -37,6 +39,36 @@ def limits():
     j = sbatch("-p normal -w c1 -o limits.out", wrap="ulimit -Hn", c=C, user="alice")
     wait_end(j, c=C)
     same(slurp(shared("limits.out", C), 5), "777\n", "and of a script")
+
+
+def without_memory():
+    r = run("srun -p normal -w c1 bash -c 'cat /proc/$$/oom_score_adj /proc/$PPID/oom_score_adj'", c=C, user="alice")
+    same(r.out.split() + [slurp(f"/proc/{C.pid('c1')}/oom_score_adj").strip()], ["0", "300", "200"],
+         "how soon the kernel ends a task, its step daemon and slurmd", r)
+
+
+def long_variable():
+    if STOCK:
+        return skip("a variable of 900 kB", "for our nodes")
+    with open(shared("long", C), "w") as f:
+        f.write("#!/bin/sh\necho export LONG=$(head -c 900000 /dev/zero | tr '\\0' x)\n")
+    os.chmod(shared("long", C), 0o755)
+    r = run(f"srun -p normal -w c1 --task-prolog={shared('long', C)} echo good", c=C)
+    ok(r.out == "good\n" and "environment variable LONG is too long" in r.err, "a task runs without a variable that no program can have", r)
+
+
+def edited():
+    """Somebody is at work on slurm.conf, and has not reconfigured yet."""
+    if STOCK and VER < (26, 5):
+        return skip("a half-edited slurm.conf", "tried with 26.05")
+    j = sbatch("-p normal -w c1 -o edited.out --begin=now+2", wrap="echo good", c=C)
+    before = {path: slurp(path) for path in glob.glob(C.path("etc", "*", "slurm.conf"))}
+    for more in ("NodeName=x[1-\n", ""):
+        for path, text in before.items():
+            with open(path, "w") as f:
+                f.write(text + more)
+        wait_for(lambda: slurp(shared("edited.out", C)), 20)
+    same((wait_end(j, c=C), node_states(C)["c1"].startswith("drain")), ("COMPLETED", False), "a half-edited slurm.conf stops no job, and drains no node")
 
 
 def names():
@@ -88,4 +120,4 @@ def bad_gres():
     ok(wait_for(lambda: not c.pid("c2"), 20), "the neighbour's slurmd ends", slurp(c.path("out", "c2"))[-400:])
 
 
-main(up, limits, names, said, refused, no_step_daemon, bad_gres)
+main(up, limits, without_memory, long_variable, edited, names, said, refused, no_step_daemon, bad_gres)

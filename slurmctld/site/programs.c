@@ -18,6 +18,7 @@
 
 #include "daemon/descriptors.h"
 #include "daemon/pool.h"
+#include "daemon/process.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
@@ -182,6 +183,7 @@ static void programs_run(struct work *w)
 		return;
 	if (k->file)
 		file_make(k);
+	process_env_fit(k->env);
 	k->pid = programs_spawn(k, &id);
 	if (k->pid < 0) {
 		log_error("%s: vfork: %s", k->argv[0], strerror(errno));

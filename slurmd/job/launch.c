@@ -88,6 +88,8 @@ static void order_fill(struct launch *l, struct stepd_start *m, struct arena *me
 	m->auth_gid = q->who.gid;
 	m->ctld_version = l->ctld_version;
 	m->conf_path = s->conf_path;
+	m->files = s->texts.v;
+	m->files_count = s->texts.count;
 	m->node_name = s->name;
 	m->spool_dir = s->spool_dir;
 	gres_fill(s->node, mem, m);

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "daemon/process.h"
 #include "slurmd/job/children.h"
 #include "slurmd/job/plugins.h"
 #include "slurmd/site/gres.h"
@@ -334,6 +335,7 @@ char **prep_env(const struct site *s, const struct prep_job *j, bool epilog,
 	if (j->cred)
 		put_cred(&e, j->cred, j->release);
 	put_user(&e, j);
+	process_env_fit(e.v);
 	return e.v;
 }
 

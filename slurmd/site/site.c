@@ -312,7 +312,7 @@ enum err site_load(const struct options *o, const struct hw *hw, const char *con
 	} else {
 		s->conf_path = arena_strdup(&s->mem, conf_path(o->conf_path));
 	}
-	e = conf_load(s->conf_path, &s->conf, &problems);
+	e = conf_load_keeping(s->conf_path, &s->mem, &s->texts, &s->conf, &problems);
 	if (!e)
 		e = conf_plugins_check(s->conf, CONF_READER_D, &problems);
 	if (!e && s->hw.left_out && (words_value(o->parameters, "allow_ecores") ||

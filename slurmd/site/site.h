@@ -19,6 +19,7 @@ struct site {
 	atomic_uint refs;
 	struct arena mem;               /* owns the strings below */
 	struct conf *conf;
+	struct conf_texts texts;        /* of conf, for step daemons: the files may be edited meanwhile */
 	struct conf *dynamic;           /* holds the node line of -Z, or NULL */
 	const struct conf_node *node;   /* our line; NULL for a node without one (-F) */
 	struct auth *auth;

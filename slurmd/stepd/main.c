@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "daemon/process.h"
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/site/gpus.h"
@@ -28,6 +29,7 @@
 #include "wire/base/log.h"
 
 #define START_TIMEOUT_MS 60000
+#define OOM_LAST "-999"         /* on a node without memory the tasks go first, and their end is told */
 
 static struct step step;
 
@@ -93,7 +95,8 @@ static void log_start(const struct stepd_start *m)
 static enum err tools_load(struct step *s, struct err_text *why)
 {
 	struct conf_problems problems = {0};
-	enum err e = conf_load_step(s->start.conf_path, &s->conf, &problems);
+	const struct conf_texts kept = { s->start.files, s->start.files_count };
+	enum err e = conf_load_step(s->start.conf_path, &kept, &s->conf, &problems);
 
 	if (e != E_OK) {
 		err_set(why, E_D_SETUP_ENVIRONMENT_ERROR, "%s: %s", s->start.conf_path,
@@ -215,6 +218,7 @@ int main(int argc, char **argv)
 	log_init("slurmstepd");
 	(void)setsid();
 	signals_ignore();
+	process_oom_adjust("SLURMSTEPD_OOM_ADJ", OOM_LAST);
 	core_limit_raise();
 	file_limit_raise(s);
 	cfg = event_config_new();

@@ -99,7 +99,7 @@ static void orders(void)
 {
 	static const uint32_t sums[] = {
 		0x49715573, 0xe6a96555, 0x7cfa4dd1, 0x957e46d3, 0x732a15fb, 0x732a15fb,
-		0xdec5f585
+		0xdec5f585, 0xb8299a91
 	};
 	struct stepd_gres gres = { .name = "gpu", .type = "tesla", .count = 2, .file = "/dev/gpu[0-1]",
 				   .cores = "0-3", .variables = "nvidia", .id = "GPU-1", .flags = 5 };
@@ -112,6 +112,8 @@ static void orders(void)
 	m.node_name = "n1";
 	m.topo_addr = "s1.n1";
 	m.tres = "1=cpu,6=fs/disk";
+	m.files = (struct stepd_file[]){ { "/etc/slurm/slurm.conf", "ClusterName=x\n" }, { "/etc/slurm/gres.conf", NULL } };
+	m.files_count = 2;
 	m.cgroup_version = 2;
 	m.cgroup_root = "/sys/fs/cgroup";
 	m.gres = &gres;

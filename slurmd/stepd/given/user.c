@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "daemon/descriptors.h"
+#include "daemon/process.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
@@ -91,6 +92,7 @@ void user_leave(void)
 
 enum err user_become(const struct step *s)
 {
+	process_oom_adjust(NULL, "0");
 	if (getuid() == 0 &&
 	    (setgroups(s->gid_count, s->gids) < 0 || setgid(s->gid) < 0 ||
 	     setuid(s->uid) < 0))

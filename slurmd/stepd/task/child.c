@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/process.h"
 #include "slurmd/site/site.h"
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/stepd/step.h"
@@ -231,6 +232,7 @@ void child_exec(struct step *s, struct task *t)
 	step_limits(s, &e);
 	if (t->argv[0][0] != '/')
 		t->argv[0] = path;
+	e.n = process_env_fit(e.v);
 	if (container_wanted())
 		container_exec(s, t, &e);
 	/* slurmd wrote the script; a process that it forked just then for

@@ -15,6 +15,7 @@
 
 #include "conf/suboptions.h"
 #include "daemon/descriptors.h"
+#include "daemon/process.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
 
@@ -37,6 +38,7 @@ static void child_shell(const char *user, int out)
 	dup2(out, 1);
 	dup2(null, 2);
 	(void)setsid();
+	process_oom_adjust(NULL, "0");
 	descriptors_close(3, NULL, 0);
 	execle("/bin/su", "su", "-", user, "-c",
 	       "echo; echo " START "; env -0; echo " STOP, (char *)NULL, env);

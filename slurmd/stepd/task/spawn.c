@@ -15,6 +15,7 @@
 #include <utmp.h>
 
 #include "daemon/descriptors.h"
+#include "daemon/process.h"
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/task/plugins.h"
@@ -187,6 +188,7 @@ static void script_child(const struct step *s, const char *path, const struct en
 	if (both)
 		dup2(out, 2);
 	descriptors_close(3, NULL, 0);
+	process_env_fit(env->v);
 	execve(path, argv, env->v);
 	log_error("execve(%s): %s", path, strerror(errno));
 	_exit(127);
