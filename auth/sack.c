@@ -233,7 +233,7 @@ static enum err dir_prepare(const char *dir, uid_t owner, struct err_text *why)
 	int fd = open(dir, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 
 	if (fd < 0 && errno == ENOENT) {
-		if (mkdir(dir, 0755))
+		if (mkdir(dir, 0755) || chmod(dir, 0755))       /* whatever the umask */
 			return err_set(why, E_FAIL, "failed to create %s: %s", dir,
 				       strerrordesc_np(errno));
 		if (owner != geteuid() && lchown(dir, owner, (gid_t)-1))

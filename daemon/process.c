@@ -91,6 +91,11 @@ enum err process_own_dir(const char *key, const char *dir, uid_t owner, struct e
 	return E_OK;
 }
 
+int process_mkdir(const char *path)
+{
+	return mkdir(path, 0755) < 0 ? -1 : chmod(path, 0755);
+}
+
 void process_oom_adjust(const char *variable, const char *usual)
 {
 	const char *text = variable && getenv(variable) ? getenv(variable) : usual;

@@ -19,6 +19,8 @@ void process_limits_raise(void);
 void process_become(const char *name, uid_t uid);
 /* Started as root: make the log file where the user could not, and his. */
 void process_own_log(const char *path, uid_t owner);
+/* mkdir() of a directory that every user can pass, whatever the umask. */
+int process_mkdir(const char *path);
 /* Make the last component of dir when it is missing, owned by owner.  key: the
  * configuration key that names it, for *why. */
 enum err process_own_dir(const char *key, const char *dir, uid_t owner, struct err_text *why);

@@ -28,6 +28,7 @@ def up():
     C.start(nodes=[], clients=[REL], wait=0)
     rel = C.meta["nodes"]["c1"]
     os.makedirs(C.path("spool", "c1"))
+    os.chmod(C.path("spool", "c1"), 0o700)      # as under a strict umask: alice's scripts run all the same
     C.spawn("c1", rel, "a", "machine.site", [C.program(rel, "slurmd"), "-D", "-N", "c1"],
             env={"SLURMD_OOM_ADJ": "200", "SLURMSTEPD_OOM_ADJ": "300"}, binds=((C.path("pam"), "/etc/pam.d"),))
     same(wait_nodes({"c1": "idle"}, 60, C), True, "a node whose host has another name")

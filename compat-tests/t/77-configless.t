@@ -14,7 +14,7 @@ ORDER = ["22.05", "24.11", "26.05"]
 
 
 def bare(c, node, release, *flags):
-    """slurmd with an empty /etc/slurm and munged where it is by default."""
+    """slurmd with an empty /etc/slurm and munged where it is by default; ours under a strict umask."""
     d = c.path("bare")
     os.makedirs(d, exist_ok=True)
     os.makedirs(c.path("spool", node), exist_ok=True)
@@ -22,7 +22,7 @@ def bare(c, node, release, *flags):
     if not os.path.lexists(link):
         os.symlink("sock", link)
     script = (f"mount --bind {d} /etc/slurm && mkdir -p /run/munge && "
-              f"mount --bind {c.path('munge')} /run/munge && exec \"$@\"")
+              f"mount --bind {c.path('munge')} /run/munge && {'umask 077 && ' * (release == 'ours')}exec \"$@\"")
     c.spawn(node, release, NODES[node][0], node,
             ["/bin/sh", "-c", script, "sh", c.program(release, "slurmd"), "-D", *flags])
 
@@ -51,6 +51,9 @@ def configless():
         j = sbatch(f"-p normal -w {n} -o cl-{n}", wrap="hostname", c=c)
         same(wait_end(j, 20, c), "COMPLETED", f"a job on configless {r}", job(j, c))
         same(slurp(shared(f"cl-{n}", c), 5), f"{n}\n", "its output")
+        if r == "ours":
+            check(["srun", "-p", "normal", "-w", n, "sh", "-c", "grep -c ^ClusterName $SLURM_CONF"], "users can read what it has fetched",
+                  c=c, user="alice", out="1\n")
     c.write_conf(Epilog=c.path("epi.sh"))
     with open(c.path("epi.sh"), "w") as f:
         f.write(f"#!/bin/sh\ntouch {c.path('shared')}/epi-$(hostname)\n")

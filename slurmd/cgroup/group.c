@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "conf/conf.h"
+#include "daemon/process.h"
 #include "slurmd/core/step_name.h"
 #include "wire/base/mem.h"
 #include "wire/consts.h"
@@ -166,7 +167,7 @@ static bool level_make(const struct cgroups *g, enum cgroup_kind k, const char *
 {
 	if (g->version == 2 && *g->control && !cgroup_write(above, "cgroup.subtree_control", g->control))
 		return false;
-	if (mkdir(dir, 0755) < 0)
+	if (process_mkdir(dir) < 0)
 		return errno == EEXIST;
 	return g->version == 2 || k != CG_CPUSET || cgroup_inherit(dir, above);
 }

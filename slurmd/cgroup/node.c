@@ -18,6 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/process.h"
 #include "wire/base/strbuf.h"
 #include "wire/base/words.h"
 
@@ -63,7 +64,7 @@ static void lack_all(struct finding *f, const char *why)
 /* One that is there from before may lie where nothing can be written now. */
 static bool dir_make(const char *path)
 {
-	return (mkdir(path, 0755) == 0 || errno == EEXIST) && access(path, W_OK) == 0;
+	return (process_mkdir(path) == 0 || errno == EEXIST) && access(path, W_OK) == 0;
 }
 
 /* ---- version 1 ------------------------------------------------------------- */

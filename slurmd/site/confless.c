@@ -14,6 +14,7 @@
 
 #include "auth/rpc.h"
 #include "conf/conf.h"
+#include "daemon/process.h"
 #include "slurmd/site/site.h"
 #include "slurmd/site/spool.h"
 #include "wire/base/log.h"
@@ -40,11 +41,10 @@ static enum err file_write(int dir, const struct config_file *f)
 	}
 	snprintf(tmp, sizeof tmp, ".%s.new", f->file_name);
 	(void)unlinkat(dir, tmp, 0);
-	fd = openat(dir, tmp, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC,
-		    f->execute ? 0755 : 0644);
+	fd = openat(dir, tmp, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return E_FAIL;
-	good = write(fd, text, n) == (ssize_t)n;
+	good = write(fd, text, n) == (ssize_t)n && fchmod(fd, f->execute ? 0755 : 0644) == 0;
 	good &= close(fd) == 0;
 	if (!good || renameat(dir, tmp, dir, f->file_name)) {
 		(void)unlinkat(dir, tmp, 0);
@@ -58,7 +58,7 @@ enum err confless_write(const char *path, const struct config_response_msg *m)
 	enum err e = E_OK;
 	int dir;
 
-	if (mkdir(path, 0755) && errno != EEXIST) {
+	if (process_mkdir(path) && errno != EEXIST) {
 		log_error("%s: %m", path);
 		return E_FAIL;
 	}
@@ -206,7 +206,7 @@ enum err confless_fetch(const struct options *o, bool once, struct arena *mem,
 
 void confless_announce(const char *dir)
 {
-	if (mkdir("/run/slurm", 0755) && errno != EEXIST) {
+	if (process_mkdir("/run/slurm") && errno != EEXIST) {
 		log_error("/run/slurm: %m");
 		return;
 	}

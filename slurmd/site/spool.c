@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/process.h"
 #include "wire/base/log.h"
 
 #define DIR_FLAGS (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
@@ -30,11 +31,11 @@ static bool parents_make(const char *dir)
 		if (*p != '/')
 			continue;
 		*p = 0;
-		if (mkdir(path, 0755) && errno != EEXIST)
+		if (process_mkdir(path) && errno != EEXIST)
 			return false;
 		*p = '/';
 	}
-	return mkdir(path, 0755) == 0 || errno == EEXIST;
+	return process_mkdir(path) == 0 || errno == EEXIST;
 }
 
 enum err spool_make(const char *dir)
@@ -55,9 +56,10 @@ enum err spool_make(const char *dir)
 		log_error("SlurmdSpoolDir %s belongs to uid %u: %m", dir, s.st_uid);
 		return E_FAIL;
 	}
-	if (s.st_mode & 022 && chmod(dir, s.st_mode & 0755)) {
-		log_error("SlurmdSpoolDir %s can be written by others: %m", dir);
-		return E_FAIL;
+	/* Users run their scripts from there. */
+	if ((s.st_mode & 0777) != 0755 && chmod(dir, 0755)) {
+		log_error("SlurmdSpoolDir %s can%s by others: %m", dir, s.st_mode & 022 ? " be written" : "not be read");
+		return s.st_mode & 022 ? E_FAIL : E_OK;
 	}
 	return E_OK;
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "conf/keys.h"
+#include "daemon/process.h"
 #include "slurmd/cgroup/devices.h"
 #include "slurmd/stepd/given/gresdev.h"
 #include "wire/base/log.h"
@@ -223,7 +224,7 @@ void cgroup_add_task(const struct step *s, const struct task *t)
 	if (!group[CG_DEVICES] || !gres_devices_differ(s, t))
 		return;
 	dir = mem_printf("%s/task_%u", group[CG_DEVICES], t->gtid);
-	if (mkdir(dir, 0755) < 0 && errno != EEXIST) {
+	if (process_mkdir(dir) < 0 && errno != EEXIST) {
 		log_info("cgroup: cannot make %s: %s", dir, strerror(errno));
 		free(dir);
 		return;
