@@ -82,7 +82,8 @@ enum err rpc_ctld_call(struct rpc_ctld *c, uint16_t type, const void *body,
  * all processes. */
 unsigned rpc_ctld_pause(unsigned failures);
 
-/* Resolve "host" or "1.2.3.4" to an address; blocking; E_UNKNOWN_FORWARD_ADDR. */
+/* Resolve "host" or "1.2.3.4" to an address; blocking; E_UNKNOWN_FORWARD_ADDR.  While the name service is
+ * away a name has the address that it had last. */
 enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out);
 /* Connect with a time limit; a non-blocking, close-on-exec file descriptor, or
  * -1 (errno). */

@@ -9,6 +9,8 @@
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <pthread.h>
+#include <search.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -56,18 +58,58 @@ static void addr_from(const struct sockaddr *sa, uint16_t port, struct wire_addr
 	}
 }
 
+/* What a name was last.  Nodes do not move because a name service is away. */
+struct known {
+	char *name;
+	struct wire_addr addr;
+};
+
+static int known_cmp(const void *a, const void *b)
+{
+	return strcmp(((const struct known *)a)->name, ((const struct known *)b)->name);
+}
+
+/* Notes *addr (fresh), or gives what was noted.  False: there is nothing. */
+static bool known_swap(const char *host, bool fresh, struct wire_addr *addr)
+{
+	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+	static void *tree;
+	struct known key = { .name = (char *)(uintptr_t)host }, **at, *k;
+
+	pthread_mutex_lock(&lock);
+	at = tfind(&key, &tree, known_cmp);
+	k = at ? *at : NULL;
+	if (!k && fresh) {
+		k = mem_alloc(sizeof *k);
+		k->name = mem_strdup(host);
+		(void)tsearch(k, &tree, known_cmp);
+	}
+	if (fresh)
+		k->addr = *addr;
+	else if (k)
+		*addr = k->addr;
+	pthread_mutex_unlock(&lock);
+	return k;
+}
+
 enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 {
 	struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST };
 	struct addrinfo *list = NULL, *best = NULL;
+	int rc = 0;
 
 	if (!host || !*host)
 		return E_UNKNOWN_FORWARD_ADDR;
 	if (getaddrinfo(host, NULL, &hints, &list)) {
 		hints.ai_flags = 0;
-		if (getaddrinfo(host, NULL, &hints, &list))
-			return E_UNKNOWN_FORWARD_ADDR;
+		rc = getaddrinfo(host, NULL, &hints, &list);
 	}
+	if (rc == EAI_AGAIN && known_swap(host, false, out)) {
+		out->port = port;
+		return E_OK;
+	}
+	if (rc)
+		return E_UNKNOWN_FORWARD_ADDR;
 	for (struct addrinfo *i = list; i; i = i->ai_next) {
 		if (i->ai_family != AF_INET && i->ai_family != AF_INET6)
 			continue;
@@ -77,6 +119,8 @@ enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 	}
 	if (best)
 		addr_from(best->ai_addr, port, out);
+	if (best && !hints.ai_flags)
+		(void)known_swap(host, true, out);
 	freeaddrinfo(list);
 	return best ? E_OK : E_UNKNOWN_FORWARD_ADDR;
 }

@@ -27,9 +27,9 @@ struct host {
 	struct work work;
 	struct names *home;
 	char *name;
-	struct wire_addr addr;
+	struct wire_addr addr, found;   /* found, and its rc, are the thread's */
 	struct wire_addr seen;          /* where it spoke from when it was looked up */
-	enum err rc;
+	enum err rc, found_rc;
 	bool pending, valid;
 	int64_t until;                  /* monotonic seconds */
 	struct waiter *waiters;
@@ -56,7 +56,7 @@ static void look_up(struct work *w)
 {
 	struct host *h = (struct host *)w;
 
-	h->rc = rpc_resolve(h->name, 0, &h->addr);
+	h->found_rc = rpc_resolve(h->name, 0, &h->found);
 }
 
 static void looked_up(struct work *w)
@@ -66,6 +66,8 @@ static void looked_up(struct work *w)
 
 	h->pending = false;
 	h->valid = true;
+	h->addr = h->found;
+	h->rc = h->found_rc;
 	h->until = clock_mono_usec() / 1000000 + (h->rc ? KEEP_BAD_SEC : KEEP_SEC);
 	h->waiters = NULL;
 	if (h->rc)
@@ -109,12 +111,23 @@ static bool names_moved(const struct host *h, const struct wire_addr *seen)
 	       memcmp(h->seen.ip, seen->ip, sizeof seen->ip) != 0;
 }
 
+static void look_begin(struct names *n, struct host *h, const struct wire_addr *seen)
+{
+	h->pending = true;
+	if (seen)
+		h->seen = *seen;
+	if (!n->pool)           /* most clusters have addresses only */
+		n->pool = pool_new(n->ctld->home, THREADS, "ctld-names");
+	pool_submit(n->pool, &h->work);
+}
+
 void names_find(struct names *n, const char *host, uint16_t port, const struct wire_addr *seen,
 		struct wire_addr *addr,
 		void (*done)(void *arg, enum err e), void *arg)
 {
 	struct host *h;
 	struct waiter *k;
+	bool due;
 
 	if (agent_names_literal(host, addr)) {
 		addr->port = port;
@@ -122,24 +135,20 @@ void names_find(struct names *n, const char *host, uint16_t port, const struct w
 		return;
 	}
 	h = host_get(n, host);
-	if (h->valid && !h->pending && clock_mono_usec() / 1000000 < h->until &&
-	    !names_moved(h, seen)) {
+	due = clock_mono_usec() / 1000000 >= h->until;
+	h->valid = h->valid && !names_moved(h, seen) && !(due && h->rc);
+	if (h->valid) {         /* an address that has grown old serves while it is looked up again */
 		*addr = h->addr;
 		addr->port = port;
-		done(arg, h->rc);
-		return;
+	} else {
+		k = mem_zalloc(sizeof *k);
+		*k = (struct waiter){ addr, port, done, arg, h->waiters };
+		h->waiters = k;
 	}
-	k = mem_zalloc(sizeof *k);
-	*k = (struct waiter){ addr, port, done, arg, h->waiters };
-	h->waiters = k;
-	if (h->pending)
-		return;
-	h->pending = true;
-	if (seen)
-		h->seen = *seen;
-	if (!n->pool)           /* most clusters have addresses only */
-		n->pool = pool_new(n->ctld->home, THREADS, "ctld-names");
-	pool_submit(n->pool, &h->work);
+	if (!h->pending && (due || !h->valid))
+		look_begin(n, h, seen);
+	if (h->valid)
+		done(arg, h->rc);
 }
 
 void names_forget(struct names *n)

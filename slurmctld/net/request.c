@@ -8,6 +8,7 @@
 #include "slurmctld/net/request.h"
 
 #include <stdlib.h>
+#include <sys/socket.h>
 #include <time.h>
 
 #include "slurmctld/core/assoc/assoc.h"
@@ -111,10 +112,6 @@ static void request_decide(struct request *r)
 	r->caller.root_or_slurm = r->id.uid == 0 || r->id.uid == r->ctld->slurm_uid;
 	r->caller.super = r->caller.root_or_slurm || roles_of(r->id.uid) >= ADMIN_SUPER;
 	r->caller.operator_ = r->caller.super || roles_of(r->id.uid) >= ADMIN_OPERATOR;
-	if (r->id.host[0])
-		(void)snprintf(r->caller.host, sizeof r->caller.host, "%s", r->id.host);
-	else
-		origin_name(r->id.addr, r->caller.host, sizeof r->caller.host);
 	r->frame.tokens = auth_cred_tokens(r->ctld->auth);
 	r->frame.loose = true;
 	r->rc = r->ctld->above->admit(r);
@@ -133,6 +130,32 @@ static uint32_t request_owner(const struct request *r, const struct job_desc_msg
 {
 	return d && r->caller.root_or_slurm && d->user_id != NO_VAL && d->user_id != AUTH_NOBODY ?
 		d->user_id : r->caller.uid;
+}
+
+/* For the requests that are told by their host: those of thousands of nodes would wait for names
+ * that nobody reads. */
+static void request_host(struct request *r)
+{
+	const struct wire_addr *peer = &r->caller.peer;
+
+	switch (r->frame.header.type) {
+	case REQUEST_SUBMIT_BATCH_JOB:
+	case REQUEST_SUBMIT_BATCH_HET_JOB:
+	case REQUEST_RESOURCE_ALLOCATION:
+	case REQUEST_HET_JOB_ALLOCATION:
+	case REQUEST_JOB_WILL_RUN:
+	case REQUEST_UPDATE_JOB:
+	case REQUEST_UPDATE_CRONTAB:
+	case REQUEST_CONFIG:
+		break;
+	default:
+		return;
+	}
+	if (r->id.host[0])
+		(void)snprintf(r->caller.host, sizeof r->caller.host, "%.*s", (int)strcspn(r->id.host, "."), r->id.host);
+	else    /* munge notes 127.0.1.1 on every host whose /etc/hosts is Debian's */
+		origin_name(r->id.addr[0] == 127 && peer->family == AF_INET ? peer->ip : r->id.addr, r->caller.host,
+			    sizeof r->caller.host);
 }
 
 /* Who submits is looked up here: it may take its time. */
@@ -168,8 +191,10 @@ static void request_run(struct work *w)
 
 	request_decide(r);
 	r->caller.version = r->version;
-	if (r->authentic && !r->rc && !r->close)
-		request_submitter(r);
+	if (!r->authentic || r->rc || r->close)
+		return;
+	request_host(r);
+	request_submitter(r);
 }
 
 /* Daemons are not kept waiting. */

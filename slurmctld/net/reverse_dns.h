@@ -7,9 +7,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Any thread.  The name when a look-up gave one in time, else the address as
- * text: a name service that is dead delays a worker once for an address, and
- * then only for an instant. */
+/* Any thread.  The name without its domain when a look-up gave one in time, else the
+ * address as text: a name service that is dead delays a worker for a second, and
+ * then for an instant with each new address. */
 void origin_name(const uint8_t addr[4], char *out, size_t size);
 
 #endif

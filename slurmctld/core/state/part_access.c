@@ -14,6 +14,7 @@ static bool access_all(const char *list)
 	return !list || !*list || strcasecmp(list, "ALL") == 0;
 }
 
+/* Hosts are known without their domain; the list may have one. */
 static bool host_allowed(const struct part *p, const char *host)
 {
 	struct arena mem = { 0 };
@@ -26,7 +27,7 @@ static bool host_allowed(const struct part *p, const char *host)
 	if (!host || hostlist_expand(p->alloc_nodes, &mem, &names, &count, NULL) != E_OK)
 		count = 0;
 	for (uint32_t i = 0; i < count && !found; i++)
-		found = streq(names[i], host);
+		found = strncmp(names[i], host, strlen(host)) == 0 && strchr(".", names[i][strlen(host)]);      /* or its end */
 	arena_fini(&mem);
 	return found;
 }
