@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 SPANK_PLUGIN(words, 1);
@@ -69,8 +70,13 @@ HOOK(exit)
 
 int slurm_spank_init(spank_t sp, int ac, char *av[])
 {
+	char dir[1024];
+
 	if (spank_context() != S_CTX_SLURMD && spank_option_register(sp, &option))
 		slurm_error("no option");
+	snprintf(dir, sizeof dir, "%s.d", av[0]);       /* for the job's output */
+	if (spank_context() == S_CTX_REMOTE)
+		mkdir(dir, 0755);
 	return seen(sp, ac, av, "init");
 }
 

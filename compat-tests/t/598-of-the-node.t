@@ -93,6 +93,16 @@ def said():
     like(r.err, r"Use of --slurmd-debug is allowed only for root and SlurmUser\(slurm\)", "or can", r)
 
 
+def new_home():
+    with open(shared("make", C), "w") as f:
+        f.write(f"#!/bin/sh\n/usr/bin/install -d -o $PAM_USER {shared('homes/new', C)}\n")
+    os.chmod(shared("make", C), 0o755)
+    os.mkdir(shared("homes", C), 0o755)
+    service(f"pam_exec.so {shared('make', C)}")
+    r = run(f"srun -p normal -w c1 -o {shared('homes/new/out%t', C)} echo good", c=C, user="alice")
+    same(slurp(shared("homes/new/out0", C)), "good\n", "output goes to a directory that PAM has made", r)
+
+
 def refused():
     service("pam_deny.so")
     r = run("srun -p normal -w c1 echo runs", c=C, user="alice")
@@ -121,4 +131,4 @@ def bad_gres():
     ok(wait_for(lambda: not c.pid("c2"), 20), "the neighbour's slurmd ends", slurp(c.path("out", "c2"))[-400:])
 
 
-main(up, limits, without_memory, long_variable, edited, names, said, refused, no_step_daemon, bad_gres)
+main(up, limits, without_memory, long_variable, edited, names, said, new_home, refused, no_step_daemon, bad_gres)

@@ -115,6 +115,12 @@ def batch():
         like(text, rf"^{hook} 5 job={j} ", f"{hook} knows the job", text)
 
 
+def before_files():
+    os.rmdir(log() + ".d")
+    r = run(f"srun -p normal -w c1 -o {log()}.d/out%t echo good", c=C)
+    same(slurp(log() + ".d/out0"), "words: task_init\ngood\n", "init comes before the output is opened", r)
+
+
 def fails():
     """A plugin that fails matters when it is required; the file counts for the next step."""
     stack(plugin(fails="task_init"))
@@ -184,4 +190,4 @@ def stops():
 if REL != "22.05":
     print("1..0 # SKIP the headers here are those of 22.05")
     sys.exit(0)
-main(setup, step, items, user, batch, fails, batch_fails, twice, stops)
+main(setup, step, items, user, batch, before_files, fails, batch_fails, twice, stops)

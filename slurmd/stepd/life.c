@@ -39,6 +39,7 @@
 #include "slurmd/stepd/x11.h"
 #include "slurmd/stepd/task/container.h"
 #include "slurmd/stepd/task/plugins.h"
+#include "slurmd/stepd/task/session.h"
 #include "wire/base/log.h"
 #include "wire/base/words.h"
 #include "wire/proto/alloc.h"
@@ -715,17 +716,18 @@ static void gpu_freq_tell(const struct step *s)
 	free(h.v);
 }
 
-/* What plugins say while they are loaded is for the node's log: the user's srun has loaded
- * them too and told him. */
-static enum err plugins_quiet(struct step *s)
+/* Plugins and PAM come before the user's files: they may bring the ticket for the file server, or make the
+ * directory.  What they say so far is for the node's log. */
+static enum err files_open(struct step *s)
 {
-	enum log_level file = log_level_file();
-	enum err e;
+	enum err plugins = plugins_begin(s), session = plugins == E_OK ? step_session_open(s) : E_OK;
+	enum err e = io_setup(s);
 
-	log_set_levels(LVL_QUIET, file);
-	e = plugins_begin(s);
-	log_set_levels(LVL_ERROR, file);
-	return e;
+	if (e == E_OK)
+		stderr_open(s);
+	if (session != E_OK)
+		log_error("UsePAM=1: no session on %s, whose log says why", s->start.node_name);
+	return plugins != E_OK ? plugins : session != E_OK ? session : e;
 }
 
 static void life_launch(struct step *s)
@@ -733,17 +735,14 @@ static void life_launch(struct step *s)
 	enum err e;
 
 	s->io = io_new(s->base, s->flags & LAUNCH_BUFFERED_IO, io_idle, s);
-	e = io_setup(s);
+	e = files_open(s);
 	if (e == E_OK) {
-		stderr_open(s);
 		x11_env(s);
 		gpu_freq_tell(s);
 		e = container_ready(s);
 	}
 	if (e == E_OK)
 		e = mpi_start(s);
-	if (e == E_OK)
-		e = plugins_quiet(s);
 	if (e == E_OK)
 		e = mpi_wait(s);
 	if (e == E_OK)

@@ -7,7 +7,7 @@
 
 #include "slurmd/stepd/step.h"
 
-/* As root, before the tasks are forked.  E_D_EXECVE_FAILED: the system gives none. */
+/* As root, before the files of the tasks are opened.  E_D_EXECVE_FAILED: the system gives none. */
 enum err step_session_open(struct step *s);
 /* In a child that is root still: the session's limits become its own. */
 void step_session_limits(void);

@@ -19,7 +19,6 @@
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/task/plugins.h"
-#include "slurmd/stepd/task/session.h"
 #include "slurmd/stepd/track/cgroup.h"
 #include "wire/base/log.h"
 #include "wire/proto/step.h"
@@ -113,10 +112,6 @@ static enum log_level level_asked(const struct step *s)
 
 enum err step_spawn(struct step *s)
 {
-	enum err e = step_session_open(s);
-
-	if (e != E_OK)
-		return e;
 	shown = level_asked(s);
 	log_set_levels(shown, log_level_file());
 	cwd_check(s);
