@@ -23,7 +23,6 @@
 #include "wire/base/log.h"
 #include "wire/base/people.h"
 
-#define EARLY_MAX 256
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
@@ -70,8 +69,8 @@ struct programs {
 	struct program *first;          /* running */
 	struct lane lane[LANES];
 	struct program *queued;         /* the thread has not answered for them */
-	struct { pid_t pid; int status; } early[EARLY_MAX];
-	unsigned early_at;
+	struct early { pid_t pid; int status; } *early;         /* ends of children that may be of those */
+	size_t early_count;
 };
 
 /* ---- in the thread for slow things ------------------------------------- */
@@ -281,11 +280,29 @@ static void on_timeout(void *arg, short what)
 	kill(k->pid, SIGKILL);
 }
 
+/* Has the program ended already?  Ends that no program can ask for any more are forgotten: their pids come again. */
+static bool ended_early(struct programs *p, pid_t pid, int *status)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < p->early_count && !found; i++) {
+		found = p->early[i].pid == pid;
+		if (!found)
+			continue;
+		*status = p->early[i].status;
+		p->early[i] = p->early[--p->early_count];
+	}
+	if (!p->queued)
+		p->early_count = 0;
+	return found;
+}
+
 static void programs_done(struct work *w)
 {
 	struct program *k = (struct program *)w;
 	struct programs *p = k->all;
 	struct program **at = &p->queued;
+	int status;
 
 	while (*at != k)
 		at = &(*at)->next;
@@ -295,12 +312,10 @@ static void programs_done(struct work *w)
 		return;
 	}
 	log_debug("started %s pid=%d job_id=%u", k->argv[0], (int)k->pid, k->job_id);
-	for (unsigned i = 0; i < EARLY_MAX; i++)
-		if (p->early[i].pid == k->pid) {
-			p->early[i].pid = 0;
-			programs_ended(k, p->early[i].status);
-			return;
-		}
+	if (ended_early(p, k->pid, &status)) {
+		programs_ended(k, status);
+		return;
+	}
 	k->next = p->first;
 	p->first = k;
 	if (k->killed)
@@ -403,8 +418,10 @@ void programs_reap(struct programs *p)
 			programs_ended(k, status);
 			continue;
 		}
-		p->early[p->early_at % EARLY_MAX].pid = pid;
-		p->early[p->early_at++ % EARLY_MAX].status = status;
+		if (!p->queued)
+			continue;
+		p->early = mem_realloc(p->early, (p->early_count + 1) * sizeof *p->early);
+		p->early[p->early_count++] = (struct early){ pid, status };
 	}
 }
 
@@ -439,5 +456,6 @@ void programs_free(struct programs *p)
 			l->first = k->next;
 			program_free(k);
 		}
+	free(p->early);
 	free(p);
 }
