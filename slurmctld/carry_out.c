@@ -19,11 +19,10 @@ static void with_files(struct ctld *c, struct effect *e, struct commit *o)
 {
 	struct config_response_msg *m;
 
-	if (e->type != REQUEST_RECONFIGURE || !config_files_enabled(c->conf))
+	if (e->type != REQUEST_RECONFIGURE || !c->files)
 		return;
 	m = arena_alloc(&o->eff.mem, sizeof *m);
-	wire_init(&config_response_msg_desc, m);
-	config_files_fill(c->conf, true, m, &o->eff.mem);
+	config_files_fill(c->files, true, m, &o->eff.mem);
 	e->type = REQUEST_RECONFIGURE_WITH_CONFIG;
 	e->body = m;
 }

@@ -24,6 +24,7 @@
 #include "slurmctld/dbd/ledger.h"
 #include "slurmctld/filter/filter.h"
 #include "slurmctld/http/http.h"
+#include "slurmctld/site/config_files.h"
 #include "slurmctld/site/dynamic.h"
 #include "slurmctld/journal/backup.h"
 #include "slurmctld/journal/journal.h"
@@ -117,6 +118,8 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 		log_error("SlurmUser changed: restart slurmctld to take it up");
 		conf->slurm_uid = c->slurm_uid;
 	}
+	config_files_free(c->files);
+	c->files = config_files_read(conf);
 	ev.conf = conf;
 	if (c->active)
 		commit_run(c, &ev, NULL);
@@ -446,6 +449,7 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 	c->started = clock_wall_usec() / 1000000;
 	ctld_log_setup(c);
 	refuse_unserved(conf);
+	c->files = config_files_read(conf);
 	conf_runtime_probe(conf, &c->runtime);
 	labels_setup(conf);
 	c->loop = loop_new();
@@ -542,6 +546,7 @@ void ctld_free(struct ctld *c)
 	last_answers_send(c);
 	commit_free(c->commits);
 	views_free(c->views);
+	config_files_free(c->files);
 	scripts_free(c->scripts);
 	stats_free(c->stats);
 	mailbox_free(c->home);

@@ -25,6 +25,7 @@ struct conns;
 struct scripts;
 struct stats;
 struct http;
+struct config_files;
 struct filter;
 struct commit_queue;
 struct standby;
@@ -120,6 +121,7 @@ struct ctld {
 
 	struct commit_queue *commits;            /* core steps on their way to durability */
 	struct ctld_options opt;
+	struct config_files *files;     /* for those without their own; NULL: nobody is given any */
 	struct conf_runtime runtime;    /* what conf_to_wire needs of this machine */
 	int64_t started;                /* when we took control */
 	int log_level;                  /* setdebug; -1: as configured */

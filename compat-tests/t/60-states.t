@@ -114,6 +114,7 @@ def jobcomp():
              rf"TimeLimit=(UNLIMITED|525600) StartTime={T} EndTime={T} NodeList=q\d NodeCnt=1 ProcCnt=1 WorkDir=\S+ "
              rf"ReservationName= Tres=cpu=1,mem=1000M,node=1,billing=1 Account=\S* QOS=\S* WcKey=\S* Cluster=\S+ "
              rf"SubmitTime={T} EligibleTime={T} DerivedExitCode=\d:0 ExitCode=2:0", "as stock writes it")
+        same(oct(os.stat(path).st_mode & 0o777), "0o644", "for all to read")
 
 
 def end():

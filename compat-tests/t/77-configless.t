@@ -58,6 +58,9 @@ def configless():
     with open(c.path("epi.sh"), "w") as f:
         f.write(f"#!/bin/sh\ntouch {c.path('shared')}/epi-$(hostname)\n")
     os.chmod(c.path("epi.sh"), 0o755)
+    bare(c, "q1", "ours", "-N", "q1", "--conf-server", "slurmctld:6817")
+    early = slurp(c.path("spool", "q1", "conf-cache", "slurm.conf"), 20)
+    ok("ClusterName" in early and "epi.sh" not in early, "what is edited is not handed out before a reconfigure", early)
     check("scontrol reconfigure", c=c)
     time.sleep(1)
     same(wait_nodes(dict.fromkeys(names, "idle"), 30, c), True, "after scontrol reconfigure all are idle")

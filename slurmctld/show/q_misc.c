@@ -256,7 +256,7 @@ void rpc_q_config(struct ctld *c, struct request *r)
 	const struct config_request_msg *q = r->body;
 	struct config_response_msg m;
 
-	if (!config_files_enabled(c->conf)) {
+	if (!c->files) {
 		log_error("Rejected request as configless is disabled");
 		rpc_answer_rc(c, r, E_CONFIGLESS_DISABLED);
 		return;
@@ -267,8 +267,7 @@ void rpc_q_config(struct ctld *c, struct request *r)
 		rpc_answer_rc(c, r, E_USER_ID_MISSING);
 		return;
 	}
-	wire_init(&config_response_msg_desc, &m);
-	config_files_fill(c->conf, q->flags & CONFIG_FOR_NODE, &m, &r->mem);
+	config_files_fill(c->files, q->flags & CONFIG_FOR_NODE, &m, &r->mem);
 	if (q->flags & CONFIG_FOR_SACKD)
 		sackds_add(c, &r->caller, q->port);
 	rpc_answer(c, r, RESPONSE_CONFIG, &m);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Reading the files of a "configless" cluster.  They are read by path each
- * time: an edited (renamed) file is seen. */
+ * The files of a "configless" cluster.  They are read when slurmctld takes up its configuration:
+ * nobody is given a file that somebody is still at work on. */
 #include "slurmctld/site/config_files.h"
 #include "conf/suboptions.h"
 #include "wire/frame.h"
@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <stdlib.h>
 #include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -86,7 +87,7 @@ static void add_file(struct files *all, const char *name)
 	}
 	f = &m->config_files[m->config_files_count++];
 	wire_init(&config_file_desc, f);
-	f->file_name = name;
+	f->file_name = arena_strdup(all->mem, name);
 	e = file_text(all, name, &text, &execute);
 	f->exists = !e;
 	if (f->exists) {
@@ -175,18 +176,44 @@ static void files_fill(struct files *all, bool for_node)
 	add_program(all, conf->taskepilog);
 }
 
-bool config_files_enabled(const struct conf *conf)
+static bool config_files_enabled(const struct conf *conf)
 {
 	return conf_sub_set(conf, CONF_SUB(slurmctldparameters, enable_configless));
 }
 
-void config_files_fill(const struct conf *conf, bool for_node, struct config_response_msg *m,
+struct config_files {
+	struct arena mem;
+	struct config_response_msg of[2];       /* clients; nodes */
+};
+
+struct config_files *config_files_read(const struct conf *conf)
+{
+	struct config_files *f;
+
+	if (!config_files_enabled(conf))
+		return NULL;
+	f = mem_zalloc(sizeof *f);
+	for (int for_node = 0; for_node < 2; for_node++) {
+		struct files all = { .conf = conf, .m = &f->of[for_node], .mem = &f->mem };
+
+		wire_init(&config_response_msg_desc, all.m);
+		all.m->slurmd_spooldir = arena_strdup(&f->mem, conf->slurmdspooldir);
+		files_fill(&all, for_node);
+	}
+	return f;
+}
+
+void config_files_free(struct config_files *f)
+{
+	if (f)
+		arena_fini(&f->mem);
+	free(f);
+}
+
+void config_files_fill(const struct config_files *f, bool for_node, struct config_response_msg *m,
 		       struct arena *mem)
 {
-	struct files all = { .conf = conf, .m = m, .mem = mem };
-
-	m->slurmd_spooldir = conf->slurmdspooldir;
-	files_fill(&all, for_node);
+	wire_copy(&config_response_msg_desc, m, &f->of[for_node], mem);
 }
 
 void config_files_check(const struct conf *conf, struct conf_problems *problems)

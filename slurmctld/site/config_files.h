@@ -7,12 +7,14 @@
 #include "conf/conf.h"
 #include "wire/types.h"
 
+struct config_files;
 struct config_response_msg;
 
-bool config_files_enabled(const struct conf *conf);     /* SlurmctldParameters */
-/* Reads the files now; everything in mem.  for_node: all of them; a client gets
- * what commands read. */
-void config_files_fill(const struct conf *conf, bool for_node, struct config_response_msg *m,
+/* Reads the files now.  NULL: the cluster is not configless. */
+struct config_files *config_files_read(const struct conf *conf);
+void config_files_free(struct config_files *f);
+/* A copy in mem.  for_node: all of them; a client gets what commands read. */
+void config_files_fill(const struct config_files *f, bool for_node, struct config_response_msg *m,
 		       struct arena *mem);
 
 /* Tell which of them cannot be sent, when the cluster is configless. */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "conf/names.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
@@ -19,6 +20,7 @@
 struct comp_work {
 	struct work work;
 	char *path, *line;
+	mode_t mode;            /* of a new file */
 	int err;
 };
 
@@ -65,7 +67,7 @@ static char *comp_expand(const char *line)
 static void comp_run(struct work *w)
 {
 	struct comp_work *k = (struct comp_work *)w;
-	int fd = open(k->path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	int fd = open(k->path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, k->mode);
 	char *line;
 	size_t n;
 
@@ -102,6 +104,7 @@ void run_jobcomp(struct ctld *c, const char *line)
 	k->work.done = comp_done;
 	k->path = mem_strdup(c->conf->jobcomploc ? c->conf->jobcomploc
 						 : "/var/log/slurm_jobcomp.log");
+	k->mode = c->conf->privatedata & PRIVATE_JOBS ? 0600 : 0644;
 	k->line = mem_printf("%s\n", line);
 	pool_submit(c->slow, &k->work);
 }

@@ -21,11 +21,10 @@ void sackds_tell(struct ctld *c)
 	struct config_response_msg *m;
 	uint32_t count = 0;
 
-	if (!c->core->sackd_first || !config_files_enabled(c->conf))
+	if (!c->core->sackd_first || !c->files)
 		return;
 	m = arena_alloc(&out.mem, sizeof *m);
-	wire_init(&config_response_msg_desc, m);
-	config_files_fill(c->conf, false, m, &out.mem);
+	config_files_fill(c->files, false, m, &out.mem);
 	for (const struct sackd *s = c->core->sackd_first; s; s = s->next, count++) {
 		struct effect *e = effects_add(&out, EFF_CLIENT);
 
