@@ -193,6 +193,10 @@ TABLE: tuple[Known, ...] = (
           "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING"),
     Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ Priority$", r"\d+", r"\d+", "stock reckons priorities again in its next period", "PENDING"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ Priority$", "4294967294", r"\d+", "stock ends such a job before it has a priority", "CANCELLED"),
+    Known("26.05", r"scontrol update jobid=\S+ QOS=", "^command (err|status)$", "|0", r"j\d+_\S+: Job is no longer pending execution|1",
+          "stock gives the QOS to the first record of an array alone, and so has nothing to say of tasks that run"),
+    Known(ANY, r"(alice|bob)\$ scontrol update .*TasksPerNode=", r"^job \S+ Num(CPUs|Tasks)$", r"\d+", r"\d+",
+          "stock refuses this to a user after it has counted the job anew", "PENDING"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
     Known(ANY, " -L ", r"^job \S+ Reason$", "Priority", "Licenses", TWO),
     Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
@@ -460,8 +464,10 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
-    Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task).*--mincpus=", "Requested node configuration is not available", r"\1",
+    Better(ANY, r"sbatch -J (\w+) (?=.*(--gpus-per-task|--ntasks-per-gpu| -n\d+ -G\d)).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks that the GPUs allow"),
+    Better(ANY, r"sbatch -J (\w+) .*-C '\w+\*\d' .*-n\d\d", "Requested node configuration is not available", r"\1",
+           "stock takes the first nodes that have the feature, though only larger ones have room for the tasks"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gres=none", "cpus_per_gres also requires", r"\1",
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -G1 )(?=.* -n\d).*enforce-binding", "Requested node configuration is not available", r"\1",
