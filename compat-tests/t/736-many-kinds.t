@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A site with hundreds of partitions, racks, licenses and sockets: the last of each counts as the first does."""
+"""A site with many partitions, racks, licenses, ports and sockets: the last of each counts as the first does."""
 # own
 # once
 import os
@@ -50,6 +50,11 @@ def limits():
     same(job(j, c=c)["Reason"], "QOSMaxLicensePerJob", "a limit on the last of them holds")
 
 
+def ports():
+    r = run(["bash", "-c", "for p in 6900 6939; do : < /dev/tcp/slurmctld/$p && echo $p; done"], c=c)
+    same(r.out, "6900\n6939\n", "the controller listens at the last of its ports", r)
+
+
 def sockets():
     """A line of slurm.conf that names CPUs alone makes a socket of each."""
     def cpus(args):
@@ -65,7 +70,7 @@ NODES = slcluster.NODE_LINES.replace("Port=6838 CPUs=1 ", "Port=6838 CPUs=384 ",
 PARTS += "PartitionName=wide Nodes=q1 DefMemPerCPU=1\n"
 c = new_cluster(start=False, node_lines=NODES, part_lines=slcluster.PART_LINES + PARTS, conf={
     **sldbd.ACCT, "MpiDefault": "none", "SlurmdParameters": "config_overrides", "SelectTypeParameters": "CR_Core_Memory",
-    "AccountingStorageEnforce": "limits", "PriorityType": "priority/multifactor", "PriorityWeightTRES": "license/l99=1000",
+    "SlurmctldPort": "6900-6939", "AccountingStorageEnforce": "limits", "PriorityType": "priority/multifactor", "PriorityWeightTRES": "license/l99=1000",
     "Licenses": ",".join(f"l{i}:2" for i in MANY), "AccountingStorageTRES": ",".join(f"license/l{i}" for i in MANY)})
 sldbd.accounted(c, "ours" if OURS else REL, nodes=("c1", "c3", "q1"))
-main(partitions, racks, licenses, limits, sockets)
+main(partitions, racks, licenses, limits, ports, sockets)

@@ -21,7 +21,6 @@
 #include "wire/base/log.h"
 #include "wire/proto/misc.h"
 
-#define LISTENERS_MAX 16
 #define LINGER_SEC 2
 /* Memory for messages that are not complete. */
 #define ARRIVING_BYTES ((size_t)1 << 30)
@@ -60,7 +59,7 @@ struct conns {
 	uint32_t *generation, *free_slot;
 	uint32_t slots, free_count, open, persistent;
 	struct arrivals arriving;
-	struct listener listener[LISTENERS_MAX];
+	struct listener *listener;      /* one for each port */
 	unsigned listeners;
 	bool (*take)(void *arg, uint64_t conn, const struct wire_addr *peer, uint8_t *bytes,
 		     size_t len);       /* NULL: every request is served here */
@@ -695,7 +694,10 @@ int conns_listen(struct conns *s, uint16_t first, uint16_t count)
 	bool ipv6 = s->ctld->conf->conf_flags & CONF_FLAG_IPV6;
 	int defer = DEFER_SEC;
 
-	for (unsigned i = 0; i < (count ? count : 1u) && s->listeners < LISTENERS_MAX; i++) {
+	count = count ? count : 1;
+	conns_stop_listening(s);
+	s->listener = mem_zalloc(count * sizeof *s->listener);
+	for (unsigned i = 0; i < count; i++) {
 		int fd = listen_open((uint16_t)(first + i), ipv6);
 
 		if (fd < 0)
@@ -711,6 +713,8 @@ void conns_stop_listening(struct conns *s)
 {
 	while (s->listeners)
 		listener_stop(&s->listener[--s->listeners]);
+	free(s->listener);
+	s->listener = NULL;
 }
 
 void conns_hand_over(struct conns *s, bool (*take)(void *, uint64_t, const struct wire_addr *,
