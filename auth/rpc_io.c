@@ -58,7 +58,7 @@ static void addr_from(const struct sockaddr *sa, uint16_t port, struct wire_addr
 	}
 }
 
-/* What a name was last.  Nodes do not move because a name service is away. */
+/* The address that a name had last.  Nodes do not move because a name service is away. */
 struct known {
 	char *name;
 	struct wire_addr addr;
@@ -69,7 +69,7 @@ static int known_cmp(const void *a, const void *b)
 	return strcmp(((const struct known *)a)->name, ((const struct known *)b)->name);
 }
 
-/* Notes *addr (fresh), or gives what was noted.  False: there is nothing. */
+/* Notes *addr (fresh), or gives what was noted.  False: no address of that host was ever noted. */
 static bool known_swap(const char *host, bool fresh, struct wire_addr *addr)
 {
 	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;

@@ -102,7 +102,8 @@ static void groups_fill(struct identity *id, struct arena *mem)
 	id->gr_names_count = id->gids_count;
 }
 
-/* u is given all that is known of the user, whatever the credential may tell. */
+/* Completes the identity of a credential.  u is given all that is known of the user, whatever the
+ * credential may tell. */
 static void identity_fill(struct identity *id, struct identity *u, struct arena *mem)
 {
 	user_get(id->uid, id->gid, u, mem);

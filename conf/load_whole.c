@@ -81,7 +81,7 @@ static enum err keeping_read(void *ctx, const char *path, char **text, struct er
 	return E_OK;
 }
 
-/* The network is read last. */
+/* Reads the network, which comes last and which step daemons do not need. */
 static void keeping_topo(struct parse *p)
 {
 	((struct keeper *)p->reader->ctx)->kept = NULL;

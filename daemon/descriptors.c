@@ -15,7 +15,7 @@ static void one_close(int fd, bool at_exec)
 	(void)(at_exec ? fcntl(fd, F_SETFD, FD_CLOEXEC) : close(fd));
 }
 
-/* False: /proc does not tell which are open. */
+/* Closes the descriptors that /proc lists.  False: there is no such list. */
 static bool listed_close(int first, int last, bool at_exec)
 {
 	int dir = open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);

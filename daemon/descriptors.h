@@ -7,9 +7,9 @@
 
 #include <stddef.h>
 
-/* Close all from first on, but for those of keep, which may have -1 among them. */
+/* Close all descriptors from first on, but for those of keep, which may have -1 among them. */
 void descriptors_close(int first, const int *keep, size_t count);
-/* All from 3 on stay open until a program is started. */
+/* Descriptors from 3 on are closed when a program is started, and not before. */
 void descriptors_close_at_exec(void);
 
 #endif

@@ -24,11 +24,10 @@ int process_mkdir(const char *path);
 /* Make the last component of dir when it is missing, owned by owner.  key: the
  * configuration key that names it, for *why. */
 enum err process_own_dir(const char *key, const char *dir, uid_t owner, struct err_text *why);
-/* How soon the kernel ends this process when it has no memory: as that variable says (NULL: none does), else
- * as usual says (NULL: as it is).  Only root of the machine can make it later. */
+/* Sets this process's oom_score_adj to the value of an environment variable, or else to usual; either may be
+ * NULL.  Only root of the machine can lower the score. */
 void process_oom_adjust(const char *variable, const char *usual);
-/* Takes those variables out of env, with an error in the log, with which no program could be started.  How many
- * are left. */
+/* Drops the variables that are too long for execve(), each with an error in the log.  Returns how many are left. */
 uint32_t process_env_fit(char **env);
 
 #endif

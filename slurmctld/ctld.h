@@ -121,7 +121,7 @@ struct ctld {
 
 	struct commit_queue *commits;            /* core steps on their way to durability */
 	struct ctld_options opt;
-	struct config_files *files;     /* for those without their own; NULL: nobody is given any */
+	struct config_files *files;     /* for configless nodes and clients; NULL: not enabled */
 	struct conf_runtime runtime;    /* what conf_to_wire needs of this machine */
 	int64_t started;                /* when we took control */
 	int log_level;                  /* setdebug; -1: as configured */

@@ -39,7 +39,7 @@ static void compute(long ms)
 	while (t.tv_sec * 1000 + t.tv_nsec / 1000000 < ms);
 }
 
-/* The child has its parent's memory, as one of posix_spawn() has until it starts its program. */
+/* Forks a child that has its parent's memory, as one of posix_spawn() has until it starts its program. */
 static void lend(unsigned seconds)
 {
 	if (vfork() == 0) {

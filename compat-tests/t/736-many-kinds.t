@@ -70,7 +70,8 @@ NODES = slcluster.NODE_LINES.replace("Port=6838 CPUs=1 ", "Port=6838 CPUs=384 ",
 PARTS += "PartitionName=wide Nodes=q1 DefMemPerCPU=1\n"
 c = new_cluster(start=False, node_lines=NODES, part_lines=slcluster.PART_LINES + PARTS, conf={
     **sldbd.ACCT, "MpiDefault": "none", "SlurmdParameters": "config_overrides", "SelectTypeParameters": "CR_Core_Memory",
-    "SlurmctldPort": "6900-6939", "AccountingStorageEnforce": "limits", "PriorityType": "priority/multifactor", "PriorityWeightTRES": "license/l99=1000",
+    "SlurmctldPort": "6900-6939", "AccountingStorageEnforce": "limits",
+    "PriorityType": "priority/multifactor", "PriorityWeightTRES": "license/l99=1000",
     "Licenses": ",".join(f"l{i}:2" for i in MANY), "AccountingStorageTRES": ",".join(f"license/l{i}" for i in MANY)})
 sldbd.accounted(c, "ours" if OURS else REL, nodes=("c1", "c3", "q1"))
 main(partitions, racks, licenses, limits, ports, sockets)

@@ -132,8 +132,8 @@ static uint32_t request_owner(const struct request *r, const struct job_desc_msg
 		d->user_id : r->caller.uid;
 }
 
-/* For the requests that are told by their host: those of thousands of nodes would wait for names
- * that nobody reads. */
+/* Names the sender's host, in the requests that need it: the messages of thousands of nodes would wait for
+ * names that nobody reads. */
 static void request_host(struct request *r)
 {
 	const struct wire_addr *peer = &r->caller.peer;

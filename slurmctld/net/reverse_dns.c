@@ -36,7 +36,7 @@ static pthread_cond_t wanted = PTHREAD_COND_INITIALIZER;
 static struct origin *table;
 static bool running, dead;
 
-/* False: the name service does not answer. */
+/* The short name of an address, or "".  False: the name service does not answer. */
 static bool look_up(const uint8_t addr[4], char *name, size_t size)
 {
 	struct sockaddr_in in = { .sin_family = AF_INET };

@@ -15,7 +15,6 @@
 #include "wire/base/words.h"
 #include "wire/proto/resv.h"
 
-
 /* ---- showing ----------------------------------------------------------- */
 
 /* What is counted beside CPUs: gres and licences of AccountingStorageTRES. */

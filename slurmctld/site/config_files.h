@@ -13,7 +13,7 @@ struct config_response_msg;
 /* Reads the files now.  NULL: the cluster is not configless. */
 struct config_files *config_files_read(const struct conf *conf);
 void config_files_free(struct config_files *f);
-/* A copy in mem.  for_node: all of them; a client gets what commands read. */
+/* Copies the files into mem.  for_node: all of them; a client gets what commands read. */
 void config_files_fill(const struct config_files *f, bool for_node, struct config_response_msg *m,
 		       struct arena *mem);
 

@@ -69,7 +69,7 @@ struct programs {
 	struct program *first;          /* running */
 	struct lane lane[LANES];
 	struct program *queued;         /* the thread has not answered for them */
-	struct early { pid_t pid; int status; } *early;         /* ends of children that may be of those */
+	struct early { pid_t pid; int status; } *early;         /* ends of children whose pids are not known yet */
 	size_t early_count;
 };
 

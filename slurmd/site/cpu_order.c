@@ -65,7 +65,7 @@ struct bitset *cpu_efficient(const char *root)
 	return cpu_list_read(root, "/sys/devices/cpu_atom/cpus");
 }
 
-/* Frees the group.  v is by the kernel's numbers, and has room for all that are online. */
+/* Notes a group in each of its processors, and frees it.  v is by the kernel's numbers. */
 static void group_note(struct processor *v, const struct bitset *online, size_t level, struct bitset *group)
 {
 	struct level l;
@@ -115,7 +115,7 @@ static int by_groups(const void *a, const void *b)
 	return x->id - y->id;
 }
 
-/* Those that are counted where so many are asked for; NULL: /sys does not tell. */
+/* The processors that are counted where so many are asked for; NULL: /sys does not tell. */
 static struct bitset *counted(const char *root, uint32_t count)
 {
 	struct bitset *online = cpu_list_read(root, CPU_DIR "/online"), *slow = cpu_efficient(root);

@@ -16,7 +16,6 @@
 #include "slurmd/site/hw.h"
 #include "wire/base/bitset.h"
 
-
 struct pci {
 	unsigned domain, bus, device, function;
 };

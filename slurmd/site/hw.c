@@ -64,7 +64,7 @@ static void read_sys(const char *root, struct hw *out, bool all)
 	memset(out, 0, sizeof *out);
 	for (unsigned cpu = 0; cpu < CPUS_MAX; cpu++) {
 		long p = sys_number(root, cpu, "physical_package_id");
-		long c = sys_number(root, cpu, "thread_siblings_list");         /* the first of them */
+		long c = sys_number(root, cpu, "thread_siblings_list");         /* a core's first thread names it */
 
 		if (p < 0 && c < 0) {
 			if (cpu > n + 64)

@@ -298,7 +298,7 @@ static void sys_file(const char *format, unsigned n, const char *text)
 	file_make(path, text);
 }
 
-/* Of sixteen; eight are the second threads of the first eight. */
+/* One CPU of sixteen; the last eight are the second threads of the first eight. */
 static void cpu_file(unsigned cpu, unsigned package)
 {
 	char text[16];

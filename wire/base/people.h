@@ -15,12 +15,12 @@ struct group *people_group(gid_t gid);
 struct group *people_group_named(const char *name);
 char *people_user_name(uid_t uid);
 char *people_group_name(gid_t gid);
-/* UINT32_MAX: nobody has that name. */
+/* A user's number; UINT32_MAX: nobody has that name. */
 uint32_t people_uid(const char *name);
 
 /* The groups of a user, gid among them; never NULL.  No more than a process can have. */
 gid_t *people_groups_of(const char *user, gid_t gid, uint32_t *count);
-/* Those whom the group lists and those whose primary group it is, ascending, each once. */
+/* The uids of those whom the group lists and those whose primary group it is, ascending, each once. */
 uint32_t *people_members(const char *group, uint32_t *count);
 
 #endif

@@ -33,7 +33,7 @@ static inline bool words_have_nocase(const char *list, const char *word)
 	return words_have_by(list, word, word ? strlen(word) : 0, strncasecmp);
 }
 
-/* Empty words count, too. */
+/* The number of words in a list; empty ones count, too. */
 static inline size_t words_count(const char *list)
 {
 	size_t n = 0;

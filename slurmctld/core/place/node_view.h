@@ -71,7 +71,7 @@ uint64_t gres_gpus_for(const struct core *c, const struct requirements *r, const
 bool gres_may_split(const struct core *c, const struct node *n, uint32_t t);
 /* Are these devices near some sockets, and far from others? */
 bool gres_has_sockets(const struct node *n, const struct gres_place *p);
-/* Whether such devices are near this socket. */
+/* Are the devices of a place with Cores= near this socket? */
 bool gres_near(const struct node *n, const struct gres_place *p, uint32_t socket);
 /* Is it to have no devices but those near its cores? */
 bool gres_bound(const struct core *c, const struct job *j);

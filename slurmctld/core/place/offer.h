@@ -54,7 +54,7 @@ struct offers *offers_new(struct core *c, struct requirements *r);
 /* What a node gives of so many free CPUs (cores_avail).  In scratch; NULL: nothing. */
 struct offer *offer_new(struct core *c, const struct offers *of, const struct requirements *r,
 			const struct node *n, const struct core_view *v, uint32_t cpus);
-/* A copy, in scratch. */
+/* A copy of an offer, in scratch. */
 struct offer *offer_copy(struct core *c, const struct offers *of, const struct offer *from);
 /* Leave of o what the job can make use of on one node.  o->cpus is 0 when that is nothing. */
 void offer_fit(const struct core *c, const struct offers *of, const struct requirements *r,

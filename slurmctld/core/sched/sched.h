@@ -51,7 +51,7 @@ struct sched_factors {
 	double age, size, part, fs, qos, assoc;
 };
 void sched_factors(const struct core *c, const struct job *j, struct sched_factors *out);
-/* What PriorityWeightTRES adds.  each and weight, where given, get its parts, as core->tres. */
+/* What PriorityWeightTRES adds.  each and weight, where given, are filled by the index of core->tres. */
 double sched_factor_tres(const struct core *c, const struct job *j, double *each, double *weight);
 bool sched_is_multifactor(const struct core *c);
 

@@ -348,7 +348,7 @@ struct node *node_new(struct core *c, const struct conf_node *cn)
 	n->free_mem_mb = NO_VAL64;
 	n->state = cn->state;
 	n->cpu_load = NO_VAL;
-	n->missed_orders = true;        /* what an earlier controller has got through to it is not known */
+	n->missed_orders = true;        /* which orders of an earlier controller reached the node is not known */
 	node_from_conf(c, n, cn);
 	n->last_response = c->now;
 	if (cn->reason) {

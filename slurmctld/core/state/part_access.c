@@ -27,7 +27,7 @@ static bool host_allowed(const struct part *p, const char *host)
 	if (!host || hostlist_expand(p->alloc_nodes, &mem, &names, &count, NULL) != E_OK)
 		count = 0;
 	for (uint32_t i = 0; i < count && !found; i++)
-		found = strncmp(names[i], host, strlen(host)) == 0 && strchr(".", names[i][strlen(host)]);      /* or its end */
+		found = strncmp(names[i], host, strlen(host)) == 0 && strchr(".", names[i][strlen(host)]);      /* matches the NUL, too */
 	arena_fini(&mem);
 	return found;
 }

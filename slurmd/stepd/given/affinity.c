@@ -50,7 +50,7 @@ static unsigned numa_look(int cpu)
 	return 0;
 }
 
-/* Asked of each CPU for each task. */
+/* numa_look(), remembered: each task asks about each CPU. */
 static unsigned numa_of(int cpu)
 {
 	static uint8_t known[CPUS_MAX];         /* one more than the node */

@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "slurmd/site/cpu_order.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/given/bind.h"
 #include "wire/base/bitset.h"
@@ -27,23 +28,16 @@ enum mem_bind {
 /* A list such as "0-3,7" from a file of the kernel's. */
 static bool numbers_read(const char *path, cpu_set_t *out)
 {
-	struct bitset *b;
-	char text[4096];
-	FILE *f = fopen(path, "re");
-	bool good = f && fgets(text, sizeof text, f);
+	struct bitset *b = cpu_list_read("", "%s", path);
 
-	if (f)
-		fclose(f);
 	CPU_ZERO(out);
-	if (!good)
+	if (!b)
 		return false;
-	text[strcspn(text, "\n")] = '\0';
-	b = bitset_new(CPU_SETSIZE);
-	good = bitset_from_ranges(b, text);
 	bitset_foreach (i, b)
-		CPU_SET(i, out);
+		if (i < CPU_SETSIZE)
+			CPU_SET(i, out);
 	bitset_free(b);
-	return good;
+	return true;
 }
 
 /* The NUMA nodes of the CPUs that the task may use. */
