@@ -56,7 +56,7 @@ static void bits_widen(struct bitset **b, uint32_t bits)
 static void node_idle_again(struct node *n)
 {
 	bitset_clear_all(n->cores_used);
-	n->cpus_alloc = 0;
+	n->cores_shared = n->cpus_alloc = 0;
 	n->mem_alloc_mb = 0;
 	n->run_jobs = n->comp_jobs = n->sharing_jobs = n->apart_jobs = 0;
 	n->owner_uid = NO_VAL;

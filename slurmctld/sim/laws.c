@@ -365,7 +365,7 @@ static void check_gres(struct vcluster *v, const struct node *n)
 static void check_node(struct vcluster *v, struct node *n)
 {
 	struct bitset *used = bitset_new(n->cores);
-	uint32_t run = 0, comp = 0, cpus = 0;
+	uint32_t run = 0, comp = 0, shared = 0, cpus = 0;
 	uint64_t mem = 0;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
@@ -377,16 +377,18 @@ static void check_node(struct vcluster *v, struct node *n)
 		comp += !j->alloc->counted;
 		cpus += j->alloc->yields_cores ? 0 : s->cpus;
 		mem += s->mem_mb;
-		for (uint32_t i = 0; i < s->cores && !j->alloc->shares && !j->alloc->yields_cores;
-		     i++) {
+		for (uint32_t i = 0; i < s->cores && !j->alloc->yields_cores; i++) {
 			if (!j->alloc->whole_node && !bitset_test(j->alloc->cores, s->core_off + i))
+				continue;
+			shared += j->alloc->shares;
+			if (j->alloc->shares)
 				continue;
 			if (bitset_test(used, i))
 				vcluster_fault(v, "core %u of %s is given out twice", i, n->name);
 			bitset_set(used, i);
 		}
 	}
-	if (!bitset_equal(used, n->cores_used))
+	if (!bitset_equal(used, n->cores_used) || shared != n->cores_shared)
 		vcluster_fault(v, "cores in use of %s are not what its jobs have", n->name);
 	if (run != n->run_jobs || comp != n->comp_jobs)
 		vcluster_fault(v, "%s counts %u+%u jobs, has %u+%u", n->name, n->run_jobs, n->comp_jobs, run,

@@ -126,10 +126,12 @@ static void weigh_cores(struct core *c, struct job *j, struct job_share *s, bool
 {
 	struct node *n = c->node[s->node];
 
-	for (uint32_t k = 0; k < s->cores && k < n->cores && !j->alloc->shares; k++) {
+	for (uint32_t k = 0; k < s->cores && k < n->cores; k++) {
 		if (!holds_core(j->alloc, s, k))
 			continue;
-		if (add)
+		if (j->alloc->shares)
+			n->cores_shared = add ? n->cores_shared + 1 : n->cores_shared ? n->cores_shared - 1 : 0;
+		else if (add)
 			bitset_set(n->cores_used, k);
 		else
 			bitset_clear(n->cores_used, k);

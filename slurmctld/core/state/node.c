@@ -138,10 +138,9 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 uint16_t node_cpus_held(const struct node *n)
 {
 	uint32_t per = n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;
-	uint32_t held = n->cores_used ? bitset_count(n->cores_used) * per : 0, most = core_spec_cpus_left(n);
+	uint32_t held = ((n->cores_used ? bitset_count(n->cores_used) : 0) + n->cores_shared) * per;
+	uint32_t most = core_spec_cpus_left(n);
 
-	if (n->sharing_jobs && held < n->cpus_alloc)
-		held = n->cpus_alloc;
 	return (uint16_t)(held < most ? held : most);
 }
 
