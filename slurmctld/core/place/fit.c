@@ -228,21 +228,34 @@ static enum err fit_features(struct core *c, struct requirements *r, enum fit_vi
 	return e ? E_NODES_BUSY : E_OK;
 }
 
-/* A job that shares takes free cores if there are enough, else those that
- * others use as well. */
+/* A job that shares takes the cores that the fewest others use: free ones if there are enough, then
+ * those of one job, and so on. */
 static enum err fit_shared(struct core *c, struct requirements *r, enum fit_view view,
 			   struct arena *mem, struct placement *out)
 {
-	uint16_t rows = r->rows;
+	uint16_t most = r->rows, too_few = 1, enough = most;
+	struct placement flatter;
 	enum err e;
 
 	fit_scratch(c);
-	if (rows < 2 || view != FIT_NOW)
+	if (most < 2 || view != FIT_NOW)
 		return fit_features(c, r, view, mem, out);
 	r->rows = 1;
 	e = fit_features(c, r, view, mem, out);
-	r->rows = rows;
-	return e ? fit_features(c, r, view, mem, out) : E_OK;
+	r->rows = most;
+	if (e == E_OK || (e = fit_features(c, r, view, mem, out)) != E_OK)
+		return e;
+	while (enough - too_few > 1) {
+		r->rows = (uint16_t)(3 * too_few < enough ? 2 * too_few : (too_few + enough) / 2);
+		if (fit_features(c, r, view, mem, &flatter) == E_OK) {
+			*out = flatter;
+			enough = r->rows;
+		} else {
+			too_few = r->rows;
+		}
+	}
+	r->rows = most;
+	return E_OK;
 }
 
 /* Jobs that share cores and those that do not keep to nodes of their own while there are

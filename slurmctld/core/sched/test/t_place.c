@@ -17,6 +17,7 @@
 	"PartitionName=big Nodes=d[1-4] DefMemPerCPU=100\n" \
 	"PartitionName=nomem Nodes=d[1-4]\n" \
 	"PartitionName=share Nodes=d[1-4] DefMemPerCPU=10 OverSubscribe=FORCE:2\n" \
+	"PartitionName=deep Nodes=d[1-2] DefMemPerCPU=10 OverSubscribe=FORCE:4\n" \
 	"PartitionName=quantum Nodes=q[1-2]\n" \
 	"PartitionName=excl Nodes=d[1-4] DefMemPerCPU=10 OverSubscribe=EXCLUSIVE\n"
 static const char gres_text[] = "NodeName=q[1-2] Name=qpu Count=2\n";
@@ -76,6 +77,14 @@ static const struct row by_cpu[] = {
 	{"-p share -n16", "d2 cpus 16 tasks 16 d2:0-15:160"},
 	{"-p share -N4 -n64", "d[1-4] cpus 64 tasks 64 d[1-4]:0-15:160"},
 	{"-p share -n4", "d3 cpus 4 tasks 4 d3:0-3:40"},
+	{NULL, NULL},
+	{"-p deep -N2 -n32", "d[1-2] cpus 32 tasks 32 d[1-2]:0-15:160"},
+	{"-p deep -n16", "d1 cpus 16 tasks 16 d1:0-15:160"},
+	{"-p deep -n16", "d2 cpus 16 tasks 16 d2:0-15:160"},
+	{"-p deep -n16", "d1 cpus 16 tasks 16 d1:0-15:160"},
+	{"-p deep -n16", "d2 cpus 16 tasks 16 d2:0-15:160"},
+	{"-p deep -N2 -n32", "d[1-2] cpus 32 tasks 32 d[1-2]:0-15:160"},
+	{"-p deep -n1", "Resources"},
 	{NULL, NULL},
 	{"-p excl -n1", "d1 cpus 16 tasks 1 d1:0-15:160"},
 	{"-p big -n1 -w d1", "Resources"},
