@@ -56,7 +56,9 @@ static void bits_widen(struct bitset **b, uint32_t bits)
 static void node_idle_again(struct node *n)
 {
 	bitset_clear_all(n->cores_used);
-	n->cores_shared = n->cpus_alloc = 0;
+	free(n->core_sharers);
+	n->core_sharers = NULL;
+	n->cpus_alloc = 0;
 	n->mem_alloc_mb = 0;
 	n->run_jobs = n->comp_jobs = n->sharing_jobs = n->apart_jobs = 0;
 	n->owner_uid = NO_VAL;

@@ -365,7 +365,7 @@ static void check_gres(struct vcluster *v, const struct node *n)
 static void check_node(struct vcluster *v, struct node *n)
 {
 	struct bitset *used = bitset_new(n->cores);
-	uint32_t run = 0, comp = 0, shared = 0, cpus = 0;
+	uint32_t run = 0, comp = 0, cpus = 0, *sharers = mem_zalloc(n->cores * sizeof(*sharers));
 	uint64_t mem = 0;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
@@ -380,7 +380,7 @@ static void check_node(struct vcluster *v, struct node *n)
 		for (uint32_t i = 0; i < s->cores && !j->alloc->yields_cores; i++) {
 			if (!j->alloc->whole_node && !bitset_test(j->alloc->cores, s->core_off + i))
 				continue;
-			shared += j->alloc->shares;
+			sharers[i] += j->alloc->shares;
 			if (j->alloc->shares)
 				continue;
 			if (bitset_test(used, i))
@@ -388,8 +388,12 @@ static void check_node(struct vcluster *v, struct node *n)
 			bitset_set(used, i);
 		}
 	}
-	if (!bitset_equal(used, n->cores_used) || shared != n->cores_shared)
+	if (!bitset_equal(used, n->cores_used))
 		vcluster_fault(v, "cores in use of %s are not what its jobs have", n->name);
+	for (uint32_t i = 0; i < n->cores; i++)
+		if (sharers[i] != (n->core_sharers ? n->core_sharers[i] : 0))
+			vcluster_fault(v, "core %u of %s is shared by %u jobs, which it does not count", i, n->name, sharers[i]);
+	free(sharers);
 	if (run != n->run_jobs || comp != n->comp_jobs)
 		vcluster_fault(v, "%s counts %u+%u jobs, has %u+%u", n->name, n->run_jobs, n->comp_jobs, run,
 		      comp);

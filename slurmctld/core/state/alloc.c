@@ -126,11 +126,13 @@ static void weigh_cores(struct core *c, struct job *j, struct job_share *s, bool
 {
 	struct node *n = c->node[s->node];
 
+	if (j->alloc->shares && !n->core_sharers)
+		n->core_sharers = mem_zalloc(n->cores * sizeof(*n->core_sharers));
 	for (uint32_t k = 0; k < s->cores && k < n->cores; k++) {
 		if (!holds_core(j->alloc, s, k))
 			continue;
 		if (j->alloc->shares)
-			n->cores_shared = add ? n->cores_shared + 1 : n->cores_shared ? n->cores_shared - 1 : 0;
+			n->core_sharers[k] = add ? n->core_sharers[k] + 1 : n->core_sharers[k] ? n->core_sharers[k] - 1 : 0;
 		else if (add)
 			bitset_set(n->cores_used, k);
 		else

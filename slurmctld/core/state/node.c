@@ -138,10 +138,11 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 uint16_t node_cpus_held(const struct node *n)
 {
 	uint32_t per = n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;
-	uint32_t held = ((n->cores_used ? bitset_count(n->cores_used) : 0) + n->cores_shared) * per;
-	uint32_t most = core_spec_cpus_left(n);
+	uint32_t cores = n->cores_used ? bitset_count(n->cores_used) : 0, most = core_spec_cpus_left(n);
 
-	return (uint16_t)(held < most ? held : most);
+	for (uint32_t k = 0; n->sharing_jobs && n->core_sharers && k < n->cores; k++)
+		cores += n->core_sharers[k] && !bitset_test(n->cores_used, k);
+	return (uint16_t)(cores * per < most ? cores * per : most);
 }
 
 void node_settle(struct core *c, struct node *n)
@@ -321,6 +322,8 @@ void node_from_conf(struct core *c, struct node *n, const struct conf_node *cn)
 	if (!n->cores_used || n->cores_used->bits != n->cores) {
 		bitset_free(n->cores_used);
 		n->cores_used = bitset_new(n->cores);
+		free(n->core_sharers);
+		n->core_sharers = NULL;
 	}
 	free(n->gres);
 	n->gres = mem_zalloc((c->gres_type_count ? c->gres_type_count : 1) * sizeof(*n->gres));
@@ -380,6 +383,7 @@ void node_free(struct node *n)
 	free(n->gres);
 	node_gres_free(n);
 	bitset_free(n->cores_used);
+	free(n->core_sharers);
 	bitset_free(n->parts);
 	conf_unref(n->keep);
 	free(n);

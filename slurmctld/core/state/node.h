@@ -70,7 +70,7 @@ struct node {
 	uint32_t cpu_bind;              /* NO_VAL: as configured */
 	/* in use */
 	struct bitset *cores_used;      /* by jobs that do not share */
-	uint32_t cores_shared;          /* of jobs that share, once for each job */
+	uint32_t *core_sharers;         /* by core: jobs that share and have it; NULL until the first comes */
 	uint16_t cpus_alloc;
 	uint64_t mem_alloc_mb;
 	struct node_gres *gres;         /* one per core->gres_type */
