@@ -132,7 +132,11 @@ def several():
     check(f"sbatch {JOB} --reservation=l1,nosuch --wrap true", user="alice", rc=1, out=None,
           err=rx("Requested reservation is invalid"))
     check(f"scancel {a} {b}")
-    gone("l1", "l2")
+    many = [f"o{n}" for n in range(20)]
+    for name in many:
+        check(f"{NEW} reservationname={name} users=alice nodes={'c4' if name == many[-1] else 'c3'} flags=overlap", out=None)
+    check(f"scancel {started('-w c4 --reservation=' + ','.join(many), 'alice')}")
+    gone("l1", "l2", *many)
 
 
 def drawn():

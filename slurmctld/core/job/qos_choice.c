@@ -5,6 +5,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/sched/gate.h"
+#include "slurmctld/core/state/resv.h"
 #include "wire/proto/assoc.h"
 
 static bool lets_start(const struct core *c, const struct job *j, const struct qos *q)
@@ -13,6 +14,8 @@ static bool lets_start(const struct core *c, const struct job *j, const struct q
 	struct job there = *j;
 	uint32_t wait;
 
+	if (resv_job_valid(c, j, job_str(j, JS_RESERVATION), q->rec->name) == E_RESERVATION_ACCESS)
+		return false;
 	there.qos_id = q->rec->id;
 	wait = job_may_start_in_any(c, &there, part, job_parts(c, j, part, JOB_PARTS_MAX), true);
 	return !wait || job_wait_is_planned(wait);

@@ -250,15 +250,15 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 
 enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t)
 {
-	const struct resv *own[RESV_CHOICES], *first = r->own;
-	uint32_t n = resv_choices(c, r->job, window_length_sec(c, r->job, r->part), own);
+	const struct resv *first = r->own;
+	int64_t length = window_length_sec(c, r->job, r->part);
 	enum err e = E_NODES_BUSY;
 
 	t->reason = WAIT_RESERVATION;
-	for (uint32_t i = 0; i < n && e != E_OK; i++) {
-		if (!resv_leads_to(c, r->job, own[i], r->part))
+	for (struct resv_choice at = {0}; e != E_OK && resv_next_choice(c, r->job, length, &at);) {
+		if (!resv_leads_to(c, r->job, at.own, r->part))
 			continue;
-		r->own = own[i];
+		r->own = at.own;
 		e = gate_place_in(c, r, t);
 	}
 	r->own = first;

@@ -138,8 +138,11 @@ bool resv_times_meet(const struct core *c, int64_t s1, int64_t e1, uint64_t f1, 
 bool resv_allows_user(const struct core *c, const struct resv *r, uint32_t uid);
 bool resv_allows(const struct core *c, const struct resv *r, uint32_t uid, const char *account);
 
-/* May the job use the reservations it names?  E_OK when it names none. */
-enum err resv_job_valid(const struct core *c, const struct job *j, const char *names);
+/* May the job name these reservations?  All are open to its user and account, and one to that QOS and
+ * one of its partitions.  E_OK when it names none. */
+enum err resv_job_valid(const struct core *c, const struct job *j, const char *names, const char *qos);
+/* May the job run in the reservation, in that partition?  p: NULL for any. */
+bool resv_admits(const struct core *c, const struct resv *r, const struct job *j, const struct part *p);
 /* First of those it names that still exists. */
 struct resv *resv_of_job(const struct core *c, const struct job *j);
 /* The same, of those with which it would run in that partition; NULL: any. */
@@ -167,12 +170,15 @@ struct resv_blocked {
 enum resv_answer resv_window(const struct core *c, const struct job *j, const struct part *p,
 			     const struct resv *own, int64_t from, int64_t to,
 			     struct resv_blocked *s);
-/* Reservations to try the job in, in turn; NULL for outside.  At least one. */
-#define RESV_CHOICES 16
-uint32_t resv_choices(const struct core *c, const struct job *j, int64_t limit_sec,
-		      const struct resv **own);
+/* Reservations to try the job in, in turn; NULL for outside.  At least one.  Begin with a zeroed
+ * *at; false: there is no more. */
+struct resv_choice {
+	const struct resv *own;
+	bool last;
+};
+bool resv_next_choice(const struct core *c, const struct job *j, int64_t limit_sec, struct resv_choice *at);
 /* Who names several reservations and no partition is tried in each one's own: are these the
- * job's?  Which are they, and does this reservation lead to that one? */
+ * job's?  Which are they, and does this reservation lead to that one, and let the job in there? */
 bool resv_names_parts(const struct core *c, const struct job *j);
 uint32_t resv_parts(const struct core *c, const struct job *j, struct part **part, uint32_t max);
 bool resv_leads_to(const struct core *c, const struct job *j, const struct resv *r,

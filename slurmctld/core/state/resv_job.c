@@ -29,21 +29,39 @@ bool resv_allows(const struct core *c, const struct resv *r, uint32_t uid, const
 		(!r->accounts || resv_listed(r->accounts, account) != r->account_not);
 }
 
-/* Root's jobs go anywhere. */
-static bool allows_job(const struct core *c, const struct resv *r, const struct job *j)
+/* A list that begins with '-' names who is kept out. */
+static bool list_admits(const char *list, const char *name)
 {
-	if (j->uid == 0 || j->uid == c->conf->slurm_uid)
-		return true;
-	if (r->allowed_parts && j->part &&
-	    resv_listed(r->allowed_parts, j->part->name) == (*r->allowed_parts == '-'))
-		return false;
-	if (r->qos && resv_listed(r->qos, job_str(j, JS_QOS)) == (*r->qos == '-'))
-		return false;
-	return resv_allows(c, r, j->uid, job_str(j, JS_ACCOUNT));
+	return !list || resv_listed(list, name) != (*list == '-');
 }
 
-enum err resv_job_valid(const struct core *c, const struct job *j, const char *names)
+/* Root's jobs go anywhere.  part: NULL for any. */
+static bool allows_in(const struct core *c, const struct resv *r, const struct job *j, const char *part,
+		      const char *qos)
 {
+	return j->uid == 0 || j->uid == c->conf->slurm_uid ||
+		((!part || list_admits(r->allowed_parts, part)) && list_admits(r->qos, qos));
+}
+
+static bool allows_in_any_part(const struct core *c, const struct resv *r, const struct job *j, const char *qos)
+{
+	const char *parts = job_str(j, JS_PARTITION);
+	char one[256];
+
+	if (!r->allowed_parts || !j->part || allows_in(c, r, j, j->part->name, qos))
+		return allows_in(c, r, j, NULL, qos);
+	for (const char *p = parts; p && *p; p += strcspn(p, ","), p += *p == ',') {
+		snprintf(one, sizeof(one), "%.*s", (int)strcspn(p, ","), p);
+		if (allows_in(c, r, j, one, qos))
+			return true;
+	}
+	return false;
+}
+
+enum err resv_job_valid(const struct core *c, const struct job *j, const char *names, const char *qos)
+{
+	bool any = !names || !*names;
+
 	for (const char *p = names; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		char one[256];
 		const struct resv *r;
@@ -52,10 +70,17 @@ enum err resv_job_valid(const struct core *c, const struct job *j, const char *n
 		r = resv_find(c, one);
 		if (!r)
 			return E_RESERVATION_INVALID;
-		if (r->flags & RESV_TIME_FLOAT || !allows_job(c, r, j))
+		if (r->flags & RESV_TIME_FLOAT || !resv_allows(c, r, j->uid, job_str(j, JS_ACCOUNT)))
 			return E_RESERVATION_ACCESS;
+		any |= allows_in_any_part(c, r, j, qos);
 	}
-	return E_OK;
+	return any ? E_OK : E_RESERVATION_ACCESS;
+}
+
+bool resv_admits(const struct core *c, const struct resv *r, const struct job *j, const struct part *p)
+{
+	return !(r->flags & RESV_TIME_FLOAT) && resv_allows(c, r, j->uid, job_str(j, JS_ACCOUNT)) &&
+		allows_in(c, r, j, p ? p->name : NULL, job_str(j, JS_QOS));
 }
 
 bool resv_names_parts(const struct core *c, const struct job *j)
@@ -93,7 +118,8 @@ uint32_t resv_parts(const struct core *c, const struct job *j, struct part **par
 bool resv_leads_to(const struct core *c, const struct job *j, const struct resv *r,
 		   const struct part *p)
 {
-	return !r || !resv_names_parts(c, j) || part_of(c, j, r) == p;
+	return !r || ((!resv_names_parts(c, j) || part_of(c, j, r) == p) &&
+		      allows_in(c, r, j, p->name, job_str(j, JS_QOS)));
 }
 
 /* Of several that one which is there now, else the first. */
@@ -130,24 +156,26 @@ bool resv_is_to_come(const struct core *c, const struct job *j)
 static bool resv_draws(const struct core *c, const struct resv *r, const struct job *j,
 		  int64_t limit_sec)
 {
-	return r->flags & RESV_MAGNETIC && !(r->flags & RESV_TIME_FLOAT) && !j->rare->het_job_id &&
-		resv_is_active(c, r) && allows_job(c, r, j) &&
+	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id &&
+		resv_is_active(c, r) && resv_admits(c, r, j, NULL) &&
 		(r->flags & RESV_FLEX || c->now + limit_sec <= r->end);
 }
 
-uint32_t resv_choices(const struct core *c, const struct job *j, int64_t limit_sec,
-		      const struct resv **own)
+bool resv_next_choice(const struct core *c, const struct job *j, int64_t limit_sec, struct resv_choice *at)
 {
 	const char *names = c->resv_first ? job_str(j, JS_RESERVATION) : NULL;
-	uint32_t n = 0;
 
-	for (const struct resv *r = c->resv_first; r && n < RESV_CHOICES - 1; r = r->next)
-		if (names ? resv_listed(names, r->name) && resv_is_active(c, r) :
-		    !job_str(j, JS_RESERVATION) && resv_draws(c, r, j, limit_sec))
-			own[n++] = r;
-	if (!names || !n)
-		own[n++] = resv_of_job(c, j);
-	return n;
+	if (at->last)
+		return false;
+	for (const struct resv *r = at->own ? at->own->next : c->resv_first; r; r = r->next)
+		if (names ? resv_listed(names, r->name) && resv_is_active(c, r) : resv_draws(c, r, j, limit_sec)) {
+			at->own = r;
+			return true;
+		}
+	if (names && at->own)
+		return false;
+	*at = (struct resv_choice){ resv_of_job(c, j), true };
+	return true;
 }
 
 void resv_draw_in(struct core *c, struct job *j, uint32_t id)

@@ -39,11 +39,11 @@ static void block_resv(const struct core *c, struct resv_blocked *s, const struc
 			block_cores(c, s, i, resv_cores_of(r, i), all_but);
 }
 
-static enum resv_answer window_own(const struct core *c, const struct job *j,
+static enum resv_answer window_own(const struct core *c, const struct job *j, const struct part *p,
 				   const struct resv *own, int64_t from, int64_t to,
 				   struct resv_blocked *s)
 {
-	if (!own || resv_job_valid(c, j, own->name) != E_OK)
+	if (!own || !resv_admits(c, own, j, p))
 		return RESV_OVER;
 	if (!(own->flags & RESV_FLEX)) {
 		if (from < own->start)
@@ -95,7 +95,7 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 	enum resv_answer a = RESV_FREE;
 
 	if (own || job_str(j, JS_RESERVATION))
-		return window_own(c, j, own, from, to, s);
+		return window_own(c, j, p, own, from, to, s);
 	for (const struct resv *r = c->resv_first; r; r = r->next) {
 		if (!resv_overlaps(c, r, from, to))
 			continue;

@@ -723,13 +723,14 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 		job_str_set(j, JS_WCKEY, NULL);
 	if (rc == E_OK)
 		rc = mcs_label_set(c, j, t.ev->caller.labels, d->mcs_label);
-	if (rc == E_OK)
-		rc = resv_job_valid(c, j, job_str(j, JS_RESERVATION));
+	if (rc == E_OK) {
+		job_qos_choose(c, j);
+		rc = resv_job_valid(c, j, job_str(j, JS_RESERVATION), job_str(j, JS_QOS));
+	}
 	if (rc == E_OK)
 		rc = depend_set(c, j, d->dependency, NULL);
 	if (rc != E_OK)
 		goto out;
-	job_qos_choose(c, j);
 	job_str_set(j, JS_ORIG_DEPENDENCY, job_str(j, JS_DEPENDENCY));
 	if (j->priority && job_str(j, JS_DEPENDENCY) && depend_test(c, j) == DEPEND_MET)
 		job_str_set(j, JS_DEPENDENCY, NULL);

@@ -83,7 +83,8 @@ static enum err change_reservation(struct job *j, const struct change *k, bool *
 
 static enum err reservation_allowed(struct core *c, const struct job *j, const char *names)
 {
-	return !*names && assoc_lifts(c, j, QOS_REQ_RESV) ? E_INVALID_QOS : resv_job_valid(c, j, names);
+	return !*names && assoc_lifts(c, j, QOS_REQ_RESV) ? E_INVALID_QOS :
+		resv_job_valid(c, j, names, job_str(j, JS_QOS));
 }
 
 static enum err change_licenses(struct core *c, struct job *j, const struct change *k)
