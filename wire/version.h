@@ -34,6 +34,7 @@ enum wire_version {
 	VS18,           /* nodes, partitions: what slurm.conf said of them */
 	VS19,           /* jobs: runs after the first, what the last one used */
 	VS20,           /* what nodes of a job have reported, in rows of its own */
+	VS21,           /* steps: who has cancelled them */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

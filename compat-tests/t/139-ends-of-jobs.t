@@ -51,7 +51,7 @@ def orders_while_it_is_away():
     c = new_cluster(conf={"MpiDefault": "none"})
     paused = sbatch("-p normal -w c1 --mem=100 -o none", wrap="sleep 803", c=c)
     going = sbatch("-p normal -w c1 --mem=100 -o none", wrap="sleep 804", c=c)
-    stepped = sbatch("-p normal -w c1 --mem=100 -o none", wrap="srun sleep 805; sleep 806", c=c)
+    stepped = sbatch("-p normal -w c1 --mem=100 -o none", wrap="srun sleep 805; srun sleep 806; sleep 807", c=c)
     ok(wait_for(lambda: len(processes(r"\S*sleep 80[345]", c)) == 3), "three jobs run on a node")
     run(f"scontrol suspend {going}", c=c)
     ok(wait_for(lambda: stopped(c, "sleep 804") == [True]), "a job is suspended")
@@ -60,7 +60,7 @@ def orders_while_it_is_away():
         run(order, c=c)
     wait_for(lambda: "NOT_RESPONDING" in run("scontrol show node c1", c=c).out, 5)
     c.start_node("c1")
-    ok(wait_for(lambda: processes("sleep 806", c), 40), "a node's daemon that is back hears that a step was cancelled")
+    ok(wait_for(lambda: processes(r"\S*sleep 806", c), 40), "a node's daemon that is back hears that a step was cancelled")
     if OURS or VER >= (26, 5):      # 22.05 tells these once
         ok(wait_for(lambda: stopped(c, "sleep 803") == [True], 40), "that a job was suspended")
         ok(wait_for(lambda: stopped(c, "sleep 804") == [False], 40), "and that another was resumed")
@@ -68,11 +68,13 @@ def orders_while_it_is_away():
         c.kill("c1", 9)
         run(f"scontrol resume {paused}", c=c)
         run(f"scontrol suspend {going}", c=c)
+        run(f"scancel {stepped}.1", c=c)
         c.kill("slurmctld", 9)
         c.start_ctld()
         c.start_node("c1")
         ok(wait_for(lambda: stopped(c, "sleep 803") + stopped(c, "sleep 804") == [False, True], 20),
            "also from a controller that has started again meanwhile")
+        ok(wait_for(lambda: processes("sleep 807", c), 20), "which has not forgotten a cancelled step either")
     c.stop()
 
 

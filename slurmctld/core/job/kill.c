@@ -247,8 +247,10 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 		next = s->next;
 		if (!step_matches(s, &m->step_id))
 			continue;
-		if (m->signal == SIGKILL)
+		if (m->signal == SIGKILL) {
 			s->req_uid = uid;
+			job_dirty(c, j);
+		}
 		if (s->node_count)
 			step_signal(c, j, s, m->signal, m->flags, NULL, out);
 		else                    /* waits for room */
