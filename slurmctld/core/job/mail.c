@@ -27,7 +27,7 @@ static bool address_char(unsigned char c, bool first)
 	if ((c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') ||
 	    c == '_' || c == '<' || c >= 0x80)
 		return true;
-	return !first && c > ' ' && c != 0x7f && strchr(".%+=@->", c);
+	return !first && c > ' ' && c != 0x7f && strchr(".%+=@->'", c);
 }
 
 bool mail_address_valid(const char *list)

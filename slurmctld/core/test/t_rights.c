@@ -312,7 +312,7 @@ static void words(void)
 		d->mail_user = bad[i];
 		ok(!submit(&w, d) && reply_rc(&w) == EINVAL, "no mail to case %zu", i);
 	}
-	ok(mail_address_valid("alice") && mail_address_valid("a.b+c@x-y.org,b@z"), "to people");
+	ok(mail_address_valid("alice") && mail_address_valid("a.b+c@x-y.org,o'brien@z"), "to people");
 	d = desc(&w, true);
 	d->mail_user = "a@b";
 	d->mail_type = MAIL_BEGIN;
