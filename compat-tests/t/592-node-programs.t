@@ -19,7 +19,7 @@ SERVICE = f"/etc/pam.d/slurm-test-{os.getpid()}"
 
 def setup():
     global C
-    C = new_cluster(conf={"PrologFlags": "Alloc,Contain"}, nodes=["c1", "c2"])
+    C = new_cluster(conf={"PrologFlags": "Alloc,Contain", "JobAcctGatherType": "jobacct_gather/linux"}, nodes=["c1", "c2"])
     os.chmod(shared("", C), 0o1777)
 
 
@@ -89,6 +89,21 @@ def adopted():
             r = run(login, c=C, rel="22.05", timeout=60)
             return r.rc == 0
         ok(wait_for(let_in, 20), "with a job she is let in", r)
+        work, leave = shared("login.py", C), shared("leave", C)
+        with open(work, "w") as f:
+            f.write(f"import os, time\nheld = b'x' * (80 << 20)\nwhile not os.path.exists({leave!r}):\n    time.sleep(.1)\n")
+        with open(SERVICE, "a") as f:
+            f.write(f"account required pam_exec.so {sys.executable} {work}\n")
+
+        def measured():
+            nonlocal r
+            r = run(f"sstat -nP --noconvert -j {j}.extern -o MaxRSS", c=C)
+            return 80 << 20 < int(r.out.strip() or 0) < 120 << 20
+        session = popen(login, c=C, rel="22.05")
+        ok(wait_for(measured, 30, .3), "the extern step has the memory that she uses there", r)
+        open(leave, "w").close()
+        session.communicate(timeout=30)
+        ok(measured(), "also when she has left", r)
         run(f"scancel {j}", c=C)
     finally:
         os.unlink(SERVICE)

@@ -805,6 +805,19 @@ static void manager_start(struct step *s)
 		log_verbose("step manager of job %u", s->id.job_id);
 }
 
+bool life_adopt(struct step *s, pid_t pid)
+{
+	if (!proc_adopt(pid))
+		return false;
+	cgroup_add(pid);
+	if (life.sample_ms <= 0)
+		return true;
+	acct_login_began(s, pid);
+	if (!event_pending(life.sample, EV_TIMEOUT, NULL))
+		on_sample(-1, 0, s);
+	return true;
+}
+
 void life_start(struct step *s)
 {
 	const char *track = s->conf->proctracktype;

@@ -147,6 +147,9 @@ struct step {
 	struct envv env;
 	struct task *tasks;
 	uint32_t task_count, task_alive;
+	struct task *logins;            /* extern: processes that it has adopted, measured as tasks are */
+	uint32_t login_count;
+	struct acct *acct_logins;       /* what those used that have ended; NULL until one is adopted */
 	struct peer *peers;             /* first is srun */
 	struct io *io;
 	struct reporter *reporter;
@@ -254,6 +257,7 @@ int proc_signal(int sig, bool children);
 
 /* life.c: from start to end. */
 void life_start(struct step *s);        /* events set up; the loop may run */
+bool life_adopt(struct step *s, pid_t pid);     /* extern: that process is the job's now; false: it is gone */
 void life_check(struct step *s);        /* something changed: is it over? */
 /* Signal every process; TERM and KILL by_command do not count as failures of
  * the tasks. errno, ESRCH: none there. */

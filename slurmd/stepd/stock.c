@@ -22,7 +22,6 @@
 #include "slurmd/stepd/track/proc.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/x11.h"
-#include "slurmd/stepd/track/cgroup.h"
 #include "slurmd/job/stepd_api.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
@@ -328,10 +327,8 @@ static bool take_adopted(struct caller *c)
 	if (!stock_get(c->fd, &pid, sizeof pid))
 		return false;
 	if (c->step->kind != KIND_EXTERN || c->step->state != STATE_RUNNING || pid <= 1 ||
-	    !proc_adopt(pid))
+	    !life_adopt(c->step, pid))
 		rc = -1;
-	else
-		cgroup_add(pid);
 	log_info("process %d %s", (int)pid, rc ? "is not adopted" : "belongs to the job now");
 	return stock_put(c->fd, &rc, sizeof rc);
 }

@@ -273,25 +273,51 @@ static uint64_t gpu_mean(const struct task *t, bool lately)
 	return ms ? (t->gpu.percent_ms - from.percent_ms + ms / 2) / ms : 0;
 }
 
+static void task_add(const struct step *s, const struct task *t, struct acct *a, bool lately)
+{
+	uint64_t rss = (uint64_t)t->rusage.ru_maxrss << 10;
+	struct acct_task use = {
+		.node = s->node_id + s->node_offset,
+		.task = t->gtid + s->task_offset,
+		.user_usec = acct_usec(t->rusage.ru_utime) + t->lost_user_usec,
+		.sys_usec = acct_usec(t->rusage.ru_stime) + t->lost_sys_usec,
+		.rss = rss > t->max_rss ? rss : t->max_rss,
+		.vsize = t->max_vsize, .read_bytes = t->read_bytes,
+		.write_bytes = t->write_bytes, .pages = t->pages,
+		.gpus = t->gpu.ms, .gpu_mem = t->gpu_mem, .gpu_most = t->gpu_most,
+		.gpu_mean = gpu_mean(t, lately)
+	};
+
+	if (t->pid)
+		acct_add_task(a, &use);
+}
+
 void acct_step(const struct step *s, struct acct *a, bool lately)
 {
 	acct_init(a);
-	for (uint32_t i = 0; i < s->task_count; i++) {
-		const struct task *t = &s->tasks[i];
-		uint64_t rss = (uint64_t)t->rusage.ru_maxrss << 10;
-		struct acct_task use = {
-			.node = s->node_id + s->node_offset,
-			.task = t->gtid + s->task_offset,
-			.user_usec = acct_usec(t->rusage.ru_utime) + t->lost_user_usec,
-			.sys_usec = acct_usec(t->rusage.ru_stime) + t->lost_sys_usec,
-			.rss = rss > t->max_rss ? rss : t->max_rss,
-			.vsize = t->max_vsize, .read_bytes = t->read_bytes,
-			.write_bytes = t->write_bytes, .pages = t->pages,
-			.gpus = t->gpu.ms, .gpu_mem = t->gpu_mem, .gpu_most = t->gpu_most,
-			.gpu_mean = gpu_mean(t, lately)
-		};
+	for (uint32_t i = 0; i < s->task_count; i++)
+		task_add(s, &s->tasks[i], a, lately);
+	for (uint32_t i = 0; i < s->login_count; i++)
+		task_add(s, &s->logins[i], a, lately);
+	if (s->acct_logins)
+		acct_merge(a, s->acct_logins);
+}
 
-		if (t->pid)
-			acct_add_task(a, &use);
+void acct_login_began(struct step *s, pid_t pid)
+{
+	if (!s->acct_logins) {
+		s->acct_logins = mem_alloc(sizeof *s->acct_logins);
+		acct_init(s->acct_logins);
 	}
+	for (uint32_t i = 0; i < s->login_count; i++)
+		if (s->logins[i].pid == pid)
+			return;
+	s->logins = mem_realloc(s->logins, (s->login_count + 1) * sizeof *s->logins);
+	s->logins[s->login_count++] = (struct task){ .gtid = s->node_id, .pid = pid };
+}
+
+void acct_login_ended(struct step *s, uint32_t i)
+{
+	task_add(s, &s->logins[i], s->acct_logins, false);
+	s->logins[i] = s->logins[--s->login_count];
 }

@@ -4,6 +4,8 @@
 #ifndef STEPD_ACCT_H
 #define STEPD_ACCT_H
 
+#include <sys/types.h>
+
 #include "wire/types.h"
 
 struct jobacctinfo;
@@ -57,6 +59,9 @@ struct rusage;
 /* Its process was reaped; a process that nobody waited for was: it counts for this task. */
 void acct_task_ended(struct task *t, const struct rusage *ru);
 void acct_orphan_ended(struct task *t, const struct rusage *ru);
+/* The extern step has adopted a process; nothing is left of s->logins[i], whose place the last one takes. */
+void acct_login_began(struct step *s, pid_t pid);
+void acct_login_ended(struct step *s, uint32_t i);
 /* All tasks of this node, finished or not.  lately: the use of GPUs is that of the last minutes,
  * not the mean of all the time. */
 void acct_step(const struct step *s, struct acct *a, bool lately);

@@ -136,12 +136,12 @@ static void use_keep(struct task *t, const struct use *u)
 
 /* The task whose process this is, or is an ancestor.  Those that have lost their parents are
  * the first task's. */
-static uint32_t task_of(const struct step *s, const struct proc *v, uint32_t n,
+static uint32_t task_of(const struct task *tasks, uint32_t count, const struct proc *v, uint32_t n,
 			const struct proc *p)
 {
 	for (int depth = 0; p && depth < 1000; depth++) {
-		for (uint32_t i = 0; i < s->task_count; i++)
-			if (s->tasks[i].pid == p->pid)
+		for (uint32_t i = 0; i < count; i++)
+			if (tasks[i].pid == p->pid)
 				return i;
 		p = proc_find(v, n, p->st.ppid);
 	}
@@ -150,7 +150,10 @@ static uint32_t task_of(const struct step *s, const struct proc *v, uint32_t n,
 
 void acct_sample(struct step *s)
 {
-	struct use *use = mem_zalloc(((size_t)s->task_count + 1) * sizeof *use);
+	bool logins = s->kind == KIND_EXTERN;
+	struct task *tasks = logins ? s->logins : s->tasks;
+	uint32_t count = logins ? s->login_count : s->task_count;
+	struct use *use = mem_zalloc(((size_t)count + 1) * sizeof *use);
 	struct pid_list mine;
 	struct proc *v;
 	uint32_t n = proc_snapshot(&v), *owner;
@@ -161,19 +164,21 @@ void acct_sample(struct step *s)
 		const struct proc *p = proc_find(v, n, mine.v[i]);
 		bool counts = p && p->st.vsize && !is_guest(p, proc_find(v, n, p->st.ppid));
 
-		owner[i] = counts ? task_of(s, v, n, p) : s->task_count;
-		if (owner[i] < s->task_count)
+		owner[i] = counts ? task_of(tasks, count, v, n, p) : count;
+		if (owner[i] < count)
 			use_add(&use[owner[i]], p);
 	}
 	for (uint32_t i = 0; i < mine.n; i++)
-		if (owner[i] < s->task_count && use[owner[i]].processes > 1)
+		if (owner[i] < count && use[owner[i]].processes > 1)
 			use_add_shared(&use[owner[i]], proc_find(v, n, mine.v[i]));
 	for (uint32_t i = 0; i < mine.n; i++)
-		if (owner[i] < s->task_count && use[owner[i]].pss && is_over(mine.v[i]))
+		if (owner[i] < count && use[owner[i]].pss && is_over(mine.v[i]))
 			use[owner[i]].torn = true;
-	for (uint32_t i = 0; i < s->task_count; i++)
-		if (s->tasks[i].pid && use[i].processes)
-			use_keep(&s->tasks[i], &use[i]);
+	for (uint32_t i = count; i-- > 0;)
+		if (tasks[i].pid && use[i].processes)
+			use_keep(&tasks[i], &use[i]);
+		else if (logins)
+			acct_login_ended(s, i);
 	free(owner);
 	free(mine.v);
 	free(v);
