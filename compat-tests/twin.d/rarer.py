@@ -187,3 +187,16 @@ PartitionName=main MaxCPUsPerSocket=3\nPartitionName=main DenyQos=high\nPartitio
 PartitionName=main MaxMemPerNode=3000\nPartitionName=gpu MaxMemPerCPU=2000\nPartitionName=main State=INACTIVE Alternate=shared
 PartitionName=main TRESBillingWeights=CPU=1.5,Mem=0.25G\nPartitionName=gpu TRESBillingWeights=CPU=1,GRES/gpu=8; PriorityFlags=MAX_TRES
 PartitionName=main SelectTypeParameters=CR_Socket_Memory\nPartitionName=gpu Hidden=YES\nPartitionName=main MaxCPUsPerNode=4""")
+
+
+def machines(nodes: str, hardware: str) -> str:
+    """A line as those of SITES: these nodes have that."""
+    return "; ".join(f"NodeName={name} {hardware}" for name in nodes.split())
+
+
+MACHINES = [machines(nodes, hardware) for nodes in ("a1 a2 b1", "a1 a3 b1 b2", "g1 g2", "g1 g3") for hardware in rows("""
+Sockets=1 CoresPerSocket=4 ThreadsPerCore=1\nSockets=1 CoresPerSocket=6 ThreadsPerCore=2\nSockets=8 CoresPerSocket=1 ThreadsPerCore=1
+Sockets=4 CoresPerSocket=3 ThreadsPerCore=1\nSockets=2 CoresPerSocket=2 ThreadsPerCore=4\nSockets=2 CoresPerSocket=3 ThreadsPerCore=2
+Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 CPUs=8\nSockets=4 CoresPerSocket=2 ThreadsPerCore=2 CPUs=4""")]
+SHARING = [f"PartitionName=main OverSubscribe={how}; PartitionName=gpu OverSubscribe={how}; SelectTypeParameters={counted}"
+           for how in ("FORCE:2", "FORCE:4", "FORCE:4", "YES:3") for counted in ("CR_Core", "CR_Core_Memory", "CR_CPU")]

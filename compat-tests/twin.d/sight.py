@@ -69,14 +69,16 @@ def node_names(text: str) -> set[str]:
     return {f"{letter}{n}" for letter, ids in re.findall(r"([a-z]+)(\d+|\[[\d,-]+\])", text) for n in numbers(ids)}
 
 
-def shares(job: Record) -> Seen:
+def shares(job: Record, cores: bool) -> Seen:
     """What a job has on each node: {(node, field): value}, however the nodes stand together in lines.
 
-    Which cores are free first is the daemon's own order: they are counted."""
+    Which cores are free first is the daemon's own order: they are counted, and named only with `cores`."""
     out = {}
     for at, nodes in enumerate(job.get("Nodes", [])):
         for name in node_names(nodes):
             out[name, "CPUs"] = str(len(numbers(job["CPU_IDs"][at])))
+            if cores:
+                out[name, "CPU_IDs"] = job["CPU_IDs"][at]
             out[name, "Mem"] = job["Mem"][at]
             out[name, "GRES"] = job["GRES"][at].lstrip(",")
     return out
@@ -84,6 +86,7 @@ def shares(job: Record) -> Seen:
 
 class Sight:
     """The answers of one cluster in words that both can share."""
+    cores = False       # which cores a job has is compared, too
 
     def __init__(self, directory: str, environment: Callable[[str], str]) -> None:
         self.dir, self.environment = directory, environment
@@ -175,7 +178,7 @@ class Sight:
             wait = stamp(job.get("EligibleTime", ["Unknown"])[0]) - stamp(job["SubmitTime"][0])
             if wait > 90 and "," not in job["Partition"][0]:
                 seen[name, "Begin"] = f"+{round(wait / 60)}min"
-        for (node, field), had in shares(job).items():
+        for (node, field), had in shares(job, self.cores).items():
             seen[name, f"on {node} {field}"] = had
         for key, value in job.items():
             if key not in JOB_HIDDEN:

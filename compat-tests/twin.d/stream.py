@@ -35,7 +35,7 @@ class Stream:
         """What slurm.conf has in the next round; options of a partition or node stand under its first word."""
         conf = dict(self.area.conf)
         for _ in range(self.area.sites and self.random.randint(1, self.area.sites)):
-            conf |= dict(map(setting, self.random.choice(rarer.SITES).split("; ")))
+            conf |= dict(map(setting, self.random.choice(self.area.lines).split("; ")))
         return conf
 
     def fill(self, text: str, seen: Seen, want: str = "") -> str:

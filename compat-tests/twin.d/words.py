@@ -64,7 +64,8 @@ WITH_GPU = rows("--cpus-per-gpu={1-5} --cpus-per-gpu={1-5} --mem-per-gpu={1-12}G
 OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gpumore": GPU_MORE, "time": TIME, "array": ARRAY, "depend": DEPEND,
            "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET,
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
-           "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE}
+           "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
+           "shares": ["-s"]}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -173,7 +174,8 @@ class Area(NamedTuple):
     options: dict[str, float]
     gpu: float = .1                 # how many jobs want GPUs
     conf: dict[str, str] = {}
-    sites: int = 0                  # so many lines of rarer.SITES at most are drawn for each round
+    sites: int = 0                  # so many of these lines at most are drawn for each round
+    lines: list[str] = rarer.SITES
 
 
 def area(kinds: str, options: str, gpu: float = .1, **conf: str) -> Area:
@@ -216,6 +218,9 @@ AREAS = {
     "alike": area("sbatch=62 end=32 step=6", "cpu=.9 mem=.4", .25, **{f"NodeName={name}": "Weight=1" for name in NAMES}),
     "sites": area("sbatch=56 end=20 step=10 update=5 order=4 cancel=3 ask=3", "cpu=.8 mem=.4 time=.3 who=.2 place=.15 array=.05 depend=.05",
                   .2)._replace(sites=2),
+    "machines": area("sbatch=52 end=32 step=16", "cpu=.5 tasks=.3 each=.2 per=.25 how=.15 memory=.25 withgpu=.1", .3)._replace(
+        sites=2, lines=rarer.MACHINES),
+    "sharing": area("sbatch=74 end=18 step=4 order=4", "cpu=.9 mem=.1 shares=.6", .1)._replace(sites=1, lines=rarer.SHARING),
     "near": area("sbatch=54 end=26 step=20", "cpu=.4 mem=.1 gpumore=.3 near=.35", 1, **{"gres.conf": "near"}),
     "shards": area("sbatch=58 end=24 step=18", "shards=.8 cpu=.3", .2, **rarer.SHARDED),
     "switches": area("sbatch=62 end=34 step=4", "switches=.9 mem=.2", .1, **rarer.TREE),
@@ -237,7 +242,8 @@ def area_of(name: str) -> Area:
         some = [AREAS[part] for part in name.split("+")]
         return Area({k: max(a.kinds.get(k, 0) for a in some) for a in some for k in a.kinds},
                     {o: max(a.options.get(o, 0) for a in some) for a in some for o in a.options},
-                    max(a.gpu for a in some), {k: v for a in some for k, v in a.conf.items()}, max(a.sites for a in some))
+                    max(a.gpu for a in some), {k: v for a in some for k, v in a.conf.items()}, max(a.sites for a in some),
+                    [line for a in some if a.sites for line in a.lines])
     if name != MIXED:
         return AREAS[name]
     plain = [a for a in AREAS.values() if not a.conf and not a.sites]
