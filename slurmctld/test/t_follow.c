@@ -403,6 +403,8 @@ static void newer_writes(struct leader *l, struct engine *e)
 	wire_out_fini(&out);
 }
 
+#define OLDER 19        /* the last layout without rows for what nodes report */
+
 static void upgrade(void)
 {
 	static const char size[] = "SELECT length(image) FROM job WHERE id = 1",
@@ -414,19 +416,19 @@ static void upgrade(void)
 	int before;
 
 	r[0]->seen = mem_zalloc(sizeof *r[0]->seen + 3 * sizeof r[0]->seen->host[0]);
-	found(NEWEST - 1);
+	found(OLDER);
 	ok(!engine_open(r[0]->socket, "c", &e, &why), "%s", why.text);
-	older_tells(e, NEWEST - 1, 1);
+	older_tells(e, OLDER, 1);
 	lead(&one, r[0], 0, 2);
 	lead_open(&one, 0);
 	source = one.st;
-	ok(!layout_turn(&one) && copy_layout(one.st) == NEWEST - 1, "the leader writes what both read");
+	ok(!layout_turn(&one) && copy_layout(one.st) == OLDER, "the leader writes what both read");
 	ok(atomic_load(&r[0]->seen->host[1].lives), "who is older is a copy all the same");
 	ok(!put_job(&one, 1), "a job %s", why.text);
 	ok(!follow_start(r[1], home(2), &f, &why) && reaches(f, &one), "a third one follows %s", why.text);
 	follow_stop(f);
 	before = file_number(2, size);
-	ok(file_number(2, version) % 1000 == (int)NEWEST - 1 && before > 0, "in the older layout, too");
+	ok(file_number(2, version) % 1000 == OLDER && before > 0, "in the older layout, too");
 
 	ok(!put_progress(&one, 1) && !put_progress(&one, 7), "nodes of it report %s", why.text);
 	ok(!follow_start(r[1], home(2), &f, &why) && reaches(f, &one), "which the third one hears %s", why.text);
@@ -443,7 +445,7 @@ static void upgrade(void)
 	ok(!layout_turn(&one), "which it says once");
 	ok(!put_job(&one, 2) && !put_progress(&one, 2) && reaches(f, &one), "the others go on %s", why.text);
 
-	older_tells(e, NEWEST - 1, 3);
+	older_tells(e, OLDER, 3);
 	lead_again(&one, 0);
 	ok(!layout_turn(&one) && !atomic_load(&r[0]->seen->host[1].lives),
 	   "an older one that comes now is no copy");
