@@ -92,8 +92,17 @@ static void spread_tasks(struct spread *d)
 	spread_rounds(d);
 }
 
-/* Whole nodes: tasks in turn over all CPUs. */
-static void spread_whole(struct spread *d)
+/* Has the node the devices for one more task? */
+static bool devices_for_task(const struct offers *of, const struct job_share *s)
+{
+	for (uint32_t k = 0; of && k < of->count; k++)
+		if (of->need[k].task * (s->tasks + 1u) > of->node[s->node]->gres[k].units)
+			return false;
+	return true;
+}
+
+/* Whole nodes: tasks in turn over all CPUs and devices. */
+static void spread_whole(struct spread *d, const struct offers *of)
 {
 	const struct requirements *r = d->r;
 	bool moved = true;
@@ -107,7 +116,7 @@ static void spread_whole(struct spread *d)
 		for (uint32_t i = 0; i < d->count && d->tid < d->max; i++) {
 			struct job_share *s = &d->share[i];
 
-			if ((uint32_t)(s->tasks + 1) * r->cpt > d->c->node[s->node]->cpus)
+			if ((uint32_t)(s->tasks + 1) * r->cpt > d->c->node[s->node]->cpus || !devices_for_task(of, s))
 				continue;
 			s->tasks++;
 			d->tid++;
@@ -151,8 +160,8 @@ static void spread_to_devices(struct spread *d)
 static bool spread_all(struct spread *d, const struct offers *of)
 {
 	if (d->r->whole) {
-		spread_whole(d);
-		return true;
+		spread_whole(d, of);
+		return d->tid >= d->r->tasks || !d->r->tasks_set || d->r->overcommit;
 	}
 	spread_limit(d, of, true);
 	spread_tasks(d);
@@ -174,8 +183,8 @@ static uint32_t placement_tasks(const struct requirements *r, const struct offer
 		return r->tasks;
 	if (cpus < r->min_cpus)
 		cpus = r->min_cpus;
-	if (cpus < nodes * r->pn_cpus)
-		cpus = nodes * r->pn_cpus;
+	if (cpus < nodes * (r->pn_cpus - r->pn_cpus % r->cpt))  /* no task lies on two nodes */
+		cpus = nodes * (r->pn_cpus - r->pn_cpus % r->cpt);
 	if (of && cpus < of->job_cpus)
 		cpus = of->job_cpus;
 	cpus /= r->cpt;

@@ -275,9 +275,11 @@ static uint32_t runs_build(struct attempt *a, struct run *run)
 		last = stretch_last(a, i);
 		if (!a->cand[i].cpus)
 			continue;
-		weight = attempt_weight(a, i);
-		if (i != after || run[n - 1].weight != weight)
-			run[n++] = (struct run){.first = i, .weight = weight, .must = UINT32_MAX};
+		/* with --contiguous a run goes over all weights, and has that of its last node */
+		weight = a->r->contiguous ? a->c->node[last]->weight : attempt_weight(a, i);
+		if (i != after || (run[n - 1].weight != weight && !a->r->contiguous))
+			run[n++] = (struct run){.first = i, .must = UINT32_MAX};
+		run[n - 1].weight = weight;
 		run[n - 1].last = last;
 		after = last + 1;
 		if (bitset_test(a->taken, i)) {
@@ -819,10 +821,10 @@ static bool largest_enough(const struct attempt *a, const uint32_t *cpus)
 	return sum >= r->min_cpus;
 }
 
-/* The nodes with the most CPUs, whatever their weight and place: what a job
+/* The nodes with the most CPUs, or GPUs, whatever their weight and place: what a job
  * that may not have more nodes can start on when leaving out the smaller ones did not
  * help.  (Stock makes such a job wait.) */
-static bool choose_largest(struct attempt *a, const uint32_t *cpus)
+static bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus)
 {
 	const struct requirements *r = a->r;
 	struct weighed *v;
@@ -840,7 +842,7 @@ static bool choose_largest(struct attempt *a, const uint32_t *cpus)
 	v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
 	for (uint32_t i = 0; i < a->c->node_count; i++)
 		if (cpus[i] && !bitset_test(a->taken, i))
-			v[n++] = (struct weighed){ UINT32_MAX - cpus[i], i };
+			v[n++] = (struct weighed){ ~((by_gpus ? (uint64_t)a->of->node[i]->gpus << 32 : 0) | cpus[i]), i };
 	qsort(v, n, sizeof(*v), weighed_cmp);
 	for (uint32_t k = 0; k < n && !attempt_done(a) && a->nodes_left > 0; k++)
 		attempt_take(a, v[k].node);
@@ -924,5 +926,5 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 		if (!attempt_reduce(&a))
 			break;
 	}
-	return cpus && choose_largest(&a, cpus) ? a.taken : NULL;
+	return cpus && (choose_largest(&a, cpus, false) || (of && choose_largest(&a, cpus, true))) ? a.taken : NULL;
 }

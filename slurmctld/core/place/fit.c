@@ -204,6 +204,59 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 }
 
 /* ---- ways to try ------------------------------------------------------- */
+#define CHOICES_MOST 9          /* of nodes for one request; from the middle on all of a size are left out */
+
+/* CPUs, times the GPUs where it wants some. */
+static uint64_t size_seen(const struct core *c, const struct offers *of, uint32_t i)
+{
+	const struct offer *o = of ? of->node[i] : NULL;
+
+	return o ? (uint64_t)o->cpus * (o->gpus ? o->gpus : 1) : c->placer->cand[i].cpus;
+}
+
+/* Those of `from` without the smallest of the chosen nodes, or without all of its size.  NULL: the
+ * job requires each of the chosen. */
+static const struct bitset *without_smallest(struct core *c, const struct requirements *r,
+					     const struct offers *of, const struct bitset *chosen,
+					     const struct bitset *from, bool all)
+{
+	uint32_t smallest = UINT32_MAX;
+	struct bitset *rest;
+
+	bitset_foreach(i, chosen)
+		if (!(r->must && bitset_test(r->must, i)) &&
+		    (smallest == UINT32_MAX || size_seen(c, of, i) < size_seen(c, of, smallest)))
+			smallest = i;
+	if (smallest == UINT32_MAX)
+		return NULL;
+	rest = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
+	bitset_init(rest, c->node_count);
+	bitset_foreach(i, from)
+		if ((r->must && bitset_test(r->must, i)) ||
+		    (i != smallest && !(all && size_seen(c, of, i) == size_seen(c, of, smallest))))
+			bitset_set(rest, i);
+	return rest;
+}
+
+/* The choice of nodes goes by sums.  Where tasks, devices and memory then do not come out on these
+ * nodes, they may on others.  among: NULL for all. */
+static enum err fit_among(struct core *c, struct requirements *r, enum fit_view view,
+			  const struct bitset *among, struct offers *of, struct arena *mem,
+			  struct placement *out)
+{
+	for (uint32_t choice = 1; look_at_nodes(c, r, view, among, of) >= r->min_nodes; choice++) {
+		const struct bitset *nodes = choose_among(c, r, view, of);
+
+		if (nodes && place_on(c, r, view, of, nodes, mem, out) == E_OK)
+			return E_OK;
+		among = nodes && choice < CHOICES_MOST ?
+			without_smallest(c, r, of, nodes, c->placer->looked, 2 * choice > CHOICES_MOST) : NULL;
+		if (!among)
+			break;
+	}
+	return E_NODES_BUSY;
+}
+
 static enum err fit_features(struct core *c, struct requirements *r, enum fit_view view,
 			     struct arena *mem, struct placement *out)
 {
@@ -214,18 +267,10 @@ static enum err fit_features(struct core *c, struct requirements *r, enum fit_vi
 	fit_prepare(c);
 	c->placer->work += 16;
 	c->placer->devices_back = view == FIT_EMPTY && !c->placer->devices_stay_away;
-	for (uint32_t a = 0; a < alts && e; a++) {
-		uint32_t found = look_at_nodes(c, r, view, r->alt_count ? r->alt[a] : NULL, of);
-		struct bitset *nodes;
-
-		if (found < r->min_nodes)
-			continue;
-		nodes = choose_among(c, r, view, of);
-		if (nodes)
-			e = place_on(c, r, view, of, nodes, mem, out);
-	}
+	for (uint32_t a = 0; a < alts && e; a++)
+		e = fit_among(c, r, view, r->alt_count ? r->alt[a] : NULL, of, mem, out);
 	c->placer->devices_back = false;
-	return e ? E_NODES_BUSY : E_OK;
+	return e;
 }
 
 /* A job that shares takes the cores that the fewest others use: free ones if there are enough, then

@@ -4,7 +4,7 @@
  * back; what a restart keeps; a node that has fewer than configured. */
 #include "slurmctld/core/internal.h"
 #include "slurmctld/core/state/resv.h"
-#include "slurmctld/core/test/world.h"
+#include "slurmctld/core/test/devices.h"
 #include "wire/base/tap.h"
 #include "wire/proto/job.h"
 #include "wire/proto/node.h"
@@ -20,12 +20,6 @@ static const char conf[] = HEAD
 	"NodeName=g2 CPUs=4 RealMemory=4000 Gres=gpu:2,shard:8\n"
 	"NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1\n" TAIL;
 
-struct record {
-	const char *name, *type;
-	uint64_t count;
-	const char *cores;
-	uint32_t flags;
-};
 static const struct record g1[] = {
 	{ "gpu", "a", 2, "0-3", CONF_GRES_FILE | CONF_GRES_TYPE },
 	{ "gpu", "b", 2, "4-7", CONF_GRES_FILE | CONF_GRES_TYPE },
@@ -37,40 +31,6 @@ static const struct record g2[] = {
 	{ "gpu", NULL, 1, NULL, CONF_GRES_FILE },
 };
 static const struct record q1[] = { { "qpu", NULL, 1, NULL, CONF_GRES_COUNT_ONLY } };
-
-static void register_with(struct world *w, const char *name, const struct record *r, uint32_t count)
-{
-	struct node_registration_status_msg m;
-	const struct node *n = node_find(w->c, name);
-	struct gres_conf_rec rec[8];
-	struct gres_conf_info info = { .version = 0x2b00, .recs = rec, .recs_count = count };
-	struct wire_out out = { 0 };
-
-	for (uint32_t i = 0; i < count; i++) {
-		wire_init(&gres_conf_rec_desc, &rec[i]);
-		rec[i].name = r[i].name;
-		rec[i].type_name = r[i].type;
-		rec[i].count = r[i].count;
-		rec[i].cpus = r[i].cores;
-		rec[i].config_flags = r[i].flags;
-	}
-	wire_pack(&out, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
-	wire_init(&node_registration_status_msg_desc, &m);
-	m.node_name = m.hostname = name;
-	m.cpus = n->conf->cpus;
-	m.boards = n->conf->boards;
-	m.sockets = n->conf->sockets;
-	m.cores = n->conf->cores;
-	m.threads = n->conf->threads;
-	m.real_memory = n->conf->real_memory_mb;
-	m.hash_val = NO_VAL;
-	m.up_time = 5000;
-	m.version = "24.11.5";
-	m.gres_info = (struct wire_mem){ out.base, (uint32_t)out.len };
-	m.gres_info_size = (uint32_t)out.len;
-	rpc_as(w, 0, MESSAGE_NODE_REGISTRATION_STATUS, &m);
-	wire_out_fini(&out);
-}
 
 static void begin(struct world *w)
 {
