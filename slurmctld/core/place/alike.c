@@ -18,10 +18,18 @@ static bool made_alike(const struct node *a, const struct node *b)
 	       a->weight == b->weight && !((a->state ^ b->state) & NODE_STATE_POWERED_DOWN);
 }
 
+static bool shared_alike(const struct node *a, const struct node *b)
+{
+	if (!a->sharing_jobs || !b->sharing_jobs)
+		return a->sharing_jobs == b->sharing_jobs;
+	return a->sharing_part != NO_VAL && a->sharing_part == b->sharing_part && a->core_sharers && b->core_sharers &&
+	       !memcmp(a->core_sharers, b->core_sharers, a->cores * sizeof(*a->core_sharers));
+}
+
 /* As much of both is in use, in the same places. */
 static bool used_alike(const struct core *c, const struct node *a, const struct node *b)
 {
-	return !a->sharing_jobs && !b->sharing_jobs && a->cpus_alloc == b->cpus_alloc &&
+	return shared_alike(a, b) && a->cpus_alloc == b->cpus_alloc &&
 	       a->mem_alloc_mb == b->mem_alloc_mb && a->run_jobs == b->run_jobs &&
 	       a->comp_jobs == b->comp_jobs && a->apart_jobs == b->apart_jobs && a->owner_uid == b->owner_uid &&
 	       streq(a->mcs_label, b->mcs_label) && bitset_equal(a->cores_used, b->cores_used) &&

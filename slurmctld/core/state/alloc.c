@@ -147,6 +147,13 @@ static void weigh_cores(struct core *c, struct job *j, struct job_share *s, bool
 							     n->cpus_alloc : s->cpus));
 }
 
+static uint32_t sharing_part_with(const struct node *n, const struct job *j)
+{
+	bool plain = j->part && !j->alloc->whole_node && !j->alloc->yields_cores;
+
+	return plain && (!n->sharing_jobs || n->sharing_part == j->part->index) ? j->part->index : NO_VAL;
+}
+
 static void alloc_weigh(struct core *c, struct job *j, struct job_share *s, bool add)
 {
 	struct node *n = c->node[s->node];
@@ -159,6 +166,8 @@ static void alloc_weigh(struct core *c, struct job *j, struct job_share *s, bool
 		n->mem_alloc_mb += s->mem_mb;
 	else
 		n->mem_alloc_mb -= n->mem_alloc_mb < s->mem_mb ? n->mem_alloc_mb : s->mem_mb;
+	if (j->alloc->shares && add)
+		n->sharing_part = sharing_part_with(n, j);
 	if (j->alloc->shares)
 		n->sharing_jobs = add ? n->sharing_jobs + 1 :
 			n->sharing_jobs ? n->sharing_jobs - 1 : 0;
@@ -266,8 +275,11 @@ void alloc_yield_cores(struct core *c, struct job *j)
 		return;
 	}
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
+		struct node *n = c->node[j->alloc->share[i].node];
+
 		weigh_cores(c, j, &j->alloc->share[i], false);
-		node_settle(c, c->node[j->alloc->share[i].node]);
+		n->sharing_part = j->alloc->shares ? NO_VAL : n->sharing_part;
+		node_settle(c, n);
 	}
 	j->alloc->yields_cores = true;
 	c->wants_sched = true;
