@@ -16,8 +16,6 @@ struct record {
 
 static void register_with(struct world *w, const char *name, const struct record *r, uint32_t count)
 {
-	struct node_registration_status_msg m;
-	const struct node *n = node_find(w->c, name);
 	struct gres_conf_rec rec[8];
 	struct gres_conf_info info = { .version = 0x2b00, .recs = rec, .recs_count = count };
 	struct wire_out out = { 0 };
@@ -31,20 +29,9 @@ static void register_with(struct world *w, const char *name, const struct record
 		rec[i].config_flags = r[i].flags;
 	}
 	wire_pack(&out, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
-	wire_init(&node_registration_status_msg_desc, &m);
-	m.node_name = m.hostname = name;
-	m.cpus = n->conf->cpus;
-	m.boards = n->conf->boards;
-	m.sockets = n->conf->sockets;
-	m.cores = n->conf->cores;
-	m.threads = n->conf->threads;
-	m.real_memory = n->conf->real_memory_mb;
-	m.hash_val = NO_VAL;
-	m.up_time = 5000;
-	m.version = "24.11.5";
-	m.gres_info = (struct wire_mem){ out.base, (uint32_t)out.len };
-	m.gres_info_size = (uint32_t)out.len;
-	rpc_as(w, 0, MESSAGE_NODE_REGISTRATION_STATUS, &m);
+	w->gres_info = (struct wire_mem){ out.base, (uint32_t)out.len };
+	register_node(w, name, 5000, NULL, 0);
+	w->gres_info = (struct wire_mem){ NULL, 0 };
 	wire_out_fini(&out);
 }
 
