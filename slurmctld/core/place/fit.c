@@ -204,7 +204,8 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 }
 
 /* ---- ways to try ------------------------------------------------------- */
-#define CHOICES_MOST 9          /* of nodes for one request; from the middle on all of a size are left out */
+/* How often nodes are chosen for one request.  From the middle on, all nodes of a size are left out at once. */
+#define CHOICES_MOST 9
 
 /* CPUs, times the GPUs where it wants some. */
 static uint64_t size_seen(const struct core *c, const struct offers *of, uint32_t i)

@@ -252,7 +252,7 @@ enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t)
 {
 	const struct resv *first = r->own;
 	int64_t length = window_length_sec(c, r->job, r->part);
-	enum err e = E_NODES_BUSY;
+	enum err e = E_RESERVATION_BUSY;        /* where none lets it in, it keeps no nodes from others */
 
 	t->reason = WAIT_RESERVATION;
 	for (struct resv_choice at = {0}; e != E_OK && resv_next_choice(c, r->job, length, &at);) {
