@@ -153,6 +153,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacct .* -R ", "^command out$", ANY, r".*\|PENDING.*", "stock tells the accounts why a job waits only when it starts"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
+    Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", "Resources|Priority",
+          "one of its partitions has no such nodes, another is busy: stock tells of the first", "PENDING"),
+    Known(ANY, "-o /proc/nosuch", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED by \d+\|\|.*", r".*\|CANCELLED by \d+\|0:0\|.*",
+          "stock sometimes has no exit code for a step whose output could not be opened"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",
           "srun learns that the step is cancelled before its tasks are dead, or after"),
     Known(ANY, r"partitionname=\w+ nodes=nosuch", "^command err$", ANY, ".*Invalid node name specified.*", "ours says why"),
@@ -592,6 +596,9 @@ APART: tuple[Apart, ...] = (
           "components or tasks", r"jobid=\{j\d+(_\d+)?\} (QOS|Gres|TresPer\w+)="),
     Apart(ANY, r"(?=.* : ).* -p \w+,", "JobState", "PENDING", "RUNNING",
           "what one component takes may be all that another could have: ours lets that one choose first, stock waits for ever"),
+    Apart(ANY, r"(?=.* -c\d)(?!.* -n\d).*--mincpus=", "JobState", "PENDING", "RUNNING",
+          "with a range of nodes, and --mincpus that is no whole number of tasks, stock waits for ever", r" -N\d-"),
+    Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )
 
@@ -634,7 +641,7 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
     whole = key[0].split("_")[0]
     if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
         starts = [(int(at), int(ours.get(k, "0"))) for k, at in stock.items() if k[1] == START and k[0].split("_")[0] != whole]
-        return "Priority" in (stock.get((key[0], "Reason")), stock.get((whole, "Reason"))) and \
+        return any(re.fullmatch(f"Priority|{KEPT}", stock.get((name, "Reason"), "")) for name in (key[0], whole)) and \
             ours.get((key[0], SCHEDULER)) == "Backfill" and all(here <= there + 120 for there, here in starts if there)
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
@@ -656,12 +663,24 @@ def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:
                                                         any(field == PLANNED for _, field in seen))
 
 
+def just_left(before: Seen, seen: Seen) -> set[str]:
+    """The nodes of jobs that have just ended."""
+    return {node for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and
+            seen.get((name, field)) != "RUNNING" for node in node_names(before.get((name, "NodeList"), ""))}
+
+
 def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
     """Nodes of jobs that have just ended become clean one after the other: ours starts the next job on the first of
     them, or on others, stock looks at all some moments later."""
-    ended = {node for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and
-             seen.get((name, field)) != "RUNNING" for node in node_names(before.get((name, "NodeList"), ""))}
+    ended = just_left(before, seen)
     return len(ended) > 1 and node_names(stock) - node_names(ours) <= ended
+
+
+def other_devices(before: Seen, seen: Seen, node: str, stock: str, ours: str) -> bool:
+    """As many GPUs of the same types, but others: ours starts who waited for a job's end while the node still cleans
+    that job's GPUs, stock some moments later."""
+    kinds = {re.sub(r"\(IDX:[\d,-]*\)|gpu:\w+:0\(IDX:\)", "", gres).strip(",") for gres in (stock, ours)}
+    return bool(stock) and len(kinds) == 1 and node in just_left(before, seen)
 
 
 def taken_back(release: str, line: str, stock: str) -> str:
@@ -715,6 +734,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or ends and cleaned(before, seen, stock, ours)):
         return True
     if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):
+        return True
+    if re.fullmatch(r"on \w+ GRES", key[1]) and ends and other_devices(before, seen, key[1].split()[1], stock, ours):
         return True
     limit = any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", found.get(k, ("", ""))[1]) for k in ((key[0], "Reason"), ("command", "err")))
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and
