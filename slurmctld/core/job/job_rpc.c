@@ -172,7 +172,7 @@ static enum err job_rpc_notify(struct core *c, const struct core_event *ev, stru
 		step_id_fill(j, STEP_BATCH, &b->step_id);
 		b->message = arena_strdup(&out->mem, m->message);
 		e = effect_nodes(c, out, REQUEST_JOB_NOTIFY, b);
-		effect_node_add(e, c->node[job_batch_share(c, j)->node]);
+		effect_node_add(e, c->node[job_batch_node(c, j)]);
 		e->no_reply = true;
 		return E_OK;
 	}

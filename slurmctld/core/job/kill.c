@@ -90,7 +90,7 @@ static enum err signal_running(struct core *c, struct job *j, uint16_t signal, u
 		if (het_is_part(j))     /* the leader has it */
 			return E_OK;
 		set = effects_bitset(out, c->node_count);
-		bitset_set(set, job_batch_share(c, j)->node);
+		bitset_set(set, job_batch_node(c, j));
 		effect_signal(c, out, j, NO_VAL, signal, flags, set);
 	} else {
 		effect_signal(c, out, j, NO_VAL, signal, flags, j->alloc->nodes);
@@ -230,7 +230,7 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 	if (m->step_id.step_id == STEP_BATCH || m->step_id.step_id == STEP_EXTERN) {
 		set = effects_bitset(out, c->node_count);
 		if (m->step_id.step_id == STEP_BATCH)
-			bitset_set(set, job_batch_share(c, j)->node);
+			bitset_set(set, job_batch_node(c, j));
 		else
 			bitset_copy(set, j->alloc->nodes);
 		effect_signal(c, out, j, m->step_id.step_id, m->signal,

@@ -170,7 +170,7 @@ static void running_warn(struct core *c, struct job *j, struct effects *out)
 	m->flags = j->rare->warn_flags & 1 ? KILL_JOB_BATCH : KILL_STEPS_ONLY;
 	e = effect_nodes(c, out, REQUEST_SIGNAL_TASKS, m);
 	if (m->flags & KILL_JOB_BATCH && j->alloc && j->alloc->node_count)
-		effect_node_add(e, c->node[job_batch_share(c, j)->node]);
+		effect_node_add(e, c->node[job_batch_node(c, j)]);
 	else if (j->alloc)
 		for (uint32_t i = 0; i < j->alloc->node_count; i++)
 			effect_node_add(e, c->node[j->alloc->share[i].node]);

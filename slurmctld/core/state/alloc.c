@@ -87,6 +87,13 @@ const struct job_share *job_batch_share(const struct core *c, const struct job *
 	return s;
 }
 
+uint32_t job_batch_node(const struct core *c, const struct job *j)
+{
+	const struct node *n = job_str(j, JS_BATCH_HOST) ? node_find(c, job_str(j, JS_BATCH_HOST)) : NULL;
+
+	return n ? n->index : job_batch_share(c, j)->node;
+}
+
 bool alloc_is_whole(const struct core *c, const struct job_alloc *a)
 {
 	for (uint32_t i = 0; i < a->node_count; i++) {

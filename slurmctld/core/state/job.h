@@ -81,6 +81,8 @@ struct job_alloc {
 bool alloc_is_whole(const struct core *c, const struct job_alloc *a);
 /* Its part on the node where the script runs: the first, or the one of --batch. */
 const struct job_share *job_batch_share(const struct core *c, const struct job *j);
+/* The node where the script runs.  A job with --no-kill may have lost that one, and has no share there then. */
+uint32_t job_batch_node(const struct core *c, const struct job *j);
 /* Does it keep to the partition's MaxMemPerNode and MaxMemPerCPU? */
 struct part;
 bool mem_limit_job(const struct core *c, const struct part *p, const struct job *j);
