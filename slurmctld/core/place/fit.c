@@ -207,7 +207,7 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 /* How often nodes are chosen for one request.  From the middle on, all nodes of a size are left out at once. */
 #define CHOICES_MOST 9
 
-/* CPUs, times the GPUs where it wants some. */
+/* The size of a node for this request: its CPUs, times its GPUs where the job wants some. */
 static uint64_t size_seen(const struct core *c, const struct offers *of, uint32_t i)
 {
 	const struct offer *o = of ? of->node[i] : NULL;
@@ -215,8 +215,8 @@ static uint64_t size_seen(const struct core *c, const struct offers *of, uint32_
 	return o ? (uint64_t)o->cpus * (o->gpus ? o->gpus : 1) : c->placer->cand[i].cpus;
 }
 
-/* Those of `from` without the smallest of the chosen nodes, or without all of its size.  NULL: the
- * job requires each of the chosen. */
+/* The nodes of `from` without the smallest chosen node, or without all nodes of its size.  Returns NULL
+ * when the job requires every chosen node. */
 static const struct bitset *without_smallest(struct core *c, const struct requirements *r,
 					     const struct offers *of, const struct bitset *chosen,
 					     const struct bitset *from, bool all)

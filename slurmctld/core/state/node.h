@@ -77,7 +77,7 @@ struct node {
 	struct node_devices *devices;   /* NULL: nothing was said yet */
 	uint32_t run_jobs, comp_jobs;   /* jobs here running/suspended; completing */
 	uint32_t sharing_jobs;          /* of run_jobs, in OverSubscribe partitions */
-	uint32_t sharing_part;          /* their one partition; NO_VAL: several, or one job is suspended or has the whole node */
+	uint32_t sharing_part;          /* the partition of the sharing jobs; NO_VAL: several, or one is suspended or has the whole node */
 	uint32_t apart_jobs;            /* of all but suspended ones, those that want no sharers beside them */
 	uint32_t overlaid_jobs;         /* resumed on cores that others took meanwhile */
 	uint32_t owner_uid;             /* exclusive=user: NO_VAL nobody */

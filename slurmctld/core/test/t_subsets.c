@@ -38,7 +38,7 @@ static bool chance(uint32_t percent)
 	return rnd(100) < percent;
 }
 
-/* near: gres.conf says which cores each GPU has. */
+/* A cluster of six nodes.  With `near`, gres.conf says which cores each GPU has. */
 static void begin(const char *select, bool weights, bool near)
 {
 	const uint32_t flags = CONF_GRES_FILE | CONF_GRES_TYPE;
@@ -227,7 +227,7 @@ static bool would_start(const struct job *j)
 	return e == E_OK;
 }
 
-/* The same for a job that waits, and would start. */
+/* Nodes without which a waiting job would start; 0: there are none. */
 static uint32_t starts_without(struct job *j)
 {
 	uint32_t set = (1u << NODES) - 2;
