@@ -79,10 +79,7 @@ def forgotten(c: Any, ids: dict[str, str], token: str, other: str) -> None:
 def used(c: Any, token: str) -> None:
     """Hours that the accounting service has added up."""
     now = int(time.time())
-    midnight = int(time.mktime((*time.localtime(now)[:3], 0, 0, 0, 0, 0, -1)))
     hour = now - now % HOUR
-    if hour <= midnight:
-        return skip("who used the machine", "the day has just begun")
     db = sqlite3.connect(c.path("state", "slurm_acct_db.sqlite"), timeout=30)
     assoc = db.execute("SELECT id FROM assoc WHERE user='alice'").fetchone()[0]
     db.execute("INSERT OR REPLACE INTO usage SELECT id,0,0,?,?,0,1,7200 FROM cluster", (hour - HOUR, assoc))
@@ -104,6 +101,7 @@ def broken(c: Any, token: str) -> None:
 def answers() -> None:
     if STOCK:
         return skip("the page", "stock has none")
+    os.environ["TZ"] = f"NOON{time.gmtime().tm_hour - 12:+d}"      # the last hour belongs to today, whenever the test runs
     c = new_cluster(start=False, conf={**sldbd.ACCT, "SlurmctldParameters": "http_port=9090", "MinJobAge": "12",
                                        "AuthAltTypes": "auth/jwt", "AuthAltParameters": "jwt_key={dir}/jwt.key"})
     key = slrest.write_key(c)
