@@ -393,7 +393,7 @@ static uint32_t share_cpus(const struct requirements *r, const struct offers *of
 	return r->overcommit && cpus < cap ? cap : cpus;
 }
 
-static uint32_t share_cores(const struct job_share *s, const struct bitset *cores)
+uint32_t share_cores(const struct job_share *s, const struct bitset *cores)
 {
 	uint32_t n = 0;
 
@@ -470,12 +470,13 @@ static bool share_finish(struct core *c, struct requirements *r, enum fit_view v
 	const struct node *n = c->node[s->node];
 	struct core_view v;
 
-	if (!of && !r->whole) {
+	/* The choice has looked at the memory, but for that of CPUs which come on top of the tasks' own. */
+	if (!of && !r->whole && (!r->mem_per_cpu || s->cpus <= c->placer->cand[s->node].cpus)) {
 		s->mem_mb = share_mem(c, r, of, n, s);
 		return true;
 	}
 	node_view(c, r, n, view, &v);
-	if ((view == FIT_NOW || r->by_number) && !devices_number(c, r, &v.gres, out->cores, s))
+	if ((of || r->whole) && (view == FIT_NOW || r->by_number) && !devices_number(c, r, &v.gres, out->cores, s))
 		return false;
 	s->mem_mb = share_mem(c, r, of, n, s);
 	return share_enough(c, r, of, s, &v);
@@ -525,6 +526,7 @@ enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
 	out->share = share;
 	out->whole_node = r->whole;
 	out->part = c->part[r->part->index];
+	out->kept = view == FIT_LOAD ? kept_for(c, r, of, out, mem) : NULL;
 	return E_OK;
 }
 
@@ -537,6 +539,7 @@ void placement_copy(struct core *c, struct arena *mem, const struct placement *p
 	size_t size = p->node_count * sizeof(*p->share);
 
 	*out = *p;
+	out->kept = NULL;
 	out->share = memcpy(arena_alloc(mem, size + 1), p->share, size);
 	out->cores = arena_zalloc(mem, bitset_sizeof(p->cores->bits));
 	bitset_init(out->cores, p->cores->bits);

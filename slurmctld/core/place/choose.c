@@ -749,12 +749,9 @@ static bool enough_in_sum(const struct attempt *a)
 	return nodes >= a->r->min_nodes && (a->r->overcommit || cpus >= a->r->min_cpus);
 }
 
-/* CPUs, times the GPUs where it wants some. */
 static uint64_t node_size(const struct attempt *a, uint32_t i)
 {
-	const struct offer *o = a->of ? a->of->node[i] : NULL;
-
-	return (uint64_t)a->cand[i].cpus * (o && o->gpus ? o->gpus : 1);
+	return offer_size(a->of ? a->of->node[i] : NULL, a->cand[i].cpus);
 }
 
 static void node_leave_out(struct attempt *a, uint32_t i)

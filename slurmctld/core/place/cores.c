@@ -30,6 +30,27 @@ static uint32_t cpus_taken(const struct requirements *r, uint32_t tpc, uint32_t 
 	return cpus / r->cpt * ((r->cpt + tpc - 1) / tpc * tpc) + cpus % r->cpt;
 }
 
+uint32_t cores_for_cpus(const struct requirements *r, const struct node *n, uint32_t cpus)
+{
+	uint32_t tpc = core_cpus(r, n), cores = (cpus_taken(r, tpc, cpus) + tpc - 1) / tpc, sockets;
+
+	if (!(r->cr_type & CR_SOCKET))
+		return cores;
+	sockets = (cores + n->cores_per_socket - 1) / n->cores_per_socket;
+	if (r->tps && sockets * r->tps < cpus / r->cpt)
+		sockets = (cpus / r->cpt + r->tps - 1) / r->tps;
+	return (sockets < n->sockets ? sockets : n->sockets) * n->cores_per_socket;
+}
+
+uint32_t cpus_charged(const struct requirements *r, const struct node *n, uint32_t cpus)
+{
+	uint32_t tpc = node_tpc(n);
+
+	if (!(r->cr_type & (CR_CORE | CR_SOCKET)))
+		return cpus_taken(r, core_cpus(r, n), cpus);
+	return cores_for_cpus(r, n, cpus) * (r->use_threads && r->use_threads < tpc ? r->use_threads : tpc);
+}
+
 static bool core_is_free(const struct core_view *v, uint32_t k)
 {
 	return !v->used || !bitset_test(v->used, k);
@@ -166,19 +187,14 @@ static uint32_t cpus_for_mem(const struct requirements *r, const struct node *n,
 			     uint64_t avail)
 {
 	uint32_t unit = r->cr_type & CR_CORE ? core_cpus(r, n) :
-		r->cr_type & CR_SOCKET ? n->cores_per_socket * node_tpc(n) : 1;
-	uint64_t charged = 1;
+		r->cr_type & CR_SOCKET && !r->tps ? n->cores_per_socket * core_cpus(r, n) : 1;
 
 	if (!r->mem_per_cpu)
 		return r->mem <= avail ? cpus : 0;
 	if (r->whole && r->mem * cpus > avail)
 		return 0;
-	/* a core is charged with all its threads when the job uses one of them */
-	if (r->cr_type & (CR_CORE | CR_SOCKET) && core_cpus(r, n) < node_tpc(n) &&
-	    !r->use_threads)
-		charged = node_tpc(n) / core_cpus(r, n);
-	while (cpus && r->mem * cpus_taken(r, core_cpus(r, n), cpus) * charged > avail)
-		cpus = cpus >= unit ? cpus - unit : 0;
+	while (cpus && r->mem * cpus_charged(r, n, cpus - cpus % r->cpt) > avail)
+		cpus = (cpus - 1) / unit * unit;
 	if (r->cpt > 1)
 		cpus -= cpus % r->cpt;
 	return cpus < r->tpn ? 0 : cpus;

@@ -207,12 +207,12 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 /* How often nodes are chosen for one request.  From the middle on, all nodes of a size are left out at once. */
 #define CHOICES_MOST 9
 
-/* The size of a node for this request: its CPUs, times its GPUs where the job wants some. */
+/* The size of a node as look_at_nodes() saw it; the choice changes cand[].cpus of a job with gres. */
 static uint64_t size_seen(const struct core *c, const struct offers *of, uint32_t i)
 {
 	const struct offer *o = of ? of->node[i] : NULL;
 
-	return o ? (uint64_t)o->cpus * (o->gpus ? o->gpus : 1) : c->placer->cand[i].cpus;
+	return offer_size(o, o ? o->cpus : c->placer->cand[i].cpus);
 }
 
 /* The nodes of `from` without the smallest chosen node, or without all nodes of its size.  Returns NULL

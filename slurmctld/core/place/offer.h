@@ -29,6 +29,12 @@ struct offer {
 	struct offer_gres *gres;        /* of each kind that is asked for */
 };
 
+/* The size of a node for a request: CPUs, times the GPUs of the offer where there is one. */
+static inline uint64_t offer_size(const struct offer *o, uint32_t cpus)
+{
+	return (uint64_t)cpus * (o && o->gpus ? o->gpus : 1);
+}
+
 /* A request for gres as the choice of nodes sees it, and what each node gives to it. */
 struct offers {
 	uint32_t count;                 /* kinds that are asked for */
@@ -70,6 +76,10 @@ uint32_t offer_settle(const struct requirements *r, const struct node *n, struct
 uint64_t gres_asked_sum(const struct core *c, uint32_t t, const uint64_t *v);
 /* cores.c: CPUs that the request uses of each core. */
 uint32_t core_cpus(const struct requirements *r, const struct node *n);
+/* Cores that the request takes to have so many CPUs; whole sockets with CR_Socket. */
+uint32_t cores_for_cpus(const struct requirements *r, const struct node *n, uint32_t cpus);
+/* CPUs that --mem-per-cpu counts when the request has so many for its tasks. */
+uint32_t cpus_charged(const struct requirements *r, const struct node *n, uint32_t cpus);
 /* The free cores of a node that the request may have, and how many of each socket. */
 void cores_open(const struct requirements *r, const struct node *n, const struct core_view *v,
 		struct bitset *cores, uint16_t *sock);
@@ -80,5 +90,10 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
 		  const struct offers *of, const struct bitset *nodes, struct arena *mem,
 		  struct placement *out);
+/* How many of its node's cores a share has. */
+uint32_t share_cores(const struct job_share *s, const struct bitset *cores);
+/* kept.c: what each node of a placement that place_on() has just made must have free.  In mem. */
+const struct share_kept *kept_for(const struct core *c, const struct requirements *r, const struct offers *of,
+				  const struct placement *p, struct arena *mem);
 
 #endif

@@ -488,12 +488,10 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 	p->node_count = count;
 	for (uint32_t i = 0; i < pl->node_count; i++) {
 		const struct job_share *s = &pl->share[i];
-		uint32_t tpc = node_tpc(c->node[s->node]);
 
 		p->node[i].node = s->node;
-		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus :
-			(s->cpus + tpc - 1) / tpc * tpc;
-		p->node[i].mem = s->mem_mb;
+		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus : pl->kept[i].cpus;
+		p->node[i].mem = pl->kept[i].mem_mb;
 		if (s->gres) {
 			size_t size = (c->gres_type_count + 1) * sizeof(uint64_t);
 
