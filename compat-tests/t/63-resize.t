@@ -67,6 +67,22 @@ def shrink():
 
 
 # own
+def first_node_lost():
+    c = new_cluster()
+    began = shared("began", c)
+    j = sbatch("-p normal -N2 -w c1,c2 --no-kill -o none", wrap=f"touch {began}; sleep 300", c=c)
+    ok(wait_for(lambda: os.path.exists(began), 15), "a script with --no-kill runs")
+    c.write_conf(BatchStartTimeout="1")
+    c.kill("c1", signal.SIGKILL)
+    check("scontrol update nodename=c1 state=down reason=x", c=c)
+    run("scontrol reconfigure", c=c)
+    time.sleep(4)
+    same((state(j, c), job(j, c).get("NodeList"), job(j, c).get("Restarts")), ("RUNNING", "c2", "0"),
+         "it goes on without the script's node, also when the other one has registered")
+    run(f"scancel {j}", c=c)
+
+
+# own
 def no_kill():
     # stock may take a node that is only busy for lost when the time is shorter
     c = new_cluster(conf={"SlurmdTimeout": "6" if OURS else "15"})
@@ -103,4 +119,4 @@ def no_kill():
 if not INNER:
     print("1..0 # SKIP the jobs here have no srun that the controller understands")
     sys.exit(0)
-main(shrink, no_kill)
+main(shrink, first_node_lost, no_kill)

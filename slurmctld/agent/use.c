@@ -212,7 +212,7 @@ void uses_ask(struct uses *u, const struct job *j, bool about_gpus)
 	w->asked = now;
 	w->about_gpus = about_gpus;
 	if (j->batch && j->run->launched)
-		question_to(w, question(w, c, &out, j, STEP_BATCH, NO_VAL), job_batch_share(c, j)->node);
+		question_to(w, question(w, c, &out, j, STEP_BATCH, NO_VAL), job_batch_node(c, j));
 	ask_steps(w, c, &out, j);
 	if (about_gpus && c->conf->prologflags & PROLOG_FLAG_CONTAIN)
 		ask_extern(w, c, &out, j);

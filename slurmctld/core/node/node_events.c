@@ -67,9 +67,9 @@ void node_job_fail(struct core *c, struct job *j, const struct node *n, struct e
 void node_job_lost(struct core *c, struct job *j, const struct node *n, struct effects *out)
 {
 	job_tell_node_fail(c, j, n, out);
-	/* --no-kill: goes on with the nodes that are left. */
-	if (!j->rare->kill_on_node_fail && j->alloc->node_count > 1 &&
-	    !(j->state & JOB_CONFIGURING)) {
+	/* --no-kill: goes on with the nodes that are left, unless its script was yet to start on this one. */
+	if (!j->rare->kill_on_node_fail && j->alloc->node_count > 1 && !(j->state & JOB_CONFIGURING) &&
+	    !(j->batch && !het_is_part(j) && !j->run->launched && job_batch_node(c, j) == n->index)) {
 		struct bitset *gone = bitset_new(c->node_count);
 
 		effect_log(out, 2, "Removing failed node %s from JobId=%u", n->name, j->id);

@@ -196,7 +196,7 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 			abort_there(c, n, j, id, REQUEST_TERMINATE_JOB, out);
 		} else if (job_is_finished(j) && c->now - j->run->end_time > c->conf->messagetimeout) {
 			abort_there(c, n, j, id, REQUEST_TERMINATE_JOB, out);
-		} else if (here && j->batch && job_batch_share(c, j)->node == n->index &&
+		} else if (here && j->batch && job_batch_node(c, j) == n->index &&
 			   !j->run->launched && node_reg_reported(m, id, STEP_BATCH)) {
 			job_run(j)->launched = true;
 			job_dirty(c, j);
@@ -208,7 +208,7 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 static void check_missing(struct core *c, struct node *n, struct job *j, const registration *m,
 			  struct effects *out)
 {
-	bool batch_here = j->batch && !het_is_part(j) && job_batch_share(c, j)->node == n->index;
+	bool batch_here = j->batch && !het_is_part(j) && job_batch_node(c, j) == n->index;
 	bool rebooted = n->boot_time > j->start_time + 2;
 
 	if (job_is_completing(j)) {
