@@ -402,16 +402,17 @@ uint32_t share_cores(const struct job_share *s, const struct bitset *cores)
 	return n;
 }
 
-/* Cores and gres of one node.  False: there are not so many cores. */
+/* Cores and gres of one node.  False: there are not so many cores, or whole sockets reach into what is promised to others. */
 static bool share_fill(struct core *c, struct requirements *r, enum fit_view view,
 		       const struct offers *of, struct job_share *s, uint64_t *left, uint32_t later,
 		       struct arena *mem, struct placement *out)
 {
 	const struct node *n = c->node[s->node];
-	uint32_t cpus = share_cpus(r, of, s, c->placer->cand[s->node].cap);
+	uint32_t cpus = share_cpus(r, of, s, c->placer->cand[s->node].cap), used;
 	struct core_view v;
 
 	node_view(c, r, n, view, &v);
+	used = v.used_cores;
 	if (of && !r->whole)
 		view_offer(c, of->now[s->node], &v);
 	s->cpus = (uint16_t)cores_pick(r, n, &v, cpus, out->cores, s->core_off);
@@ -419,7 +420,8 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	out->total_cpus += r->whole ? core_spec_cpus_left(n) : s->cpus;
 	s->cpus = threads_used(r, n, s->cpus);
 	share_gres(c, r, of, out->cores, s, &v.gres, left, later, mem);
-	return share_cores(s, out->cores) * node_tpc(n) >= s->cpus;
+	cpus = share_cores(s, out->cores) * node_tpc(n);
+	return cpus >= s->cpus && (!v.reserved_cpus || used * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
 }
 
 /* Can this node give the same cores as the node before it?  Most nodes of a wide job can.  cpus: what

@@ -97,6 +97,8 @@ static uint32_t cpus_with_gres(const struct attempt *a, uint32_t i)
 		return o->cpus;
 	if (r->cr_type & CR_SOCKET)
 		each *= n->cores_per_socket;
+	if (a->largest_first)
+		each = r->cpt;
 	if (a->rem_min > 1)
 		left -= (a->rem_min - 1) * each;
 	if ((int64_t)o->cpus <= left)

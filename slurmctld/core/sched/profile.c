@@ -116,14 +116,25 @@ static void times_sort(struct profile *p)
 	p->time_count = n;
 }
 
+/* The CPUs of a node that are closed to others by cores, of which `count` stand in the set from `first` on.  With
+ * CR_Socket these are whole sockets, also where a job with GPUs has only some of their cores. */
+static uint32_t cpus_closed(const struct core *c, const struct node *n, const struct bitset *set, uint32_t first,
+			    uint32_t count)
+{
+	uint32_t unit = c->conf->selecttypeparameters & CR_SOCKET && n->cores_per_socket ? n->cores_per_socket : 1, cores = 0;
+
+	for (uint32_t k = 0; k < count; k++)
+		if (bitset_test(set, first + k)) {
+			cores += unit;
+			k += unit - 1 - k % unit;
+		}
+	return cores * node_tpc(n);
+}
+
 static uint32_t share_cpus(const struct core *c, const struct job_alloc *a,
 			   const struct job_share *s)
 {
-	uint32_t cores = 0;
-
-	for (uint32_t k = 0; k < s->cores; k++)
-		cores += bitset_test(a->cores, s->core_off + k);
-	return cores * node_tpc(c->node[s->node]);
+	return cpus_closed(c, c->node[s->node], a->cores, s->core_off, s->cores);
 }
 
 static uint32_t count_change(uint32_t have, uint32_t by, bool add)
@@ -231,7 +242,8 @@ static void base_read(const struct core *c, struct profile *p, uint32_t node)
 	const struct node *n = c->node[node];
 	struct load *b = &p->base[node];
 
-	b->cpus = bitset_count(n->cores_used) * node_tpc(n);
+	b->cpus = c->conf->selecttypeparameters & CR_SOCKET ? cpus_closed(c, n, n->cores_used, 0, n->cores_used->bits) :
+		bitset_count(n->cores_used) * node_tpc(n);
 	if (n->sharing_jobs && b->cpus < n->cpus_alloc)
 		b->cpus = n->cpus_alloc < n->cpus ? n->cpus_alloc : n->cpus;
 	b->jobs = node_jobs_there(n);

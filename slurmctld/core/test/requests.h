@@ -14,7 +14,7 @@
 
 static const char conf_text[] =
 	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-	"SelectTypeParameters=%s\nGresTypes=gpu\nMinJobAge=2\n"
+	"SelectTypeParameters=%s\nGresTypes=gpu\nMinJobAge=2\nSlurmdTimeout=0\n"
 	"NodeName=n1 Sockets=2 CoresPerSocket=4 RealMemory=8000 Weight=%u\n"
 	"NodeName=n2 Sockets=1 CoresPerSocket=4 RealMemory=16000 Weight=%u Gres=gpu:a:2\n"
 	"NodeName=n3 Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=16000 Weight=%u\n"
