@@ -484,6 +484,16 @@ static bool is_owned(const struct node *n, const struct job *j)
 	return (n->owner_jobs && n->owner_uid != j->uid) || n->mcs_label;
 }
 
+/* A placement for now needs what it takes. */
+static struct share_kept share_promised(const struct core *c, const struct placement *pl, uint32_t i)
+{
+	const struct job_share *s = &pl->share[i];
+
+	if (pl->kept)
+		return pl->kept[i];
+	return (struct share_kept){ cpus_closed(c, c->node[s->node], pl->cores, s->core_off, s->cores), s->mem_mb };
+}
+
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,
 			    const struct sched_key *key, const struct placement *pl,
 			    int64_t start, int64_t end)
@@ -500,10 +510,11 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 	p->node_count = count;
 	for (uint32_t i = 0; i < pl->node_count; i++) {
 		const struct job_share *s = &pl->share[i];
+		struct share_kept kept = share_promised(c, pl, i);
 
 		p->node[i].node = s->node;
-		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus : pl->kept[i].cpus;
-		p->node[i].mem = pl->kept[i].mem_mb;
+		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus : kept.cpus;
+		p->node[i].mem = kept.mem_mb;
 		if (s->gres) {
 			size_t size = (c->gres_type_count + 1) * sizeof(uint64_t);
 

@@ -11,18 +11,18 @@ struct node_record;
 struct resource_allocation_response_msg;
 struct step_id_members;
 
-/* A placement: everything job_alloc needs. Built in mem. */
 /* What a node must have free for a placement, with all threads of its cores. */
 struct share_kept {
 	uint32_t cpus;
 	uint64_t mem_mb;
 };
 
+/* A placement: everything job_alloc needs. Built in mem. */
 struct placement {
 	uint32_t node_count;
 	struct job_share *share;        /* node, cpus, tasks, mem, gres filled; core_off, cores too */
 	struct bitset *cores;           /* as in struct job_alloc */
-	const struct share_kept *kept;        /* by share, of a placement for a later time; else NULL */
+	const struct share_kept *kept;  /* by share, of a placement for a later time; else NULL */
 	uint32_t total_cpus;
 	bool whole_node;
 	struct part *part;              /* the partition of a list that took it */
