@@ -5,6 +5,7 @@
  * lost, and the books agree with what jobs have.  Counted anew from the jobs alone; the
  * functions that the scheduler decides with are not asked. */
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/sim/vcluster.h"
 
@@ -262,7 +263,8 @@ static void check_start(struct vcluster *v, const struct job *j)
 	if (on && on->acked && (w->after_ok ? !on->over_ok : !on->over))
 		vcluster_fault(v, "job %u starts before %u is over (%s)", j->id, w->after,
 			       w->after_ok ? "afterok" : "afterany");
-	check_reserved(v, j);
+	if (!j->run->suspend_time)      /* else it was suspended before it was seen to run */
+		check_reserved(v, j);
 	check_asked(v, j);
 	if (v->kind->site)
 		site_check_start(v, j, w);
@@ -362,11 +364,24 @@ static void check_gres(struct vcluster *v, const struct node *n)
 	}
 }
 
+/* What the placer has noted of a node holds until the node is touched. */
+static void check_noted(struct vcluster *v, const struct node *n)
+{
+	const struct core *c = v->w.c;
+
+	if (!c->placer || !c->placer->alike_valid || c->touched->bits != c->node_count || bitset_test(c->touched, n->index))
+		return;
+	if ((fit_is_idle(c, n->index) && n->cpus_alloc) ||
+	    (fit_is_as_before(c, n->index) && !bitset_equal(n->cores_used, c->node[n->index - 1]->cores_used)))
+		vcluster_fault(v, "%s is noted as idle or as used like its neighbour, and is not", n->name);
+}
+
 static void check_node(struct vcluster *v, struct node *n)
 {
 	struct bitset *used = bitset_new(n->cores);
 	uint32_t run = 0, comp = 0, cpus = 0, *sharers = mem_zalloc(n->cores * sizeof(*sharers));
 	uint64_t mem = 0;
+	bool whole = false;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
 		const struct job_share *s = share_on(j, n);
@@ -377,6 +392,7 @@ static void check_node(struct vcluster *v, struct node *n)
 		comp += !j->alloc->counted;
 		cpus += j->alloc->yields_cores ? 0 : s->cpus;
 		mem += s->mem_mb;
+		whole |= j->alloc->whole_node;
 		for (uint32_t i = 0; i < s->cores && !j->alloc->yields_cores; i++) {
 			if (!j->alloc->whole_node && !bitset_test(j->alloc->cores, s->core_off + i))
 				continue;
@@ -399,9 +415,11 @@ static void check_node(struct vcluster *v, struct node *n)
 		      comp);
 	if (cpus != n->cpus_alloc || (cpus > n->cpus && !n->sharing_jobs))
 		vcluster_fault(v, "%s counts %u CPUs, has %u of %u", n->name, n->cpus_alloc, cpus, n->cpus);
-	if (mem != n->mem_alloc_mb || (mem > n->real_memory_mb && !v->reconfigs))
+	/* As in stock, --mem-per-cpu counts all CPUs of a whole node, even where that is more than the node has. */
+	if (mem != n->mem_alloc_mb || (mem > n->real_memory_mb && !v->reconfigs && !(whole && run + comp == 1)))
 		vcluster_fault(v, "%s has %llu MB given out", n->name, (unsigned long long)mem);
 	check_gres(v, n);
+	check_noted(v, n);
 	bitset_free(used);
 }
 

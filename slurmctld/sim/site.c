@@ -16,7 +16,8 @@
 	"AccountingStorageTRES=gres/gpu,gres/qpu,gres/shard,license/lic\n" \
 	"PriorityType=priority/multifactor\nPriorityWeightQOS=1000\nPriorityWeightAge=100\n" \
 	"GresTypes=gpu,shard,qpu\nLicenses=lic:5,two:2\n" \
-	"NodeName=c[1-2] Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
+	"NodeName=c1 Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
+	"NodeName=c2 Sockets=2 CoresPerSocket=2 ThreadsPerCore=2 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
 	"NodeName=c[3-4] CPUs=4 RealMemory=4000 Gres=gpu:2,shard:8 Features=y,z\n" \
 	"NodeName=c5 Sockets=1 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=8000 Features=z\n" \
 	"NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1\n" \
@@ -108,6 +109,27 @@ static void wants_shape(struct vcluster *v, struct job_desc_msg *d)
 		d->time_min = 1;
 }
 
+/* Options with which a job needs more than it takes, or is charged more than it uses. */
+static void wants_layout(struct vcluster *v, struct job_desc_msg *d)
+{
+	switch (vcluster_rnd(v, 16)) {
+	case 0:
+		d->ntasks_per_node = (uint16_t)((d->num_tasks + d->max_nodes - 1) / d->max_nodes + vcluster_rnd(v, 2));
+		break;
+	case 1:
+		d->ntasks_per_socket = (uint16_t)(1 + vcluster_rnd(v, 3));
+		break;
+	case 2:
+		d->ntasks_per_core = 1;
+		break;
+	case 3:
+		d->threads_per_core = 1;
+		break;
+	default:
+		break;
+	}
+}
+
 static void wants_place(struct vcluster *v, struct job_desc_msg *d)
 {
 	if (now_and_then(v, 3))
@@ -129,6 +151,7 @@ void site_wants(struct vcluster *v, struct job_desc_msg *d)
 	if (d->partition)
 		return;
 	wants_shape(v, d);
+	wants_layout(v, d);
 	wants_place(v, d);
 }
 

@@ -12,6 +12,16 @@ static bool holds(const struct job *j)
 	return j->alloc && !job_is_completing(j) && (job_is_running(j) || job_base(j) == JOB_SUSPENDED);
 }
 
+/* A job is charged all threads of its cores, also where it uses fewer. */
+static uint32_t cpus_of(const struct core *c, const struct job_alloc *a, const struct job_share *s)
+{
+	uint32_t cores = 0;
+
+	for (uint32_t k = 0; k < s->cores; k++)
+		cores += bitset_test(a->cores, s->core_off + k);
+	return cores * c->node[s->node]->threads;
+}
+
 /* ---- the job's own wishes ---------------------------------------------- */
 
 /* "x", "x&y", "x|z" */
@@ -126,7 +136,11 @@ static void check_partition(struct vcluster *v, const struct job *j)
 			bool resumed = o->run->suspend_time >= j->start_time;
 			uint32_t k = job_is_running(o) && o->part == p && !resumed ? alloc_find(o->alloc, node) : UINT32_MAX;
 
-			cpus += k == UINT32_MAX ? 0 : o->alloc->share[k].cpus;
+			if (k == UINT32_MAX)
+				continue;
+			/* As in stock, the threads that --ntasks-per-core leaves idle count only against later jobs. */
+			cpus += o->start_time == j->start_time && o->rare->ntasks_per_core == 1 ?
+				o->alloc->share[k].tasks * o->cpus_per_task : o->alloc->share[k].cpus;
 		}
 		if (cpus > p->max_cpus_per_node)
 			vcluster_fault(v, "with job %u %s has %u CPUs of %s", j->id, p->name, cpus, v->w.c->node[node]->name);
@@ -170,7 +184,7 @@ static uint64_t amount(const struct core *c, const struct job *j, enum counted w
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
 		const struct job_share *s = &j->alloc->share[i];
 
-		n += what == CPUS ? s->cpus : what == MEMORY ? s->mem_mb : what == GPUS ? gpus_of(c, s) :
+		n += what == CPUS ? cpus_of(c, j->alloc, s) : what == MEMORY ? s->mem_mb : what == GPUS ? gpus_of(c, s) :
 			what == NODES && !bitset_test(had, s->node);
 		bitset_set(had, s->node);
 	}

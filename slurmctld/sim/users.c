@@ -176,6 +176,8 @@ void user_submits(struct vcluster *v)
 	w.throttle = d->array_inx && strchr(d->array_inx, '%') ? 3 : 0;
 	if (vcluster_rnd(v, 8) == 0)
 		d->begin_time = w.begin = v->w.now + vcluster_rnd(v, 300);
+	if (vcluster_rnd(v, 8) == 0)    /* sbatch --test-only first */
+		vcluster_send(v, v->w.uid, REQUEST_JOB_WILL_RUN, d);
 	id = submit(&v->w, d);
 	vcluster_collect(v, false);
 	if (id) {

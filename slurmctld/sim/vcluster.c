@@ -466,6 +466,8 @@ bool vcluster_step(struct vcluster *v)
 		reconfigure(v, any_conf(v));
 	else
 		schedule(v);
+	if (vcluster_rnd(v, 20) == 0)   /* squeue --start */
+		core_outlook(v->w.c, v->w.c->now_usec);
 	laws_check(v);
 	return !v->fault[0];
 }

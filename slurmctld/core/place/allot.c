@@ -350,7 +350,7 @@ static bool share_enough(const struct core *c, const struct requirements *r, con
 		if (gres_asked_sum(c, of->type[k], s->gres) < want)
 			return false;
 	}
-	return !r->mem_counts || (r->whole && !v->jobs) || v->mem_used + s->mem_mb <= v->mem_total;
+	return !r->mem_counts || (r->whole && !v->mem_used) || v->mem_used + s->mem_mb <= v->mem_total;
 }
 
 /* How many of these CPUs a job uses that has asked for fewer threads than a core has. */
@@ -421,7 +421,7 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	s->cpus = threads_used(r, n, s->cpus);
 	share_gres(c, r, of, out->cores, s, &v.gres, left, later, mem);
 	cpus = share_cores(s, out->cores) * node_tpc(n);
-	return cpus >= s->cpus && (!v.reserved_cpus || used * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
+	return cpus && cpus >= s->cpus && (!v.reserved_cpus || used * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
 }
 
 /* Can this node give the same cores as the node before it?  Most nodes of a wide job can.  cpus: what
@@ -465,6 +465,15 @@ static bool shares_fill(struct core *c, struct requirements *r, enum fit_view vi
 	return true;
 }
 
+/* Nothing is handed out twice, whatever was noted of a node and its neighbours. */
+static bool share_is_free(const struct node *n, const struct job_share *s, const struct bitset *cores)
+{
+	bitset_foreach(k, n->cores_used)
+		if (bitset_test(cores, s->core_off + k))
+			return false;
+	return true;
+}
+
 /* The rest, when all nodes have their parts. */
 static bool share_finish(struct core *c, struct requirements *r, enum fit_view view,
 			 const struct offers *of, struct job_share *s, struct placement *out)
@@ -472,6 +481,8 @@ static bool share_finish(struct core *c, struct requirements *r, enum fit_view v
 	const struct node *n = c->node[s->node];
 	struct core_view v;
 
+	if (view == FIT_NOW && n->cpus_alloc && !share_is_free(n, s, out->cores))
+		return false;
 	/* The choice has looked at the memory, but for that of CPUs which come on top of the tasks' own. */
 	if (!of && !r->whole && (!r->mem_per_cpu || s->cpus <= c->placer->cand[s->node].cpus)) {
 		s->mem_mb = share_mem(c, r, of, n, s);

@@ -70,6 +70,17 @@ static void links_build(struct core *c)
 		links_add(s, e);
 }
 
+/* The first link from i on whose job weighs on the node: a job that is ending has left the nodes that are clean. */
+static uint32_t link_from(const struct placer *s, uint32_t i)
+{
+	while (i && !s->link[i].job->alloc->counted && !bitset_test(s->link[i].job->alloc->completing, s->link[i].node))
+		i = s->link[i].next;
+	return i;
+}
+
+#define links_foreach(i, s, n) \
+	for (uint32_t i = link_from(s, (s)->link_head[(n)->index]); i; i = link_from(s, (s)->link[i].next))
+
 static void add_job(struct placer *s, const struct requirements *r, const struct job *j,
 		    const struct job_share *sh)
 {
@@ -99,7 +110,7 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 	bitset_foreach(k, n->cores_used)
 		bitset_set(s->share_used, k);
 	links_build(c);
-	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next)
+	links_foreach(i, s, n)
 		if (job_shares(s->link[i].job))
 			add_job(s, r, s->link[i].job, s->link[i].share);
 	return s->share_used;
@@ -114,7 +125,7 @@ bool share_mixed(struct core *c, const struct requirements *r, const struct node
 	if (!n->sharing_jobs)
 		return false;
 	links_build(c);
-	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next) {
+	links_foreach(i, s, n) {
 		const struct job *j = s->link[i].job;
 
 		if (j->alloc->shares && !j->alloc->yields_cores && j->part != r->part)
@@ -159,7 +170,7 @@ bool share_only_user(struct core *c, const struct node *n, uint32_t uid)
 	struct placer *s = c->placer;
 
 	links_build(c);
-	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next)
+	links_foreach(i, s, n)
 		if (s->link[i].job->uid != uid)
 			return false;
 	return true;
@@ -170,7 +181,7 @@ bool share_stayer_shuts(struct core *c, const struct requirements *r, const stru
 	struct placer *s = c->placer;
 
 	links_build(c);
-	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next) {
+	links_foreach(i, s, n) {
 		const struct job *k = s->link[i].job;
 
 		if (k->alloc->gone_in == s->trial && k->alloc->gone_whole)
@@ -187,7 +198,7 @@ const uint64_t *share_resv_gres(struct core *c, const struct resv *v, const stru
 	uint64_t *units = arena_zalloc(&s->mem, (c->gres_type_count + 1) * sizeof(*units));
 
 	links_build(c);
-	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next) {
+	links_foreach(i, s, n) {
 		const uint64_t *has = s->link[i].share->gres;
 
 		if (!has || resv_of_job(c, s->link[i].job) != v)
@@ -205,7 +216,7 @@ struct bitset *share_part_cores(struct core *c, const struct part *p, const stru
 
 	bitset_init(set, n->cores);
 	links_build(c);
-	for (uint32_t i = s->link_head[n->index]; i; i = s->link[i].next) {
+	links_foreach(i, s, n) {
 		const struct job_share *sh = s->link[i].share;
 		const struct job_alloc *a = s->link[i].job->alloc;
 

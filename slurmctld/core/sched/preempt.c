@@ -185,6 +185,7 @@ static void trial_weigh(struct trial *t, struct candidate *v, bool there)
  * cores, and a job may want its cores on certain sockets. */
 static void trial_lift(struct core *c, bool back)
 {
+	fit_prepare(c);         /* what is noted of the nodes outlasts the trial */
 	for (const struct holder *e = c->placer->holders; e; e = e->next)
 		if (e->job->alloc && e->job->alloc->gone_in == c->placer->trials)
 			alloc_lift(c, e->job, e->job->alloc->gone_whole, back);

@@ -212,6 +212,32 @@ static bool room_is_needed(const struct core *c)
 	return preempt_by_qos(c) && c->sched->bf;
 }
 
+static bool same_nodes(const struct promise *m, const struct placement *pl)
+{
+	for (uint32_t i = 0; i < m->node_count; i++)
+		for (uint32_t k = 0; k < pl->node_count; k++)
+			if (m->node[i].node == pl->share[k].node)
+				return true;
+	return false;
+}
+
+/* The main pass has no plan.  Two rooms that it made on the same nodes could keep each other's jobs from
+ * starting, so the second is left to backfill. */
+static bool meets_other_room(const struct core *c, const struct job *j, const struct victims *v)
+{
+	for (const struct room *r = c->sched->rooms; r; r = r->next) {
+		uint32_t n = 0;
+
+		if (r->job_id == j->id || !room_is_kept(c, r))
+			continue;
+		for (const struct job *k = j; k; k = k->ties->het_next, n++)
+			for (uint32_t i = 0; i < r->promises; i++)
+				if (same_nodes(r->promise[i], &v->place[n]))
+					return true;
+	}
+	return false;
+}
+
 bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,
 		       const struct part_queue *q, struct job *j)
 {
@@ -233,6 +259,8 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
 		case PREEMPT_THESE:
 			break;
 		}
+		if (room_is_needed(c) && meets_other_room(c, j, &v))
+			return false;
 		r = room_is_needed(c) ? room_new(c, j, &v) : NULL;
 		free_now = victims_go(c, ops, out, &v, j);
 		if (r && free_now)
@@ -265,15 +293,6 @@ static bool may_ask(const struct core *c, const struct job *j, const struct part
 		below |= at && preempt_has_below(c, k, at);
 	}
 	return below;
-}
-
-static bool same_nodes(const struct promise *m, const struct placement *pl)
-{
-	for (uint32_t i = 0; i < m->node_count; i++)
-		for (uint32_t k = 0; k < pl->node_count; k++)
-			if (m->node[i].node == pl->share[k].node)
-				return true;
-	return false;
 }
 
 /* Promises that j passes over are void where it goes. */
