@@ -404,6 +404,11 @@ bool wire_dbd_has_places(enum wire_version v)
 	return wire_version_in(v, UNTIL(23_11));
 }
 
+bool wire_dbd_no_change_fails(enum wire_version v)
+{
+	return wire_version_in(v, SINCE(24_11));
+}
+
 bool wire_dbd_tells_cluster_id(enum wire_version v)
 {
 	return wire_version_in(v, SINCE(24_11));

@@ -146,6 +146,9 @@ bool wire_dbd_has_places(enum wire_version v);
 /* Does a controller of this release take its cluster's id from the answer to its
  * registration?  For older ones anything but 0 is an error. */
 bool wire_dbd_tells_cluster_id(enum wire_version v);
+
+/* Is a modification that changes nothing answered with an error?  Up to 24.05 it succeeds with an empty list. */
+bool wire_dbd_no_change_fails(enum wire_version v);
 /* Messages on other persistent connections: the numbers are the usual ones. */
 enum err wire_persist_parse(const uint8_t *bytes, size_t len, enum wire_version v,
 			    struct arena *mem, const struct wire_type **type, void **body);

@@ -153,6 +153,9 @@ def coordinators():
 
 def others():
     do("add wckey nosuch", rc=1)
+    for what in ("user nosuch set maxjobs=1", "account nosuch set maxjobs=1"):
+        r = run(f"sacctmgr -i modify {what}", c=c)
+        like(r.out + r.err, "Request didn't affect anything" if REL == "24.11" else "Nothing modified", f"modify {what}", r)
     do("add user bob wckey=wk")
     has("list wckey format=wckey,user,cluster", ["wk|bob|linux"])
     do("add resource name=mat server=flex count=50 type=license percentallowed=50 cluster=linux")

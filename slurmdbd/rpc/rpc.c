@@ -236,6 +236,30 @@ static void rpc_many(struct request *r)
 	answer_body(r, DBD_GOT_MULT_MSG, &out);
 }
 
+/* Answers a modification that changed nothing with success, where the client expects that: older ones, and all for
+ * clusters.  False for other requests. */
+static bool answer_unchanged(struct request *r)
+{
+	if (wire_dbd_no_change_fails(r->version) && r->type != DBD_MODIFY_CLUSTERS)
+		return false;
+	switch (r->type) {
+	case DBD_MODIFY_JOB:
+		r->comment = "Request didn't affect anything or your user doesn't have privilege to perform this action";
+		answer_rc(r, E_OK);
+		return true;
+	case DBD_MODIFY_ACCOUNTS:
+	case DBD_MODIFY_ASSOCS:
+	case DBD_MODIFY_CLUSTERS:
+	case DBD_MODIFY_QOS:
+	case DBD_MODIFY_USERS:
+		answer_begin(r, DBD_GOT_LIST);
+		answer_end(r, E_OK);
+		return true;
+	default:
+		return false;
+	}
+}
+
 static enum rpc_after rpc_dispatch(struct request *r, const struct rpc *rpc, bool again)
 {
 	const char *no = refusal(r, rpc);
@@ -255,7 +279,7 @@ static enum rpc_after rpc_dispatch(struct request *r, const struct rpc *rpc, boo
 		e = r->spool->failed;
 		r->comment = arena_strdup(r->mem, r->spool->why);
 	}
-	if (e || !spool_len(r->spool)) {
+	if ((e || !spool_len(r->spool)) && !(e == E_NO_CHANGE_IN_DATA && answer_unchanged(r))) {
 		r->comment = words_of(r, e);
 		answer_rc(r, (uint32_t)e);
 	}
