@@ -10,6 +10,7 @@ from collections.abc import Callable
 from typing import Self, TypeVar
 
 import known
+import newest
 import sight
 from half import Half, Said, with_options
 from known import Differences
@@ -21,6 +22,7 @@ LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|p
 STEADY = 1.2                            # a difference that is younger is none yet
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
+PLACE = ("JobState", "NodeList", "NumCPUs", "JOB_GRES")        # a job that differs in these moves the others
 CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete|reboot)| on\.|^set |^edit |^restart |^kill ")
 
 
@@ -34,15 +36,24 @@ def whole(name: str) -> str:
     return re.split(r"[_+.]", name)[0]
 
 
+def booked(line: str) -> tuple[str, str]:
+    """The key of a line of sacct."""
+    return "sacct " + re.split(r"[_+|.]", line)[0], line.split("|")[0]
+
+
 class Pair:
-    """A stock cluster and another, ours as a rule."""
+    """A stock cluster and another, ours as a rule; beside ours and an older release also one of the newest (newest.py)."""
 
     def __init__(self, directory: str, release: str, clients: str, other: str = "ours", pause: float = .15) -> None:
         self.release, self.directory = release + known.OLDER * (clients != release), directory      # as the table has it
         self.pause = pause                              # between two looks
-        self.pool = concurrent.futures.ThreadPoolExecutor(2)
+        self.pool = concurrent.futures.ThreadPoolExecutor(3)
         self.halves = [Half(f"{directory}/{name}", daemons, release, clients)
                        for name, daemons in (("stock", release), ("other", other))]
+        if other == "ours" and release != newest.RELEASE:
+            self.halves.append(Half(f"{directory}/newest", newest.RELEASE, newest.RELEASE, newest.RELEASE))
+        self.of_newest: sight.Seen = {}                 # what the newest release showed last where the two others differed
+        self.as_newest: Differences = {}                # what differed at the last look as the newest release does
         self.muted: set[tuple[str, str]] = set()        # told already; (object, "*"): all of it
         self.typed: list[str] = []                      # since the clusters were empty
         self.before: sight.Seen = {}                    # what stock showed when the last line was typed
@@ -76,10 +87,11 @@ class Pair:
         last: Differences = {}
         time.sleep(min(least, SOON))
         while True:
-            stock, ours = self.both(Half.look)
+            stock, ours, *third = views = self.both(Half.look)
             self.seen, self.ours = stock, ours
             found, now = self.unknown(either(stock, ours)), time.monotonic()
-            busy = sight.busy(stock) or sight.busy(ours)
+            found, self.as_newest = self.beside_newest(found, *third)
+            busy = any(map(sight.busy, views))
             if not found and not busy and now - start >= least:
                 return stock, {}
             if found != last:
@@ -106,6 +118,15 @@ class Pair:
                 if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[0] not in refused and
                 not known.reason(self.release, told, self.seen, k, v)}
 
+    def beside_newest(self, found: Differences, shown: sight.Seen | None = None) -> tuple[Differences, Differences]:
+        """The differences that stay when the newest release has shown that, and the others."""
+        if shown is None or not found:
+            return found, {}
+        self.of_newest |= {k: newest.value(shown, k) for k in found}
+        told = self.told()
+        same = {k: v for k, v in found.items() if newest.agrees(shown, told, k, v)}
+        return {k: v for k, v in found.items() if k not in same}, same
+
     def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
         """One line on both; returns what stock shows then, and all that differs."""
         if any((f"job {job}", "*") in self.muted for job in re.findall(r"\{(j\d+)", line)):
@@ -119,24 +140,25 @@ class Pair:
             self.changed = True
             self.clean(True)
             return self.settle()
-        back = known.taken_back(self.release, self.told()[-1], said[0].err) if said[0].status and not said[1].status else ""
+        alone = all(answer.status for answer in (said[0], *said[2:])) and not said[1].status
+        back = known.taken_back(self.release, self.told()[-1], said[0].err) if alone else ""
         if back:
             self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
-            said = [Said(), Said()]
+            said = [Said()] * len(said)
         void = known.granted_nothing(line, self.halves[0].look(), said[0].err) if " -I " in line else ""
         if void:
             self.give_up(void)
-            said = [Said(), Said()]
+            said = [Said()] * len(said)
         rest = known.left_over(self.release, line, said[0].err)
         if rest:
             self.give_up(rest)
         if known.first_of_parts(self.typed, said[0].err, said[1].err):
-            said = [Said(), Said()]
+            said = [Said()] * len(said)
         seen, found = self.settle(quiet, max(least, SOON if LATER.search(line) else 0))
         words = [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
                  for half, answer in zip(self.halves, said)]
-        found = self.unknown(either(*words)) | found
+        found = self.beside_newest(self.unknown(either(*words[:2])), *words[2:])[0] | found
         return self.part(seen, found)
 
     def of_both(self, text: str) -> str:
@@ -156,6 +178,7 @@ class Pair:
         """Without the jobs that may go their own way: they are cancelled."""
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
                  known.overtakes(seen, self.ours, found, k) or known.stuck(seen, found, k)}
+        apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
         if not apart:
             return seen, found
@@ -173,13 +196,13 @@ class Pair:
             return collections.Counter(half.sight.words(x) for x in said if re.match(r"\d+", x)[0] in ids)
         limit = time.monotonic() + 8
         while True:
-            a, b = self.both(lines)
+            a, b, *third = self.both(lines)
             found = {}
             for line in (a - b) | (b - a):
-                key = ("sacct " + re.split(r"[_+|.]", line)[0], line.split("|")[0])
+                key = booked(line)
                 stock, ours = found.get(key, ("", ""))
                 found[key] = (stock + line, ours) if line in a - b else (stock, ours + line)
-            found = self.unknown(found)
+            found = self.beside_newest(self.unknown(found), *({booked(line): line for line in c} for c in third))[0]
             if not found or time.monotonic() > limit:
                 return found
             time.sleep(.5)

@@ -137,10 +137,11 @@ TREE = {"TopologyPlugin": "topology/tree", "topology.conf": "tree", **{f"NodeNam
 SWITCHES = rows("""
 -N{1-4}\n-N{2-3} --exclusive\n-n{4-30}\n-N2 -n{2-12}\n-N{2-3} --switches=1\n-N3 --switches=2\n-N2 --switches=1@0:01 --exclusive\n-N2-4
 -N2 -w {N}\n-N3 -x {N}\n-n{9-20} --switches=1\n-N2 -C ib\n-N2 --ntasks-per-node={2-8}\n-n{2-6} -c4""")
+UNLIMITED_SINCE_24_11 = "modify qos small,normal,high set MaxTRESRunMinsPerUser=cpu=-1\n"
 UNLIMITED = """\
 modify qos small,normal,high set MaxTRESPerAccount=cpu=-1 MaxJobsPerAccount=-1 MaxSubmitJobsPerAccount=-1 \
 MaxTRESPerNode=cpu=-1,gres/gpu=-1 MaxTRESMinsPerJob=cpu=-1 GrpTRESRunMins=cpu=-1 GrpSubmitJobs=-1 MaxJobsAccruePerUser=-1 \
-MaxTRESPerJob=node=-1,mem=-1,billing=-1 LimitFactor=-1 MinTRESPerJob=gres/gpu=-1,mem=-1 MaxTRESRunMinsPerUser=cpu=-1
+MaxTRESPerJob=node=-1,mem=-1,billing=-1 LimitFactor=-1 MinTRESPerJob=gres/gpu=-1,mem=-1
 modify account phys set qos=
 modify account phys,chem set GrpTRESRunMins=cpu=-1 MaxTRESMinsPerJob=cpu=-1
 modify user alice set qos=normal,high,small DefaultQOS=-1 Priority=-1

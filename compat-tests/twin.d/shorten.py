@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from known import Differences
 from pair import SURE, Pair
+from sight import Seen
 
 Kind = frozenset[tuple[str, str, str]]      # (kind of object, field, what is different)
 
@@ -64,12 +65,13 @@ class Found(NamedTuple):
     kind: Kind
     again: bool = True          # was it seen again on empty clusters?
 
-    def text(self) -> str:
-        """The commands, and both answers as remarks: what `twin --play` reads."""
+    def text(self, newest: Seen) -> str:
+        """The commands, and the answers as remarks: what `twin --play` reads.  newest: what a third cluster showed."""
         out = list(self.lines)
         for (name, field), (stock, ours) in sorted(self.differs.items()):
             if (name.split()[0], field, pattern(stock, ours)) in self.kind:
-                for who, said in (("stock", stock), ("ours ", ours)):
+                third = [("newest", newest[name, field])] if (name, field) in newest else []
+                for who, said in (("stock", stock), ("ours ", ours), *third):
                     out.append(f"#   {name} {field}: {who} " + said[:2000].replace("\n", "\n#       "))
         return "\n".join(out) + "\n"
 
@@ -156,6 +158,8 @@ class Shortener:
                 size //= 2
         for at in range(len(lines) - 1, -1, -1):            # then fewer options, half of them at a time
             differs, lines = self.options(lines, at, differs, kind)
+        if self.pair.of_newest:                             # the last trial may have been one without the difference
+            self.trial(lines, kind)
         return Found(lines, differs, kind_of(differs))
 
     def options(self, lines: list[str], at: int, differs: Differences, kind: Kind) -> tuple[Differences, list[str]]:
