@@ -71,6 +71,8 @@ def begin(count: int, **conf: str | None) -> Group:
         g.start(n)
     ok(g.wait_leader() and g.wait_answer(), "a controller leads", *(g.log(n) for n in g.names))
     ok(wait_for(lambda: "root" in listed(g), 90, .5), "and serves accounts", *(g.log(n)[-3000:] for n in g.names))
+    files = [g.own("state", slcluster.CTLDS[n]) + "/slurm_acct_db.sqlite" for n in g.names]
+    ok(wait_for(lambda: all(map(os.path.exists, files)), 90, .2), "the others fetch their first copy")
     return g
 
 

@@ -321,6 +321,8 @@ enum err ledger_copy(struct ledger *l, const char *origin, const char *path, str
 	pthread_mutex_lock(&l->file);
 	if (!access(l->path, F_OK))
 		db = db_open(l->path, false, why);
+	else
+		err_set(why, e, "this one has none yet");
 	if (db && ledger_mark(db, &m) && streq(m.origin, origin)) {
 		(void)unlink(path);
 		e = db_backup(db, path, why);
