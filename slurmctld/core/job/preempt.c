@@ -83,8 +83,10 @@ bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t m
 
 void job_preempt_due(struct core *c, struct job *j, struct effects *out)
 {
-	if (!het_is_part(j))    /* the leader's end is theirs */
-		preempt_now(c, j, out);
+	struct job *leader = het_leader(c, j);
+
+	/* Components go together, also where the limit of one is over before the GraceTime. */
+	preempt_now(c, leader ? leader : j, out);
 }
 
 void job_go_on(struct core *c, struct job *j, struct effects *out)

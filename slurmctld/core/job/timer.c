@@ -128,15 +128,18 @@ static struct core_timer heap_pop(struct core *c)
 	return top;
 }
 
-void timer_set(struct core *c, struct job *j)
+static void timer_set_to(struct core *c, struct job *j, int64_t t)
 {
-	int64_t t = job_due(c, j);
-
 	if (t == j->timer)
 		return;
 	j->timer = t;
 	if (t != NEVER)
 		heap_push(c, (struct core_timer){ t, j->id });
+}
+
+void timer_set(struct core *c, struct job *j)
+{
+	timer_set_to(c, j, job_due(c, j));
 }
 
 static void pending_due(struct core *c, struct job *j, struct effects *out)
@@ -220,6 +223,10 @@ void timer_run(struct core *c, struct effects *out)
 			continue;
 		j->timer = NEVER;
 		job_timer(c, j, out);
+		/* What could not be done now is tried in the next second, and not in an endless loop. */
+		j = job_find(c, t.job_id);
+		if (j && j->timer == t.at)
+			timer_set_to(c, j, c->now + 1);
 	}
 }
 

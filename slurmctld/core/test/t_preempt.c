@@ -465,6 +465,17 @@ static void components(void)
 	sched(&W);
 	ok(base_of(het) == JOB_RUNNING, "nobody is taken of whom a component is as important");
 	world_end(&W);
+
+	with("CANCEL", "GraceTime=100");
+	het = put_two("low", 1, "low", 3);
+	sched(&W);
+	job_run(job_find(W.c, het + 1))->end_time = W.now + 10;
+	put("high", 4, 16, true);
+	sched(&W);
+	tick(&W, 10);
+	ok(base_of(het) == JOB_PREEMPTED && base_of(het + 1) == JOB_PREEMPTED,
+	   "the limit of a component ends within the GraceTime: all go then");
+	world_end(&W);
 }
 
 static void turns_together(void)
