@@ -180,8 +180,11 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 	uint32_t found = 0, end = 0;
 
 	bitset_and_not(looked, nodes);
-	bitset_foreach(i, looked)
+	bitset_foreach(i, looked) {
 		cand[i].cpus = 0;
+		if (of)         /* or the choice would count on the offer of an earlier look */
+			of->node[i] = NULL;
+	}
 	bitset_copy(looked, nodes);
 	for (uint32_t i = bitset_next(nodes, 0), last; i != UINT32_MAX;
 	     i = bitset_next(nodes, last + 1)) {
