@@ -628,6 +628,8 @@ def kept(seen: Seen, job: str) -> set[str]:
 def passes(seen: Seen, found: Differences, job: str) -> bool:
     """Stock plans whole nodes for a job that waits, and nobody behind it gets them; ours plans CPUs, so who delays
     nobody starts there."""
+    if any(field == "JobState" and states == ("RUNNING", "PENDING") for (_, field), states in found.items()):
+        return False        # somebody is delayed
     stock, ours = found.get((job, "NodeList"), ("", ""))
     whole = job if (job, "JobState") in seen else job.split("_")[0]     # a task that began here alone
     return bool((node_names(ours) - node_names(stock)) & kept(seen, whole))

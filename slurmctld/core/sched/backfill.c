@@ -208,17 +208,25 @@ static bool start_there(struct core *c, struct backfill *b, const struct sched_o
 	return start_now(c, b, ops, out, q, j);
 }
 
+/* How many promises the job has, counted up to `most`. */
+static uint32_t promises_of(const struct plan *p, const struct job *j, uint32_t most)
+{
+	uint32_t n = 0;
+
+	for (const struct promise *m = p->promises; m && n < most; m = m->next)
+		n += m->job_id == j->id;
+	return n;
+}
+
 /* Is something promised to the job, or to each task of an array that may still start? */
 static bool is_promised(const struct plan *p, const struct job *j)
 {
 	const struct job_array *a = j->array;
-	uint32_t want = a ? bitset_count(a->pending) : 1, n = 0;
+	uint32_t want = a ? bitset_count(a->pending) : 1;
 
 	if (a && a->max_running && a->max_running - a->running < want)
 		want = a->max_running - a->running;
-	for (const struct promise *m = p->promises; m && n < want; m = m->next)
-		n += m->job_id == j->id;
-	return n >= want;
+	return promises_of(p, j, want) == want;
 }
 
 /* Less important jobs give way to those who are not the first of their partition, too.
@@ -302,7 +310,7 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		return bf_try_het(c, b, ops, out, e);
 	wait = job_may_start_in_any(c, j, q->part, q->part_count, false);
 	told = wait ? wait : job_may_start_in_any(c, j, q->part, q->part_count, true);
-	promise = may_promise(c, b, q, j, &must);
+	promise = may_promise(c, b, q, j, &must) && !(b->later_sorted && promises_of(&b->plan, j, 1));
 	if ((wait && !job_wait_is_planned(wait)) ||
 	    (!promise && misses_cover(c, &b->misses, e->group, j))) {
 		group_note_wait(c, ops, e->group, told);
@@ -532,23 +540,48 @@ static bool outranks_a_first(const struct core *c, const struct backfill *b, con
 	return false;
 }
 
-/* Those who can be promised nothing come last, in an order of their own.  True: this
- * one has been put aside. */
-static bool put_aside(struct core *c, struct backfill *b, struct sched_entry *e)
+/* A group has one place among those who come last. */
+static void later_add(struct core *c, struct backfill *b, struct sched_entry *e)
 {
 	struct sched_group *g = e->group;
-	bool must;
 
-	if (b->order == BF_BY_PRIORITY || may_promise(c, b, g->queue, e->job, &must) ||
-	    outranks_a_first(c, b, e))
-		return false;
+	if (g->later)
+		return;
 	if (b->later_count == b->later_cap) {
 		b->later_cap = b->later_cap ? b->later_cap * 2 : 64;
 		b->later = mem_realloc(b->later, b->later_cap * sizeof(*b->later));
 	}
 	b->later[b->later_count++] = later_of(c, b, e);
 	g->later = b->later_count;
+}
+
+/* Those who can be promised nothing come last, in an order of their own.  True: this
+ * one has been put aside. */
+static bool put_aside(struct core *c, struct backfill *b, struct sched_entry *e)
+{
+	bool must;
+
+	if (b->order == BF_BY_PRIORITY || may_promise(c, b, e->group->queue, e->job, &must) ||
+	    outranks_a_first(c, b, e))
+		return false;
+	later_add(c, b, e);
+	walk_drop(&b->walk, e->group);
 	return true;
+}
+
+/* The best job of another queue that the walk has not come to; NULL: none. */
+static const struct sched_key *walk_rival(const struct sched *s, const struct sched_entry *e)
+{
+	const struct sched_key *best = NULL;
+
+	for (uint32_t i = 0; i < s->queue_count; i++) {
+		const struct tree_node *n = s->queue[i] == e->group->queue ? NULL :
+			tree_node_above(s->queue[i]->groups, &e->tree.key);
+
+		if (n && (!best || sched_key_compare(&n->key, best) < 0))
+			best = &n->key;
+	}
+	return best;
 }
 
 static struct sched_entry *later_next(struct backfill *b)
@@ -572,6 +605,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		    struct effects *out, struct sched_entry *e)
 {
 	struct sched_group *g = e->group;
+	struct part_queue *q = g->queue;
 	struct sched_key before = b->walk.last;
 	bool before_set = b->walk.last_set, in_order = !b->later_sorted;
 	uint32_t left = e->job->array ? bitset_count(e->job->array->pending) : 0;
@@ -582,17 +616,24 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		b->walk.last = e->tree.key;
 		b->walk.last_set = true;
 	}
-	if (b->turns && e->passed_over) {       /* and so are those of its group behind it */
+	if (b->turns && e->passed_over && !rooms_kept_for(c, j)) {      /* and so are those of its group behind it */
 		walk_drop(&b->walk, g);
 		b->later_at += !in_order;
 		return;
 	}
-	if (in_order && put_aside(c, b, e))
+	if (in_order && q->part_all > 1)
+		lists_withhold(c, e, 0, walk_rival(c->sched, e));
+	if (in_order && put_aside(c, b, e)) {
+		q->part_count = q->part_all;
 		return;
+	}
 	c->stats.bf_depth++;
 	c->stats.bf_depth_try++;
 	result = bf_try(c, b, ops, out, e);
 	g = result == BF_STARTED ? NULL : group_of_job(j);
+	if (g && queue_is_withheld(q))  /* in its other partitions when those ahead there have their promises */
+		later_add(c, b, j->queued);
+	q->part_count = q->part_all;
 	if (g && j->reason == WAIT_LICENSES)
 		job_claims_licenses(c, j);
 	switch (result) {
@@ -646,7 +687,7 @@ static struct sched_entry *bf_next(struct core *c, struct backfill *b)
 	    (b->starts_max && b->starts >= b->starts_max))
 		return NULL;
 	e = b->later_sorted ? NULL : walk_next(c->sched, &b->walk);
-	return e || b->order == BF_BY_PRIORITY ? e : later_next(b);
+	return e ? e : later_next(b);
 }
 
 bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *out, bool slice)

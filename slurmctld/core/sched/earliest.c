@@ -88,6 +88,9 @@ void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, i
 		l->cpus = l->cpus > base->cpus ? l->cpus - base->cpus : 0;
 		l->mem = l->mem > base->mem ? l->mem - base->mem : 0;
 		l->jobs = l->jobs > base->jobs ? l->jobs - base->jobs : 0;
+		/* Joining others on their cores would keep these in use beyond those others' ends. */
+		if (r->share && c->node[i]->sharing_jobs && profile_is_promised(p, i, c->now + limit))
+			l->cpus = c->node[i]->cpus;
 	}
 	c->placer->extra = p->load;
 }

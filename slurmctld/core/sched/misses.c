@@ -74,7 +74,7 @@ void misses_add(const struct core *c, struct misses *m, struct sched_group *g,
 	struct miss_size s = size_of(j);
 	uint32_t n = 0;
 
-	if (!kind)
+	if (!kind || queue_is_withheld(g->queue))
 		return;
 	if (k->kind != kind || k->round != m->round)
 		*k = (struct miss_kind){.kind = kind, .round = m->round};

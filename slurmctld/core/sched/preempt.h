@@ -91,6 +91,8 @@ enum preempt_answer preempt_behind(struct core *c, const struct sched_ops *ops, 
 				   const struct sched_key *key, struct plan *plan, bool *free_now);
 /* A new round: what is kept is promised again. */
 void rooms_promise(struct core *c, struct plan *plan);
+/* After a main pass without backfill: room that is free and was not taken is kept no longer. */
+void rooms_give_up(struct core *c);
 /* Is room kept for this job (for a task of this array)?  Then the plan forgets it, so
  * that it can be tried. */
 bool rooms_open(struct core *c, const struct job *j, struct plan *plan);

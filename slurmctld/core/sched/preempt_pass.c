@@ -127,20 +127,46 @@ static bool room_is_kept(const struct core *c, const struct room *r)
 	return !r->done && j && job_is_pending(j) && c->now < r->until;
 }
 
-void rooms_promise(struct core *c, struct plan *plan)
+bool rooms_kept_for(const struct core *c, const struct job *j)
+{
+	for (const struct room *r = c->sched->rooms; r; r = r->next)
+		if (r->job_id == j->id && room_is_kept(c, r))
+			return true;
+	return false;
+}
+
+static void rooms_tidy(struct core *c)
 {
 	struct room **at = &c->sched->rooms, *r;
 
 	while ((r = *at)) {
-		if (!room_is_kept(c, r)) {
-			*at = r->next;
-			room_free(r);
+		if (room_is_kept(c, r)) {
+			at = &r->next;
 			continue;
 		}
+		*at = r->next;
+		room_free(r);
+	}
+}
+
+void rooms_promise(struct core *c, struct plan *plan)
+{
+	rooms_tidy(c);
+	for (const struct room *r = c->sched->rooms; r; r = r->next)
 		for (uint32_t i = 0; i < r->promises; i++)
 			plan_add(c, plan, r->promise[i]);
-		at = &r->next;
+}
+
+void rooms_give_up(struct core *c)
+{
+	for (struct room *r = c->sched->rooms; r; r = r->next) {
+		int64_t again = somebody_leaves(c, r) ? r->until : c->now + 1;
+
+		if (room_is_kept(c, r) && again < c->sched->preempt_at)
+			c->sched->preempt_at = again;
+		r->done |= !somebody_leaves(c, r);
 	}
+	rooms_tidy(c);
 }
 
 bool rooms_open(struct core *c, const struct job *j, struct plan *plan)
@@ -184,32 +210,41 @@ static bool room_is_open(const struct core *c, const struct room *r, const struc
 	return true;
 }
 
+/* Shuts or opens a room's nodes in the answer of rooms_shut(), which begins as `blocked`. */
+static struct bitset *room_mark(struct core *c, const struct room *r, struct bitset *shut, const struct bitset *blocked,
+				bool open)
+{
+	if (!shut) {
+		bitset_free(c->sched->shut);
+		shut = c->sched->shut = blocked ? bitset_dup(blocked) : bitset_new(c->node_count);
+	}
+	for (uint32_t i = 0; i < r->promises; i++)
+		for (uint32_t k = 0; k < r->promise[i]->node_count; k++)
+			(open ? bitset_clear : bitset_set)(shut, r->promise[i]->node[k].node);
+	return shut;
+}
+
 const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, const struct job *j,
 				const struct bitset *blocked)
 {
 	struct bitset *shut = NULL;
 
-	for (const struct room *r = c->sched->rooms; r; r = r->next) {
-		if (!q->part_count || room_is_open(c, r, j, q->part[0]))
-			continue;
-		if (!shut) {
-			bitset_free(c->sched->shut);
-			shut = c->sched->shut = blocked ? bitset_dup(blocked) :
-				bitset_new(c->node_count);
-		}
-		for (uint32_t i = 0; i < r->promises; i++)
-			for (uint32_t k = 0; k < r->promise[i]->node_count; k++)
-				bitset_set(shut, r->promise[i]->node[k].node);
-	}
+	/* A job may start in its own room, whoever holds these nodes back.  Where there is backfill, backfill does that. */
+	for (const struct room *r = c->sched->rooms; r && blocked && !sched_has_backfill(c); r = r->next)
+		if (r->job_id == j->id && room_is_kept(c, r))
+			shut = room_mark(c, r, shut, blocked, true);
+	for (const struct room *r = c->sched->rooms; r && q->part_count; r = r->next)
+		if (!room_is_open(c, r, j, q->part[0]))
+			shut = room_mark(c, r, shut, blocked, false);
 	return shut ? shut : blocked;
 }
 
 /* ---- in the main pass -------------------------------------------------- */
 /* With preempt/qos a job that is ahead in the queue may be one that has to give way: it would take the room and be
- * preempted in turn, again and again.  Only backfill promises and frees rooms. */
+ * preempted in turn, again and again. */
 static bool room_is_needed(const struct core *c)
 {
-	return preempt_by_qos(c) && c->sched->bf;
+	return preempt_by_qos(c);
 }
 
 static bool same_nodes(const struct promise *m, const struct placement *pl)
@@ -238,6 +273,17 @@ static bool meets_other_room(const struct core *c, const struct job *j, const st
 	return false;
 }
 
+/* Without backfill nothing starts a job on nodes that are held back for one ahead of it. */
+static bool is_held_back(const struct core *c, const struct victims *v)
+{
+	if (!c->placer->blocked || sched_has_backfill(c))
+		return false;
+	for (uint32_t i = 0; i < v->place->node_count; i++)
+		if (bitset_test(c->placer->blocked, v->place->share[i].node))
+			return true;
+	return false;
+}
+
 bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,
 		       const struct part_queue *q, struct job *j)
 {
@@ -259,7 +305,7 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
 		case PREEMPT_THESE:
 			break;
 		}
-		if (room_is_needed(c) && meets_other_room(c, j, &v))
+		if (is_held_back(c, &v) || (room_is_needed(c) && meets_other_room(c, j, &v)))
 			return false;
 		r = room_is_needed(c) ? room_new(c, j, &v) : NULL;
 		free_now = victims_go(c, ops, out, &v, j);

@@ -16,12 +16,23 @@
 static uint32_t priority_best(const struct core *c, const struct job *j, struct part *const *part,
 			      uint32_t parts);
 
+uint32_t sched_priority_among(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts,
+			      uint32_t most)
+{
+	uint32_t p;
+
+	if (!c->conf->priorityweightpartition || !sched_is_multifactor(c) || j->direct_prio || sched_is_het(j))
+		return most;
+	p = priority_best(c, j, part, parts);
+	return p < most ? p : most;
+}
+
 /* Only partitions that would have the job give it their rank. */
 static void rank_in_list(const struct core *c, const struct job *j, struct sched_key *k)
 {
 	const char *list = job_str(j, JS_PARTITION);
 	struct part *part[JOB_PARTS_MAX];
-	uint32_t all, n = 0, p;
+	uint32_t all, n = 0;
 
 	if (!c || !list || !strchr(list, ','))
 		return;
@@ -37,13 +48,8 @@ static void rank_in_list(const struct core *c, const struct job *j, struct sched
 	k->tier = part[0]->priority_tier;
 	while (part[n - 1]->priority_tier != k->tier)
 		n--;
-	if (n == all)
-		return;
-	if (!c->conf->priorityweightpartition || !sched_is_multifactor(c) || j->direct_prio ||
-	    sched_is_het(j))
-		return;
-	p = priority_best(c, j, part, n);
-	k->priority = p < k->priority ? p : k->priority;
+	if (n < all)
+		k->priority = sched_priority_among(c, j, part, n, k->priority);
 }
 
 /* SchedulerParameters=bf_hetjob_prio: a heterogeneous job counts as the least,

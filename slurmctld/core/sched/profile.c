@@ -444,6 +444,14 @@ void profile_loads(struct core *c, struct profile *p, const struct bitset *set, 
 	}
 }
 
+bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before)
+{
+	for (uint32_t i = p->head[node]; i && p->ev[i].at < before; i = p->ev[i].next)
+		if (p->ev[i].promised)
+			return true;
+	return false;
+}
+
 /* A job that will be alone there needs the rest of its blocks as well. */
 static const struct bitset *promise_rest(struct core *c, const struct job *j,
 					 const struct placement *pl)

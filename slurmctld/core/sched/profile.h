@@ -74,6 +74,8 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 #define PL_PROMISES 2u          /* promises count */
 void profile_loads(struct core *c, struct profile *p, const struct bitset *set, int64_t from,
 		   int64_t to, unsigned what);
+/* Does a promise of the node begin before that time? */
+bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before);
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,
 			    const struct sched_key *key, const struct placement *pl,
 			    int64_t start, int64_t end);

@@ -238,7 +238,7 @@ static void part_queue_resolve(struct core *c, struct part_queue *q)
 
 	q->part = mem_realloc(q->part, (n + 1) * sizeof(struct part *));
 	memcpy(q->part, part, n * sizeof(struct part *));
-	q->part_count = n;
+	q->part_count = q->part_all = n;
 }
 
 static struct part_queue *part_queue_get(struct core *c, const struct job *j)
@@ -573,35 +573,6 @@ void queue_wake(struct core *c)
 		entry_in(c, e, where_of(c, e->job) == Q_NONE ? Q_ASIDE :
 			 where_of(c, e->job));
 	}
-}
-
-/* ---- a pass ------------------------------------------------------------ */
-void queue_rewind(struct sched *s)
-{
-	for (uint32_t i = 0; i < s->queue_count; i++) {
-		s->queue[i]->cursor_set = false;
-		s->queue[i]->closed = false;
-	}
-}
-
-static struct tree_node *part_queue_next(const struct part_queue *q)
-{
-	if (q->closed)
-		return NULL;
-	return q->cursor_set ? tree_node_above(q->groups, &q->cursor) : tree_node_first(q->groups);
-}
-
-struct sched_group *queue_next(struct sched *s)
-{
-	struct tree_node *best = NULL;
-
-	for (uint32_t i = 0; i < s->queue_count; i++) {
-		struct tree_node *n = part_queue_next(s->queue[i]);
-
-		if (n && (!best || sched_key_compare(&n->key, &best->key) < 0))
-			best = n;
-	}
-	return best ? group_of(best) : NULL;
 }
 
 void queue_fini(struct sched *s)

@@ -9,6 +9,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/foresee.h"
 #include "slurmctld/core/sched/history.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/sched/sched_i.h"
 
@@ -356,6 +357,8 @@ static void note_head(struct core *c, const struct sched_ops *ops, struct sched_
 	uint32_t common = reason_is_common(reason) ? reason : 0;
 	const char *all;
 
+	if (queue_is_withheld(g->queue))        /* its last turn tells */
+		return;
 	desc = desc && *desc ? desc : NULL;
 	all = common ? desc : NULL;
 	by_node &= reason == WAIT_RESOURCES;
@@ -391,6 +394,8 @@ static bool reason_is_of_nodes(uint32_t reason)
 void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_group *g,
 		     uint32_t wait)
 {
+	if (queue_is_withheld(g->queue))
+		return;
 	/* The main pass knew better, unless others have used up a limit since. */
 	if (g->pass == c->sched->pass && (!wait || g->starts == c->sched->starts))
 		return;
@@ -440,6 +445,15 @@ static bool must_hold_back(const struct core *c, enum err err, uint32_t reason)
 		return assoc_is_limit(reason) &&
 			conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop));
 	return err == E_NODES_BUSY || err == E_PORTS_BUSY;
+}
+
+/* A job that only fits a withheld partition must not hold back the nodes that it needs there. */
+static bool possible_in_turn(struct core *c, const struct part_queue *q, const struct job *j)
+{
+	for (uint32_t i = 0; i < q->part_count; i++)
+		if (sched_possible(c, j, q->part[i], NULL) == E_OK)
+			return true;
+	return false;
 }
 
 /* Components of a heterogeneous job hold back each its own partitions. */
@@ -537,7 +551,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	if (!group_of_job(j))
 		return true;
 	note_head(c, ops, j->queued, t.reason, desc.text, t.by_node);
-	if (must_hold_back(c, err, t.reason))
+	if (must_hold_back(c, err, t.reason) && (!queue_is_withheld(q) || possible_in_turn(c, q, j)))
 		hold_back(c, q, j, t.by_node);
 	return false;
 }
@@ -562,6 +576,22 @@ static bool main_try_open(struct core *c, const struct sched_ops *ops, struct ef
 	return started;
 }
 
+/* In the partitions where it is the job's turn. */
+static bool main_try_turn(struct core *c, const struct sched_ops *ops, struct effects *out, struct sched_group *g)
+{
+	struct part_queue *q = g->queue;
+	struct sched_key rival;
+	bool left;
+
+	if (q->part_all > 1 && queue_next(c, q, &rival))
+		lists_withhold(c, group_head(g), q->turn, &rival);
+	left = main_try_open(c, ops, out, g);
+	if (!left && queue_is_withheld(q) && (!q->next_turn || q->part_count < q->next_turn))
+		q->next_turn = q->part_count;
+	q->part_count = q->part_all;
+	return left;
+}
+
 #define MAIN_WORK 1000000       /* nodes looked at in one slice */
 
 static void main_pass(struct core *c, const struct sched_ops *ops, struct effects *out)
@@ -569,6 +599,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	struct sched *s = c->sched;
 	uint64_t work = c->placer->work;
 	struct sched_group *g;
+	struct sched_key key;
 
 	s->main_left = false;
 	s->pass++;
@@ -579,17 +610,17 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	c->placer->usable_valid = false;
 	c->placer->switches_at = INT64_MAX;
 	s->preempt_at = INT64_MAX;
-	while ((g = queue_next(s)) != NULL) {
+	while ((g = queue_next(c, NULL, &key)) != NULL) {
 		struct part_queue *q = g->queue;
 		struct sched_key before = q->cursor;
 		bool set = q->cursor_set;
 		struct job *j = group_head(g)->job;
 		uint32_t left = j->array ? bitset_count(j->array->pending) : 0;
 
-		if (preempt_go_on(c, ops, out, j, g->tree.key.tier & ~TIER_RESERVED))
+		if (preempt_go_on(c, ops, out, j, key.tier & ~TIER_RESERVED))
 			sched_follow(c);
 		g = group_of_job(j);
-		if (g && !main_try_open(c, ops, out, g))
+		if (g && !main_try_turn(c, ops, out, g))
 			continue;
 		/* an array's record stays while tasks are left: it is next again */
 		if (left > 1 && q->cursor_set) {
@@ -691,7 +722,6 @@ static void tell_blocked(struct core *c, const struct sched_ops *ops)
 static bool pass_run(struct core *c, const struct sched_ops *ops, struct effects *out, bool slice)
 {
 	struct sched *s = c->sched;
-	bool more = false;
 
 	if (!slice || s->main_left) {
 		queue_wake(c);
@@ -703,11 +733,12 @@ static bool pass_run(struct core *c, const struct sched_ops *ops, struct effects
 		note_fresh(c, ops);
 		slice = false;
 	}
-	if (s->ready && c->conf->schedulertype && strstr(c->conf->schedulertype, "backfill"))
-		more = backfill_pass(c, ops, out, slice);
-	else
-		backfill_idle(c, ops);
-	return more;
+	if (s->ready && sched_has_backfill(c))
+		return backfill_pass(c, ops, out, slice);
+	backfill_idle(c, ops);
+	if (!sched_has_backfill(c))
+		rooms_give_up(c);
+	return false;
 }
 
 bool sched_pass(struct core *c, const struct sched_ops *ops, struct effects *out, bool slice)

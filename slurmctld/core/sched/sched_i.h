@@ -10,6 +10,11 @@
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/sched.h"
 
+static inline bool sched_has_backfill(const struct core *c)
+{
+	return c->conf->schedulertype && strstr(c->conf->schedulertype, "backfill");
+}
+
 /* ---- queue ------------------------------------------------------------- */
 /* Place in the total order; the criteria are numbered in prio.c. */
 #define TIER_RESERVED 0x10000u          /* above all tiers of partitions */
@@ -90,13 +95,20 @@ struct sched_group {
 struct part_queue {
 	char *text;             /* as the jobs name it */
 	struct part **part;     /* tier order */
-	uint32_t part_count;
+	uint32_t part_count;    /* those that a job is tried in: part_all, but for lists_withhold() */
+	uint32_t part_all;
 	bool of_resvs;          /* those of reservations that they name: these come in turn */
 	struct tree_node *groups;
 	/* of the pass: */
 	struct sched_key cursor;
 	bool cursor_set, closed;
+	uint32_t turn, next_turn;       /* the partition that gives its jobs their place; and after that, or 0 */
 };
+
+static inline bool queue_is_withheld(const struct part_queue *q)
+{
+	return q->part_count < q->part_all;
+}
 
 struct list_head {
 	struct sched_entry *first, *last;
@@ -171,18 +183,26 @@ static inline struct sched_group *group_of_job(const struct job *j)
 {
 	return j->queued && j->queued->where == Q_READY ? j->queued->group : NULL;
 }
-/* Best group not yet passed, over all queues; NULL when the pass is done. */
-struct sched_group *queue_next(struct sched *s);
-void queue_rewind(struct sched *s);
 void queue_resolve(struct core *c);
 /* Partitions were changed: those who wait for several may have another rank. */
 void queue_rank_again(struct core *c);
+
+/* lists.c.  The best group that the main pass has not passed, of all queues `but` one, and its place there;
+ * NULL when the pass is done. */
+struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key);
+void queue_rewind(struct sched *s);
+/* Lowers part_count of the job's queue to leave out the partitions behind `turn` in which a job at `rival` is ahead
+ * of it.  The caller sets the count back. */
+void lists_withhold(const struct core *c, const struct sched_entry *e, uint32_t turn, const struct sched_key *rival);
 
 /* behind.c.  Who was told that it is his turn learns it when somebody came ahead of him. */
 void behind_note(struct sched *s, struct sched_group *g);
 void behind_forget(struct sched *s, struct sched_group *g);
 void behind_tell(struct core *c, const struct sched_ops *ops);
 
+/* The job's priority in the best of these partitions, and `most` at most. */
+uint32_t sched_priority_among(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts,
+			      uint32_t most);
 void sched_priority_seen(struct sched *s, uint32_t priority);
 
 /* unavailable.c.  Why not now: for a request that does not fit.  *passed: others need not wait
@@ -223,6 +243,7 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
  * somebody else without its having had the same right. */
 const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, const struct job *j,
 				const struct bitset *blocked);
+bool rooms_kept_for(const struct core *c, const struct job *j);
 /* The main pass has started that job, or a task of it: room that is free is kept for it no longer. */
 void rooms_used(struct core *c, uint32_t job_id);
 

@@ -379,9 +379,28 @@ static void test_starts(void)
 	}
 }
 
+/* Jobs that share cores must not keep them in use for ever, one joining the other. */
+static void sharers(void)
+{
+	struct job *top, *joins, *fits;
+
+	world_new(WORLD_HEAD "NodeName=n1 CPUs=4 RealMemory=4000\nPartitionName=DEFAULT Nodes=n1 DefMemPerCPU=100\n"
+		  "PartitionName=p Default=YES OverSubscribe=FORCE:3\nPartitionName=high PriorityTier=2\n", NULL);
+	world_submit("-n4 -t 60");
+	world_pass();
+	top = world_submit("-p high -n4 -t 60");
+	joins = world_submit("-n1 -t 120");
+	fits = world_submit("-n1 -t 30");
+	pass_later();
+	ok(!top->alloc && !joins->alloc, "no job joins cores that are promised before its end");
+	ok(fits->alloc, "a short one does");
+	world_free();
+}
+
 int main(void)
 {
 	simple();
+	sharers();
 	shorter();
 	beside();
 	far_away();

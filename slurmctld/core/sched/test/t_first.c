@@ -144,7 +144,7 @@ static struct job *first_in_line(void)
 	struct sched_group *g;
 
 	queue_rewind(W.c->sched);
-	g = queue_next(W.c->sched);
+	g = queue_next(W.c, NULL, &(struct sched_key){ 0 });
 	return g ? group_head(g)->job : NULL;
 }
 

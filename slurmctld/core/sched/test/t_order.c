@@ -170,7 +170,7 @@ static void many(void)
 	for (int i = 1; i < N; i += 5)
 		world_end(v[i]);
 	queue_rewind(W.c->sched);
-	for (struct sched_group *g, *last = NULL; (g = queue_next(W.c->sched)); last = g) {
+	for (struct sched_group *g, *last = NULL; (g = queue_next(W.c, NULL, &(struct sched_key){ 0 })); last = g) {
 		if (last && sched_key_compare(&last->tree.key, &g->tree.key) >= 0)
 			sorted = false;
 		g->queue->cursor = g->tree.key;

@@ -230,7 +230,7 @@ static void check_all(void)
 		complain("books of the queue", NULL, "");
 }
 
-/* The first in the queue of all must not wait for what is there. */
+/* The first in the queue of all must not wait for what is there, in the partition where it is the first. */
 static void check_first(void)
 {
 	struct sched_group *g;
@@ -240,8 +240,8 @@ static void check_first(void)
 	struct err_text desc;
 
 	queue_rewind(W.c->sched);
-	g = queue_next(W.c->sched);
-	if (g && sched_place(W.c, group_head(g)->job, &mem, &pl, &reason, &desc) == E_OK)
+	g = queue_next(W.c, NULL, &(struct sched_key){ 0 });
+	if (g && sched_place(W.c, group_head(g)->job, &mem, &pl, &reason, &desc) == E_OK && pl.part == g->queue->part[0])
 		complain("the first job could start", group_head(g)->job, "");
 	arena_fini(&mem);
 }
