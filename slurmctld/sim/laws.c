@@ -285,7 +285,8 @@ static void check_starts(struct vcluster *v)
 }
 
 /* Who had others preempted starts, though somebody more important may come between now and then.  Not counted:
- * licenses, which are not kept for him, components, and suspended jobs, which users_release() resumes. */
+ * licenses, which are not kept for him, components, suspended jobs, which users_release() resumes, and sites where
+ * backfill does not look at him. */
 void laws_note_log(struct vcluster *v, const char *text)
 {
 	const char *by = strstr(text, " makes room for JobId=");
@@ -293,7 +294,7 @@ void laws_note_log(struct vcluster *v, const char *text)
 	struct vwish *w = j ? wish_at(v, j->id) : NULL;
 
 	if (!w || w->room_at == v->w.now || !job_is_pending(j) || j->rare->het_job_id || job_str(j, JS_LICENSES) ||
-	    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND)
+	    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND || strstr(v->kind->conf[0], "bf_max_job_user"))
 		return;
 	w->room_at = v->w.now;
 	if (++w->rooms > 6)
@@ -369,7 +370,11 @@ static void check_noted(struct vcluster *v, const struct node *n)
 {
 	const struct core *c = v->w.c;
 
-	if (!c->placer || !c->placer->alike_valid || c->touched->bits != c->node_count || bitset_test(c->touched, n->index))
+	if (!c->placer || !c->placer->alike_valid || c->touched->bits != c->node_count)
+		return;
+	if (c->placer->cand[n->index].cpus && !bitset_test(c->placer->looked, n->index))
+		vcluster_fault(v, "%s is a candidate of the last choice, which has not looked at it", n->name);
+	if (bitset_test(c->touched, n->index))
 		return;
 	if ((fit_is_idle(c, n->index) && n->cpus_alloc) ||
 	    (fit_is_as_before(c, n->index) && !bitset_equal(n->cores_used, c->node[n->index - 1]->cores_used)))

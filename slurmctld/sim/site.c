@@ -10,31 +10,59 @@
 #include "wire/proto/node.h"
 #include "wire/proto/part.h"
 
-#define SITE "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n" \
-	"SelectTypeParameters=CR_Core_Memory\nMinJobAge=60\nReturnToService=1\nSchedulerType=sched/backfill\n" \
+#define SITE_WITH(select, scheduler, nodes, normal, few) "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n" \
+	"SelectTypeParameters=" select "\nMinJobAge=60\nReturnToService=1\nSchedulerType=sched/" scheduler "\n" \
 	"AccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageEnforce=limits,qos\n" \
 	"AccountingStorageTRES=gres/gpu,gres/qpu,gres/shard,license/lic\n" \
 	"PriorityType=priority/multifactor\nPriorityWeightQOS=1000\nPriorityWeightAge=100\n" \
 	"GresTypes=gpu,shard,qpu\nLicenses=lic:5,two:2\n" \
-	"NodeName=c1 Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
+	"NodeName=c1 " nodes " Sockets=2 CoresPerSocket=4 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
 	"NodeName=c2 Sockets=2 CoresPerSocket=2 ThreadsPerCore=2 RealMemory=4000 Gres=gpu:a:2,gpu:b:2 Features=x,y\n" \
 	"NodeName=c[3-4] CPUs=4 RealMemory=4000 Gres=gpu:2,shard:8 Features=y,z\n" \
 	"NodeName=c5 Sockets=1 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=8000 Features=z\n" \
 	"NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1\n" \
-	"PartitionName=normal Nodes=c[1-5] Default=YES MaxTime=7200 DefMemPerCPU=200\n" \
-	"PartitionName=few Nodes=c[2-5] MaxTime=3 MaxNodes=2 MaxCPUsPerNode=4 DefMemPerCPU=100 QOS=part PriorityTier=2\n" \
+	"PartitionName=normal Nodes=c[1-5] Default=YES MaxTime=7200 DefMemPerCPU=200 " normal "\n" \
+	"PartitionName=few Nodes=c[2-5] MaxTime=3 MaxNodes=2 MaxCPUsPerNode=4 DefMemPerCPU=100 QOS=part PriorityTier=2 " few "\n" \
 	"PartitionName=quantum Nodes=q1 MaxTime=60 DefMemPerCPU=500\n"
+#define SITE SITE_WITH("CR_Core_Memory", "backfill", "", "", "")
 
 const char *const site_plain[] = { SITE, NULL };
 const char *const site_requeueing[] = { SITE "PreemptType=preempt/qos\nPreemptMode=REQUEUE\nSchedulerParameters=bf_licenses\n", NULL };
 const char *const site_suspending[] = { SITE "PreemptType=preempt/qos\nPreemptMode=SUSPEND,GANG\n", NULL };
 
-#define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \
-	vcluster_rnd(v, sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(const char *))]
-
 static bool now_and_then(struct vcluster *v, uint32_t one_in)
 {
 	return vcluster_rnd(v, one_in) == 0;
+}
+
+#define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \
+	vcluster_rnd(v, sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(const char *))]
+
+/* What is handed out, who shares, who preempts, and how the scheduler is tuned. */
+void site_draw(struct vcluster *v)
+{
+	const char *unit = ONE_OF(v, "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory", "CR_Core");
+	const char *manner = ONE_OF(v, "", "", ",CR_LLN", ",CR_Pack_Nodes", ",CR_CORE_DEFAULT_DIST_BLOCK",
+				    strstr(unit, "CPU") ? "" : ",CR_ONE_TASK_PER_CORE");
+	const char *scheduler = ONE_OF(v, "backfill", "backfill", "backfill", "builtin");
+	const char *tuning = ONE_OF(v, "bf_licenses", "pack_serial_at_end", "bf_max_job_user=2", "assoc_limit_stop",
+				    "bf_job_part_count_reserve=2", "bf_max_job_start=1", "probable_start", "bf_hetjob_prio=max");
+	const char *preemption = ONE_OF(v, "", "PreemptType=preempt/qos\nPreemptMode=REQUEUE\n",
+					"PreemptType=preempt/qos\nPreemptMode=SUSPEND,GANG\n",
+					"PreemptType=preempt/partition_prio\nPreemptMode=REQUEUE\n",
+					"PreemptType=preempt/partition_prio\nPreemptMode=CANCEL\nPreemptParameters=youngest_first\n",
+					"PreemptType=preempt/partition_prio\nPreemptMode=SUSPEND,GANG\n");
+	const char *normal = ONE_OF(v, "", "", "OverSubscribe=YES:2", "OverSubscribe=FORCE:2", "OverSubscribe=EXCLUSIVE",
+				    "ExclusiveUser=YES", "MaxCPUsPerSocket=4", "GraceTime=20");
+	const char *few = ONE_OF(v, "", "", "OverSubscribe=FORCE:2", "LLN=YES");
+	const char *nodes = ONE_OF(v, "", "", "MemSpecLimit=500", "CoreSpecCount=1");
+
+	snprintf(v->drawn.text, sizeof(v->drawn.text), SITE_WITH("%s%s", "%s", "%s", "%s", "%s") "SchedulerParameters=%s\n%s",
+		 unit, manner, scheduler, nodes, normal, few, tuning, preemption);
+	v->drawn.conf[0] = v->drawn.text;
+	v->drawn.kind = *v->kind;
+	v->drawn.kind.conf = v->drawn.conf;
+	v->kind = &v->drawn.kind;
 }
 
 /* ---- accounts ---------------------------------------------------------- */
@@ -142,6 +170,8 @@ static void wants_place(struct vcluster *v, struct job_desc_msg *d)
 		d->exc_nodes = ONE_OF(v, "c1", "c[2-3]");
 	if (now_and_then(v, 12))
 		d->shared = JOB_SHARED_USER;
+	else if (d->shared == NO_VAL16 && now_and_then(v, 4))
+		d->shared = JOB_SHARED_OK;
 }
 
 void site_wants(struct vcluster *v, struct job_desc_msg *d)

@@ -2,6 +2,7 @@
  *
  * What must be true when a job of site.c starts: it has the nodes that it asked for, and neither its
  * partition nor a limit forbids them; and always: what limits count is what there is.  As in laws.c all is counted anew from the jobs. */
+#include "conf/names.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/tres.h"
@@ -12,14 +13,9 @@ static bool holds(const struct job *j)
 	return j->alloc && !job_is_completing(j) && (job_is_running(j) || job_base(j) == JOB_SUSPENDED);
 }
 
-/* A job is charged all threads of its cores, also where it uses fewer. */
-static uint32_t cpus_of(const struct core *c, const struct job_alloc *a, const struct job_share *s)
+static bool selects(const struct vcluster *v, uint32_t flags)
 {
-	uint32_t cores = 0;
-
-	for (uint32_t k = 0; k < s->cores; k++)
-		cores += bitset_test(a->cores, s->core_off + k);
-	return cores * c->node[s->node]->threads;
+	return v->w.c->conf->selecttypeparameters & flags;
 }
 
 /* ---- the job's own wishes ---------------------------------------------- */
@@ -60,28 +56,34 @@ static void check_share(struct vcluster *v, const struct job *j, const struct jo
 		vcluster_fault(v, "job %u starts on %s, which is drained or not in %s", j->id, n->name, j->part->name);
 	if (n->cpus < j->pn_min_cpus || s->cpus < j->cpus_per_task)
 		vcluster_fault(v, "job %u starts with %u CPUs of %s", j->id, s->cpus, n->name);
-	if (j->bitflags & JOB_MEM_SET && !job_str(j, JS_MEM_PER_TRES) && s->mem_mb < mem)
+	if (selects(v, CR_MEMORY) && j->bitflags & JOB_MEM_SET && !job_str(j, JS_MEM_PER_TRES) && s->mem_mb < mem)
 		vcluster_fault(v, "job %u starts with %llu MB of %s", j->id, (unsigned long long)s->mem_mb, n->name);
 }
 
 static void check_wishes(struct vcluster *v, const struct job *j)
 {
-	uint32_t nodes = j->alloc->node_count, named;
+	uint32_t nodes = j->alloc->node_count, named, cpus = 0;
 
 	if (nodes < j->min_nodes || (j->max_nodes && nodes > j->max_nodes))
 		vcluster_fault(v, "job %u wants %u-%u nodes and starts on %u", j->id, j->min_nodes, j->max_nodes, nodes);
 	if (named_among(v->w.c, job_str(j, JS_REQ_NODES), j, &named) != named ||
 	    named_among(v->w.c, job_str(j, JS_EXC_NODES), j, &named))
 		vcluster_fault(v, "job %u starts against -w or -x", j->id);
-	for (uint32_t i = 0; i < nodes; i++)
+	for (uint32_t i = 0; i < nodes; i++) {
 		check_share(v, j, &j->alloc->share[i]);
+		cpus += j->alloc->share[i].cpus;
+	}
+	if (cpus > j->alloc->total_cpus)
+		vcluster_fault(v, "job %u has %u CPUs and is charged %u", j->id, cpus, j->alloc->total_cpus);
 }
 
 /* ---- beside other jobs ------------------------------------------------- */
 
 static bool keeps_out(const struct job *a, const struct job *b)
 {
-	return a->shared == JOB_SHARED_NONE || (a->shared == JOB_SHARED_USER && a->uid != b->uid);
+	bool forced = a->part->max_share & SHARED_FORCE && (a->part->max_share & ~SHARED_FORCE) > 1 && a->part == b->part;
+
+	return (a->shared == JOB_SHARED_NONE && !forced) || (a->shared == JOB_SHARED_USER && a->uid != b->uid);
 }
 
 static bool same_core(const struct job *a, const struct job *b)
@@ -112,7 +114,8 @@ static void check_neighbours(struct vcluster *v, const struct job *j, uint32_t t
 		if (!o->run->suspend_time && (keeps_out(j, o) || keeps_out(o, j)) && bitset_overlap(j->alloc->nodes, o->alloc->nodes))
 			vcluster_fault(v, "job %u starts on a node of %u, and one of them is exclusive", j->id, o->id);
 		if (job_base(o) == JOB_SUSPENDED && o->priority && o->run->suspend_time < j->start_time &&
-		    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND && j->qos_id == o->qos_id && same_core(j, o))
+		    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND && j->qos_id == o->qos_id && j->part == o->part &&
+		    !j->alloc->shares && same_core(j, o))
 			vcluster_fault(v, "job %u starts on a core of %u, which has only made room for another", j->id, o->id);
 		if (!sibling && o->uid == j->uid && streq(job_str(j, JS_NAME), SITE_SINGLETON) &&
 		    streq(job_str(o, JS_NAME), SITE_SINGLETON))
@@ -138,11 +141,13 @@ static void check_partition(struct vcluster *v, const struct job *j)
 
 			if (k == UINT32_MAX)
 				continue;
-			/* As in stock, the threads that --ntasks-per-core leaves idle count only against later jobs. */
-			cpus += o->start_time == j->start_time && o->rare->ntasks_per_core == 1 ?
+			/* As in stock, idle threads and the rest of a socket count only against later jobs. */
+			cpus += o->start_time == j->start_time &&
+				(o->rare->ntasks_per_core == 1 || o->rare->threads_per_core == 1 ||
+				 selects(v, CR_SOCKET | CONF_SELECT_ONE_TASK_PER_CORE)) ?
 				o->alloc->share[k].tasks * o->cpus_per_task : o->alloc->share[k].cpus;
 		}
-		if (cpus > p->max_cpus_per_node)
+		if (cpus > p->max_cpus_per_node && !j->alloc->shares)
 			vcluster_fault(v, "with job %u %s has %u CPUs of %s", j->id, p->name, cpus, v->w.c->node[node]->name);
 	}
 }
@@ -179,12 +184,13 @@ static uint64_t gpus_of(const struct core *c, const struct job_share *s)
 static uint64_t amount(const struct core *c, const struct job *j, enum counted what, struct bitset *had)
 {
 	const char *lic = licenses_taken(j) ? strstr(licenses_taken(j), "lic:") : NULL;
-	uint64_t n = what == JOBS ? 1 : what == LICENSES && lic ? strtoull(lic + 4, NULL, 10) : 0;
+	uint64_t n = what == JOBS ? 1 : what == CPUS ? j->alloc->total_cpus :
+		what == LICENSES && lic ? strtoull(lic + 4, NULL, 10) : 0;
 
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
 		const struct job_share *s = &j->alloc->share[i];
 
-		n += what == CPUS ? cpus_of(c, j->alloc, s) : what == MEMORY ? s->mem_mb : what == GPUS ? gpus_of(c, s) :
+		n += what == MEMORY ? s->mem_mb : what == GPUS ? gpus_of(c, s) :
 			what == NODES && !bitset_test(had, s->node);
 		bitset_set(had, s->node);
 	}

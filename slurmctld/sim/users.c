@@ -71,8 +71,10 @@ const struct vkind *vkind_of(uint64_t seed)
 		{ .conf = site_requeueing, .devices = true, .licenses = true, .site = true },
 		{ .conf = site_suspending, .devices = true, .licenses = true, .site = true },
 	};
+	static const struct vkind drawn = { .devices = true, .licenses = true, .site = true };
+	const size_t count = sizeof(kinds) / sizeof(kinds[0]);
 
-	return &kinds[seed % (sizeof(kinds) / sizeof(kinds[0]))];
+	return seed / count % 2 ? &drawn : &kinds[seed % count];
 }
 
 /* ---- what they do ------------------------------------------------------ */
@@ -285,10 +287,20 @@ static void user_suspends(struct vcluster *v, const struct job *j)
 	vcluster_send(v, 0, REQUEST_SUSPEND, &m);
 }
 
+void user_cancels(struct vcluster *v, const struct job *j, uint16_t flags)
+{
+	struct job_step_kill_msg k;
+
+	wire_init(&job_step_kill_msg_desc, &k);
+	k.step_id.job_id = j->id;
+	k.signal = SIGKILL;
+	k.flags = flags;
+	vcluster_send(v, 0, REQUEST_KILL_JOB, &k);
+}
+
 void user_changes(struct vcluster *v)
 {
 	struct job *j = any_job(v);
-	struct job_step_kill_msg k;
 	struct job_requeue_msg q;
 	struct job_desc_msg *d;
 
@@ -303,11 +315,7 @@ void user_changes(struct vcluster *v)
 		user_suspends(v, j);
 		break;
 	case 0:
-		wire_init(&job_step_kill_msg_desc, &k);
-		k.step_id.job_id = j->id;
-		k.signal = SIGKILL;
-		k.flags = vcluster_rnd(v, 2) ? KILL_ARRAY_TASK : 0;
-		vcluster_send(v, 0, REQUEST_KILL_JOB, &k);
+		user_cancels(v, j, vcluster_rnd(v, 2) ? KILL_ARRAY_TASK : 0);
 		break;
 	case 1:
 		/* a singleton that was over has let the next one go: as in stock both may run then */

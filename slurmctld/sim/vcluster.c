@@ -401,6 +401,8 @@ void vcluster_begin(struct vcluster *v, uint64_t seed)
 	memset(v, 0, sizeof(*v));
 	v->seed = seed * UINT64_C(0x9e3779b97f4a7c15) + 1;
 	v->kind = vkind_of(seed);
+	if (!v->kind->conf)
+		site_draw(v);
 	world_begin(&v->w, v->kind->conf[0]);
 	for (uint32_t i = 0; i < VNODES; i++) {
 		v->node[i].name = ((const char *[]){ "c1", "c2", "c3", "c4", "q1", "c5" })[i];
@@ -511,6 +513,14 @@ static bool was_spoilt(struct vcluster *v, const struct job *j)
 	return true;
 }
 
+/* With bf_max_job_user such jobs use up their users' turns, as in stock. */
+static void cancel_spoilt(struct vcluster *v)
+{
+	for (const struct job *j = v->w.c->job_first; j; j = j->next)
+		if (was_spoilt(v, j))
+			user_cancels(v, j, 0);
+}
+
 /* A job that should come to an end yet; NULL: none. */
 static const struct job *not_over(struct vcluster *v)
 {
@@ -545,6 +555,8 @@ bool vcluster_settle(struct vcluster *v)
 			some_mail(v);
 		if (v->kind->site && round == 40)
 			site_opens(v);
+		if (round == 1000 && strstr(v->kind->conf[0], "bf_max_job_user"))
+			cancel_spoilt(v);
 		resume_all(v);
 		users_release(v);
 		schedule(v);

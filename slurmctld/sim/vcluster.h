@@ -61,7 +61,7 @@ struct vwish {
 
 /* Configurations to live in: with what users can ask for there. */
 struct vkind {
-	const char *const *conf;        /* the first one, and others to change to; ends with NULL */
+	const char *const *conf;        /* the first one, and others to change to; ends with NULL.  NULL: site_draw() */
 	bool devices, licenses, high;   /* GPUs by number; lic and two; partition high */
 	bool site;                      /* site.c */
 };
@@ -70,6 +70,11 @@ struct vcluster {
 	struct world w;
 	uint64_t seed;
 	const struct vkind *kind;
+	struct {
+		struct vkind kind;
+		const char *conf[2];
+		char text[2048];
+	} drawn;
 	struct vnode node[VNODES];
 	struct vmail mail[VMAIL];
 	uint32_t mails;
@@ -103,6 +108,7 @@ void vcluster_collect(struct vcluster *v, bool lost);
 const struct vkind *vkind_of(uint64_t seed);
 void user_submits(struct vcluster *v);
 void user_submits_het(struct vcluster *v);
+void user_cancels(struct vcluster *v, const struct job *j, uint16_t flags);
 /* Cancel, requeue, suspend, hold, another limit. */
 void user_changes(struct vcluster *v);
 void admin_reserves(struct vcluster *v);
@@ -113,6 +119,8 @@ void users_release(struct vcluster *v);
 #define SITE_UID 1000           /* and two more */
 #define SITE_SINGLETON "one"    /* the name of jobs with --dependency=singleton */
 extern const char *const site_plain[], *const site_requeueing[], *const site_suspending[];
+/* Makes a slurm.conf from the seed; v->kind has it then. */
+void site_draw(struct vcluster *v);
 void site_accounts(struct vcluster *v, bool limited);
 /* More options of a submission. */
 void site_wants(struct vcluster *v, struct job_desc_msg *d);
