@@ -11,6 +11,7 @@
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/trigger.h"
+#include "wire/base/hostlist.h"
 #include "wire/proto/base.h"
 #include "wire/proto/state.h"
 
@@ -205,11 +206,35 @@ static void *copy_of(const void *p, size_t n)
 	return n ? memcpy(mem_alloc(n), p, n) : NULL;
 }
 
+/* A row has the nodes of a step by their places in the job; those that the job has given up since are found by
+ * name.  Returns their number, or 0 when one is there no more. */
+static uint32_t step_nodes_from_row(struct core *c, const struct job *j, const struct step_state *r, uint32_t *node)
+{
+	char **names = NULL;
+	uint32_t named = 0;
+
+	for (uint32_t i = 0; i < r->nodes_count; i++) {
+		const struct node *left;
+
+		if (r->nodes[i] < j->alloc->node_count) {
+			node[i] = j->alloc->share[r->nodes[i]].node;
+			continue;
+		}
+		if (!names && (!r->node_list || hostlist_expand(r->node_list, &c->scratch, &names, &named, NULL)))
+			return 0;
+		left = named == r->nodes_count ? node_find(c, names[i]) : NULL;
+		if (!left)
+			return 0;
+		node[i] = left->index;
+	}
+	return r->nodes_count;
+}
+
 static void step_from_row(struct core *c, struct job *j, const struct job_state_row *jr,
 			  const struct step_state *r)
 {
 	struct step *s = step_new();
-	uint32_t n = r->nodes_count;
+	uint32_t n;
 
 #define FIELD(codec, name, ...) s->name = mem_strdup(r->name);
 #define STATE_STEP_STRINGS
@@ -221,13 +246,8 @@ static void step_from_row(struct core *c, struct job *j, const struct job_state_
 #include "wire/proto/state_step.def"
 #undef STATE_STEP_SCALARS
 #undef FIELD
-	for (uint32_t i = 0; i < n; i++)
-		if (!j->alloc || r->nodes[i] >= j->alloc->node_count)
-			n = 0;
-	s->node_count = n;
-	s->node = mem_alloc(n * sizeof(*s->node) + 1);
-	for (uint32_t i = 0; i < n; i++)
-		s->node[i] = j->alloc->share[r->nodes[i]].node;
+	s->node = mem_alloc(r->nodes_count * sizeof(*s->node) + 1);
+	s->node_count = n = step_nodes_from_row(c, j, r, s->node);
 	if (n && r->tasks_count == n) {
 		s->tasks = copy_of(r->tasks, n * sizeof(*s->tasks));
 		s->tids = mem_zalloc(n * sizeof(*s->tids));
