@@ -220,7 +220,7 @@ struct bitset *share_part_cores(struct core *c, const struct part *p, const stru
 		const struct job_share *sh = s->link[i].share;
 		const struct job_alloc *a = s->link[i].job->alloc;
 
-		if (s->link[i].job->part->index != p->index || (a->yields_cores && !a->shares_cores) ||
+		if (!s->link[i].job->part || s->link[i].job->part->index != p->index || (a->yields_cores && !a->shares_cores) ||
 		    (s->trial && a->gone_in == s->trial))
 			continue;
 		for (uint32_t k = 0; k < sh->cores && k < n->cores; k++)
