@@ -28,6 +28,31 @@ static void check_job(struct vcluster *v, const struct job *j)
 		vcluster_fault(v, "job %u and the queue disagree", j->id);
 }
 
+/* Steps that do not overlap have devices of their own, of those of the job; and the job's books say so. */
+static void check_steps(struct vcluster *v, const struct job *j, const struct job_share *s)
+{
+	const struct core *c = v->w.c;
+
+	for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++) {
+		uint64_t units = 0, devs = 0;
+
+		for (const struct step *p = j->steps; p; p = p->next)
+			for (uint32_t i = 0; p->gres && !p->overlap && i < p->node_count; i++) {
+				if (p->node[i] != s->node || !p->gres[i])
+					continue;
+				if (p->devs[i][t] & ~s->devs[t] || (p->devs[i][t] & devs && !c->node[s->node]->gres[t].shared))
+					vcluster_fault(v, "step %u.%u has a %s that is not free", j->id, p->id, c->gres_type[t]);
+				units += p->gres[i][t];
+				devs |= p->devs[i][t];
+			}
+		if (units > s->gres[t] || units != (s->gres_step ? s->gres_step[t] : 0))
+			vcluster_fault(v, "steps of job %u have %llu %s, which it does not count", j->id,
+				       (unsigned long long)units, c->gres_type[t]);
+	}
+	if (!j->steps && s->step_mem_mb)
+		vcluster_fault(v, "job %u counts memory of steps, and has none", j->id);
+}
+
 /* Components run together or wait together, on nodes of their own; and they
  * find each other. */
 static void check_het(struct vcluster *v, const struct job *j)
@@ -256,6 +281,9 @@ static void check_start(struct vcluster *v, const struct job *j)
 
 	if (!w)
 		return;
+	check_asked(v, j);
+	if (v->kind->wild)
+		return;
 	if (v->w.now < w->begin)
 		vcluster_fault(v, "job %u starts %lld s too early", j->id,
 			       (long long)(w->begin - v->w.now));
@@ -265,7 +293,6 @@ static void check_start(struct vcluster *v, const struct job *j)
 			       w->after_ok ? "afterok" : "afterany");
 	if (!j->run->suspend_time)      /* else it was suspended before it was seen to run */
 		check_reserved(v, j);
-	check_asked(v, j);
 	if (v->kind->site)
 		site_check_start(v, j, w);
 }
@@ -293,7 +320,7 @@ void laws_note_log(struct vcluster *v, const char *text)
 	const struct job *j = by ? job_find(v->w.c, (uint32_t)strtoul(strchr(by, '=') + 1, NULL, 10)) : NULL;
 	struct vwish *w = j ? wish_at(v, j->id) : NULL;
 
-	if (!w || w->room_at == v->w.now || !job_is_pending(j) || j->rare->het_job_id || job_str(j, JS_LICENSES) ||
+	if (!w || v->kind->wild || w->room_at == v->w.now || !job_is_pending(j) || j->rare->het_job_id || job_str(j, JS_LICENSES) ||
 	    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND || strstr(v->kind->conf[0], "bf_max_job_user"))
 		return;
 	w->room_at = v->w.now;
@@ -433,6 +460,8 @@ void laws_check(struct vcluster *v)
 	for (struct job *j = v->w.c->job_first; j; j = j->next) {
 		check_job(v, j);
 		check_het(v, j);
+		for (uint32_t i = 0; job_is_running(j) && i < j->alloc->node_count; i++)
+			check_steps(v, j, &j->alloc->share[i]);
 		if (j->reason && assoc_is_limit(j->reason))     /* others have used up a limit since */
 			wish_at(v, j->id)->rooms = 0;
 		if (j->id < v->wishes && v->wish[j->id].acked == 1 && job_is_finished(j))

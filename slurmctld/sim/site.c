@@ -35,11 +35,8 @@ static bool now_and_then(struct vcluster *v, uint32_t one_in)
 	return vcluster_rnd(v, one_in) == 0;
 }
 
-#define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \
-	vcluster_rnd(v, sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(const char *))]
-
 /* What is handed out, who shares, who preempts, and how the scheduler is tuned. */
-void site_draw(struct vcluster *v)
+static const char *conf_draw(struct vcluster *v, char *text, size_t size)
 {
 	const char *unit = ONE_OF(v, "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory", "CR_Core");
 	const char *manner = ONE_OF(v, "", "", ",CR_LLN", ",CR_Pack_Nodes", ",CR_CORE_DEFAULT_DIST_BLOCK",
@@ -57,9 +54,15 @@ void site_draw(struct vcluster *v)
 	const char *few = ONE_OF(v, "", "", "OverSubscribe=FORCE:2", "LLN=YES");
 	const char *nodes = ONE_OF(v, "", "", "MemSpecLimit=500", "CoreSpecCount=1");
 
-	snprintf(v->drawn.text, sizeof(v->drawn.text), SITE_WITH("%s%s", "%s", "%s", "%s", "%s") "SchedulerParameters=%s\n%s",
-		 unit, manner, scheduler, nodes, normal, few, tuning, preemption);
-	v->drawn.conf[0] = v->drawn.text;
+	snprintf(text, size, SITE_WITH("%s%s", "%s", "%s", "%s", "%s") "SchedulerParameters=%s\n%s%s",
+		 unit, manner, scheduler, nodes, normal, few, tuning, preemption, v->kind->wild ? wild_keys(v) : "");
+	return text;
+}
+
+void site_draw(struct vcluster *v)
+{
+	for (uint32_t i = 0; i < (v->kind->wild ? 1 + vcluster_rnd(v, 2) : 1); i++)
+		v->drawn.conf[i] = conf_draw(v, v->drawn.text[i], sizeof(v->drawn.text[i]));
 	v->drawn.kind = *v->kind;
 	v->drawn.kind.conf = v->drawn.conf;
 	v->kind = &v->drawn.kind;
@@ -183,6 +186,8 @@ void site_wants(struct vcluster *v, struct job_desc_msg *d)
 	wants_shape(v, d);
 	wants_layout(v, d);
 	wants_place(v, d);
+	if (v->kind->wild)
+		wild_wants(v, d);
 }
 
 /* ---- changes ----------------------------------------------------------- */

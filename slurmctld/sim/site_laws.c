@@ -168,7 +168,7 @@ struct bound {
 static bool counts(const struct bound *b, const struct job *j)
 {
 	return j->uid >= SITE_UID + b->uid_from && j->uid <= SITE_UID + b->uid_to && (!b->qos || j->qos_id == b->qos) &&
-	       (!b->part || streq(j->part->name, b->part));
+	       (!b->part || (j->part && streq(j->part->name, b->part)));
 }
 
 static uint64_t gpus_of(const struct core *c, const struct job_share *s)

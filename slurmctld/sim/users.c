@@ -72,14 +72,22 @@ const struct vkind *vkind_of(uint64_t seed)
 		{ .conf = site_suspending, .devices = true, .licenses = true, .site = true },
 	};
 	static const struct vkind drawn = { .devices = true, .licenses = true, .site = true };
+	static const struct vkind wild = { .devices = true, .licenses = true, .site = true, .wild = true };
 	const size_t count = sizeof(kinds) / sizeof(kinds[0]);
 
-	return seed / count % 2 ? &drawn : &kinds[seed % count];
+	switch (seed / count % 3) {
+	case 0:
+		return &kinds[seed % count];
+	case 1:
+		return &drawn;
+	default:
+		return &wild;
+	}
 }
 
 /* ---- what they do ------------------------------------------------------ */
 
-static struct job *any_job(struct vcluster *v)
+struct job *any_job(struct vcluster *v)
 {
 	uint32_t k = v->w.c->job_count ? vcluster_rnd(v, v->w.c->job_count) : 0;
 	struct job *j = v->w.c->job_first;
@@ -265,8 +273,7 @@ void admin_reserves(struct vcluster *v)
 	vcluster_collect(v, false);
 }
 
-/* A request that changes nothing yet. */
-static struct job_desc_msg *change_desc(struct vcluster *v, const struct job *j)
+struct job_desc_msg *change_desc(struct vcluster *v, const struct job *j)
 {
 	struct job_desc_msg *d = desc(&v->w, false);
 

@@ -330,8 +330,9 @@ static void controller_dies(struct vcluster *v)
 
 		if (!j)
 			vcluster_fault(v, "job %u is gone after a restart", (uint32_t)before[i].key);
-		/* Nodes and kinds of gres that are gone leave their jobs. */
-		if (j && !v->reconfigs) {
+		/* Nodes and kinds of gres that are gone leave their jobs.  A start looks anew at dependencies,
+		 * and at jobs whose nodes are being woken. */
+		if (j && !v->reconfigs && !(v->kind->wild && (job_is_pending(j) || j->start_time == v->w.now))) {
 			image_put_job(v->w.c, &out, j);
 			if (out.v[0].image_len != before[i].len ||
 			    memcmp(out.v[0].image, before[i].image, before[i].len) != 0)
@@ -468,6 +469,10 @@ bool vcluster_step(struct vcluster *v)
 		reconfigure(v, any_conf(v));
 	else
 		schedule(v);
+	if (v->kind->wild && vcluster_rnd(v, 4) == 0) {
+		laws_check(v);
+		wild_acts(v);
+	}
 	if (vcluster_rnd(v, 20) == 0)   /* squeue --start */
 		core_outlook(v->w.c, v->w.c->now_usec);
 	laws_check(v);
@@ -513,11 +518,11 @@ static bool was_spoilt(struct vcluster *v, const struct job *j)
 	return true;
 }
 
-/* With bf_max_job_user such jobs use up their users' turns, as in stock. */
+/* With bf_max_job_user such jobs use up their users' turns, as in stock.  Of wild.c's jobs any may be spoilt. */
 static void cancel_spoilt(struct vcluster *v)
 {
 	for (const struct job *j = v->w.c->job_first; j; j = j->next)
-		if (was_spoilt(v, j))
+		if (v->kind->wild ? !job_is_finished(j) : was_spoilt(v, j))
 			user_cancels(v, j, 0);
 }
 
@@ -555,7 +560,7 @@ bool vcluster_settle(struct vcluster *v)
 			some_mail(v);
 		if (v->kind->site && round == 40)
 			site_opens(v);
-		if (round == 1000 && strstr(v->kind->conf[0], "bf_max_job_user"))
+		if (v->kind->wild ? round >= 50 : round == 1000 && strstr(v->kind->conf[0], "bf_max_job_user"))
 			cancel_spoilt(v);
 		resume_all(v);
 		users_release(v);

@@ -64,6 +64,7 @@ struct vkind {
 	const char *const *conf;        /* the first one, and others to change to; ends with NULL.  NULL: site_draw() */
 	bool devices, licenses, high;   /* GPUs by number; lic and two; partition high */
 	bool site;                      /* site.c */
+	bool wild;                      /* wild.c */
 };
 
 struct vcluster {
@@ -72,8 +73,8 @@ struct vcluster {
 	const struct vkind *kind;
 	struct {
 		struct vkind kind;
-		const char *conf[2];
-		char text[2048];
+		const char *conf[3];
+		char text[2][2048];
 	} drawn;
 	struct vnode node[VNODES];
 	struct vmail mail[VMAIL];
@@ -99,6 +100,8 @@ bool vcluster_settle(struct vcluster *v);
 
 /* A number below n, from the seed. */
 uint32_t vcluster_rnd(struct vcluster *v, uint32_t n);
+#define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \
+	vcluster_rnd(v, sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(const char *))]
 /* A request, and what follows from it. */
 void vcluster_send(struct vcluster *v, uint32_t uid, uint16_t type, const void *body);
 /* What the last step wants done.  lost: the controller died before it was. */
@@ -106,6 +109,10 @@ void vcluster_collect(struct vcluster *v, bool lost);
 
 /* users.c */
 const struct vkind *vkind_of(uint64_t seed);
+/* NULL: there is none. */
+struct job *any_job(struct vcluster *v);
+/* An update of j that changes nothing yet. */
+struct job_desc_msg *change_desc(struct vcluster *v, const struct job *j);
 void user_submits(struct vcluster *v);
 void user_submits_het(struct vcluster *v);
 void user_cancels(struct vcluster *v, const struct job *j, uint16_t flags);
@@ -119,7 +126,7 @@ void users_release(struct vcluster *v);
 #define SITE_UID 1000           /* and two more */
 #define SITE_SINGLETON "one"    /* the name of jobs with --dependency=singleton */
 extern const char *const site_plain[], *const site_requeueing[], *const site_suspending[];
-/* Makes a slurm.conf from the seed; v->kind has it then. */
+/* Makes a slurm.conf from the seed, for wild.c maybe two; v->kind has them then. */
 void site_draw(struct vcluster *v);
 void site_accounts(struct vcluster *v, bool limited);
 /* More options of a submission. */
@@ -134,6 +141,11 @@ void site_opens(struct vcluster *v);
 void site_check_books(struct vcluster *v);
 /* and of a job that has just started. */
 void site_check_start(struct vcluster *v, const struct job *j, const struct vwish *w);
+
+/* wild.c: more lines of slurm.conf; one more option of a submission; one of the rarer orders. */
+const char *wild_keys(struct vcluster *v);
+void wild_wants(struct vcluster *v, struct job_desc_msg *d);
+void wild_acts(struct vcluster *v);
 
 /* Note a broken law; the first one counts. */
 void vcluster_fault(struct vcluster *v, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
