@@ -383,8 +383,13 @@ enum preempt_answer preempt_behind(struct core *c, const struct sched_ops *ops, 
 			return a;
 		}
 		if (a == PREEMPT_THESE) {
+			uint32_t holders = c->placer->holder_count;
+
 			r = room_new(c, j, &v);
 			*free_now = victims_go(c, ops, out, &v, j);
+			/* A job that no node knew of is gone at once, and the plan points into what it had. */
+			if (c->placer->holder_count != holders)
+				plan_renew(c, plan);
 		}
 		if (*free_now)
 			r->done = true;
