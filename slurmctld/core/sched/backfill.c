@@ -608,7 +608,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	struct part_queue *q = g->queue;
 	struct sched_key before = b->walk.last;
 	bool before_set = b->walk.last_set, in_order = !b->later_sorted;
-	uint32_t left = e->job->array ? bitset_count(e->job->array->pending) : 0;
+	uint32_t left = e->job->array ? bitset_count(e->job->array->pending) : 0, preempts = b->preempts;
 	const struct job *j = e->job;
 	enum outcome result;
 
@@ -648,6 +648,8 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	case BF_PROMISED:
 		if (g)
 			walk_ahead(&b->walk, g);
+		if (g && !in_order && b->preempts != preempts)  /* others may give way to the next of the group, too */
+			return;
 		break;
 	default:
 		walk_drop(&b->walk, g);
