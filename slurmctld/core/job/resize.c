@@ -163,6 +163,8 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 	/* the nodes given up may have been the last whose prolog was awaited */
 	if (j->alloc->prolog && bitset_next(j->alloc->prolog, 0) == UINT32_MAX)
 		job_prolog_done(c, j, out);
+	if (!c->stepmgr)                /* or the last that were being woken */
+		prep_check(c, j, out);
 }
 
 /* ---- on request --------------------------------------------------------- */

@@ -3,7 +3,7 @@
  * More nodes never hurt: a job that would be taken, or would start, with some nodes excluded
  * (--exclude) is taken, and starts, without that.  Requests and loads are drawn at random.
  * No job that starts takes memory that its node does not have.
- * Other seeds show a breach about once in 50,000 requests, with --mincpus beside GPUs.
+ * Other seeds show a breach about once in 50,000 requests, for GPUs with --mincpus or under CR_Socket.
  *
  *   t_subsets [SEED [JOBS]] */
 #include "slurmctld/core/test/requests.h"
