@@ -20,6 +20,15 @@ static bool sizes_given(const struct job_desc_msg *d)
 	       d->threads_per_core != NO_VAL16 || d->reboot != NO_VAL16;
 }
 
+/* Is the number of tasks that the job has all that the update says of its size? */
+static bool names_own_tasks(const struct job *j, const struct job_desc_msg *d)
+{
+	struct job_desc_msg rest = *d;
+
+	rest.num_tasks = NO_VAL;
+	return d->num_tasks == j->num_tasks && !sizes_given(&rest);
+}
+
 bool update_holds_nodes(const struct job *j)
 {
 	return job_is_running(j) || job_base(j) == JOB_SUSPENDED;
@@ -129,7 +138,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	struct job want = *j;
 	enum err rc;
 
-	if (!sizes_given(d))
+	if (!sizes_given(d) || (!job_is_pending(j) && names_own_tasks(j, d)))
 		return E_OK;
 	if (d->reboot != NO_VAL16 && !k->ev->caller.super)
 		return E_ACCESS_DENIED;
