@@ -29,7 +29,7 @@ static uint64_t run(uint64_t seed, uint32_t steps, bool tell)
 int main(int argc, char **argv)
 {
 	uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	uint32_t seeds = argc > 2 ? (uint32_t)atoi(argv[2]) : 144;
+	uint32_t seeds = argc > 2 ? (uint32_t)atoi(argv[2]) : 204;
 	uint32_t steps = argc > 3 ? (uint32_t)atoi(argv[3]) : 600;
 
 	for (uint64_t s = first; s < first + seeds; s++)

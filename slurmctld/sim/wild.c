@@ -119,21 +119,13 @@ static void job_to_top(struct vcluster *v, const struct job *j)
 
 static void step_begins(struct vcluster *v, const struct job *j)
 {
-	struct job_step_create_request_msg m;
+	struct job_step_create_request_msg m = *step_desc(&v->w, j->id);
 
-	wire_init(&job_step_create_request_msg_desc, &m);
-	m.step_id.job_id = j->id;
-	m.step_id.step_id = NO_VAL;
 	m.user_id = j->uid;
-	m.name = "step";
-	m.host = "login";
-	m.port = 6000;
 	m.min_nodes = m.max_nodes = up_to(v, j->alloc->node_count);
 	m.num_tasks = m.min_nodes + vcluster_rnd(v, 3);
 	m.cpu_count = m.num_tasks * up_to(v, 2);
 	m.task_dist = ANY_OF(v, uint32_t, DIST_BLOCK, DIST_CYCLIC);
-	m.plane_size = m.relative = m.resv_port_cnt = m.ntasks_per_tres = m.threads_per_core = NO_VAL16;
-	m.ntasks_per_core = INFINITE16;
 	m.time_limit = ANY_OF(v, uint32_t, NO_VAL, NO_VAL, 1);
 	m.pn_min_memory = ANY_OF(v, uint64_t, 0, 100, MEM_PER_CPU | 100);
 	m.flags = ANY_OF(v, uint32_t, SSF_EXCLUSIVE, SSF_EXCLUSIVE, SSF_EXCLUSIVE | SSF_WHOLE, SSF_OVERLAP_FORCE, SSF_OVERCOMMIT,

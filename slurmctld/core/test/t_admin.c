@@ -66,6 +66,105 @@ static void gives_up_nodes(void)
 	world_end(&w);
 }
 
+/* A running job of one task on each of so many nodes. */
+static uint32_t runs_on(struct world *w, uint32_t nodes)
+{
+	struct job_desc_msg *d = desc(w, true);
+	uint32_t id;
+
+	d->min_nodes = d->min_cpus = d->num_tasks = nodes;
+	id = submit(w, d);
+	sched(w);
+	return id;
+}
+
+static void keeps_nodes(struct world *w, uint32_t job_id, const char *nodes)
+{
+	struct job_desc_msg *d = change(w, job_id);
+
+	d->req_nodes = nodes;
+	rpc_as(w, 0, REQUEST_UPDATE_JOB, d);
+}
+
+static void step_without_a_node(void)
+{
+	struct job_step_create_request_msg *m;
+	const struct step *s;
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	id = runs_on(&w, 3);
+	m = step_desc(&w, id);
+	m->min_nodes = m->max_nodes = m->cpu_count = m->num_tasks = 3;
+	m->flags = SSF_EXCLUSIVE | SSF_NO_KILL;
+	rpc_as(&w, w.uid, REQUEST_JOB_STEP_CREATE, m);
+	keeps_nodes(&w, id, "c[1,3]");
+	world_restart(&w);
+	s = job_find(w.c, id)->steps;
+	ok(s && s->node_count == 3 && s->node[2] == node_find(w.c, "c3")->index,
+	   "a step that has lost a node keeps the others through a restart");
+	m->min_nodes = m->max_nodes = m->cpu_count = m->num_tasks = 1;
+	rpc_as(&w, w.uid, REQUEST_JOB_STEP_CREATE, m);
+	ok(!reply(&w, RESPONSE_JOB_STEP_CREATE), "and its CPUs there");
+	world_end(&w);
+}
+
+static void gives_up_sleeping_node(void)
+{
+	char *text = mem_printf("%sSuspendProgram=/s\nResumeProgram=/r\nSuspendTime=100\nSuspendTimeout=10\n"
+				"SuspendExcNodes=c1\n", world_conf);
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, text);
+	register_all(&w);
+	tick(&w, 1);
+	tick(&w, 102);
+	tick(&w, 12);
+	id = runs_on(&w, 2);
+	ok(state_of(&w, id) & JOB_CONFIGURING, "a job waits for a node that is woken");
+	keeps_nodes(&w, id, "c1");
+	ok(state_of(&w, id) == JOB_RUNNING && find_effect(&w, EFF_NODES, REQUEST_BATCH_JOB_LAUNCH),
+	   "and is launched when it gives that node up");
+	world_end(&w);
+	free(text);
+}
+
+/* MaxCPUsPerNode counts the jobs of a node by their partitions. */
+static void beside_job_without_partition(void)
+{
+	char *text = mem_printf("%sPartitionName=few Nodes=c1 MaxCPUsPerNode=2 DefMemPerCPU=500\n", world_conf);
+	struct update_partition_msg m;
+	struct job_desc_msg *d;
+	struct world w;
+	uint32_t first, id;
+
+	world_begin(&w, text);
+	register_all(&w);
+	part_unchanged(&m);
+	m.name = "new";
+	m.nodes = "c1";
+	m.def_mem_per_cpu = 500;
+	rpc_as(&w, 0, REQUEST_CREATE_PARTITION, &m);
+	d = desc(&w, true);
+	d->partition = "new";
+	first = submit(&w, d);
+	sched(&w);
+	step(&w, &(struct core_event){ .kind = EV_RECONFIG, .conf = w.conf });
+	world_restart(&w);
+	ok(!job_find(w.c, first)->part && job_find(w.c, first)->alloc, "a reconfigure takes a job's partition away");
+	d->partition = "few";
+	id = submit(&w, d);
+	sched(&w);
+	clean(&w, first);
+	sched(&w);
+	ok(state_of(&w, id) == JOB_RUNNING, "the next job on its node runs");
+	world_end(&w);
+	free(text);
+}
+
 /* Another has its cores by the time it is resumed: both run, as with stock */
 static void resumed_beside(void)
 {
@@ -467,6 +566,9 @@ int main(void)
 	resumed_beside();
 	jobs();
 	gives_up_nodes();
+	step_without_a_node();
+	gives_up_sleeping_node();
+	beside_job_without_partition();
 	nodes();
 	low_memory();
 	owner_leaves();

@@ -15,6 +15,7 @@
 #include "wire/proto/node.h"
 #include "wire/proto/part.h"
 #include "wire/proto/resv.h"
+#include "wire/proto/step.h"
 
 #define ROWS 4096
 struct row {
@@ -265,6 +266,25 @@ __attribute__((unused)) static struct job_desc_msg *desc(struct world *w, bool b
 		d.argv_count = 1;
 	}
 	return &d;
+}
+
+/* A step of one task, as srun asks for it. */
+__attribute__((unused)) static struct job_step_create_request_msg *step_desc(const struct world *w, uint32_t job_id)
+{
+	static struct job_step_create_request_msg m;
+
+	wire_init(&job_step_create_request_msg_desc, &m);
+	m.step_id.job_id = job_id;
+	m.step_id.step_id = m.time_limit = NO_VAL;
+	m.user_id = w->uid;
+	m.min_nodes = m.max_nodes = m.cpu_count = m.num_tasks = 1;
+	m.name = "step";
+	m.host = "login";
+	m.port = 6000;
+	m.task_dist = DIST_BLOCK;
+	m.plane_size = m.relative = m.resv_port_cnt = m.ntasks_per_tres = m.threads_per_core = NO_VAL16;
+	m.ntasks_per_core = INFINITE16;
+	return &m;
 }
 
 /* The accounts have all records. */
