@@ -22,7 +22,9 @@ def configure(**keys):
     C.kill("slurmctld")             # 22.05 goes on with some words as they were
     C.start_ctld()
     check("scontrol reconfigure", f"slurm.conf is read with {', '.join(keys)}", out="", c=C)
-    wait_nodes(dict.fromkeys(NODES, "idle"), 30, C)
+    states = wait_nodes(dict.fromkeys(NODES, "idle"), 30, C)
+    if states is not True:
+        raise RuntimeError(f"nodes are not idle: {states}\n" + run("sinfo -R", c=C).out + run("squeue", c=C).out)
 
 
 def words_are(*words, **keys):
