@@ -109,7 +109,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "hook.sh", r"^job \S+ mail-\w+ SLURM_JOB_DEPENDENCY$", "", r"\S+", "ours also says what the job waited for"),
     Known(ANY, r"NumNodes=|NodeList=\w|state=down", r"^sacct ", r".*\|RESIZING\|.*", r".*\|RESIZING\|.*",
           "stock notes for the time before a job became smaller what it has had since"),
-    Known(ANY, "flags=time_float", r"^node \S+ State$", r"\w+\+RESERVED", r"\w+", "stock marks nodes for a time that never comes"),
+    Known(ANY, "flags=time_float", r"^node \S+ State$", r"[\w+]+\+RESERVED", r"[\w+]+", "stock marks nodes for a time that never comes"),
     Known(ANY, "hook.sh", r"^job \S+ jobcomp PROCS$", r"\d+", "0", "of a job that never ran stock tells what was planned last", "CANCELLED"),
     Known(ANY, "hook.sh", r"^job \S+\+0 mail-Began SLURM_(HET|PACK)_JOB_NODELIST$", r"\S+", r"\S+", "stock writes before the other components have nodes"),
     Known(ANY, "scancel", r"^job \S+ mail-(Ended|Failed) (SLURM_JOB_(EXIT_CODE_M|TERM_SIGNAL_M)\w+|arguments)$", r"|9|.*Mixed, MaxSignal \[9\].*",
@@ -227,12 +227,15 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", "01:00:00", r"00:\d\d:00", "where minutes of resources are limited stock "
           "starts such a job for its least time, and gives it the most; ours what the limit leaves"),
     Known(ANY, "OverSubscribe=FORCE", r"^job \S+ OverSubscribe$", "YES", "OK", "until stock has looked for nodes", "PENDING"),
+    Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^sacct \S+ j\d+$", r"(\S+\|){5}[^|]*mem=1000M.*", r"(\S+\|){5}[^|]*mem=2000M.*",
+          "in what a job has asked for stock counts the memory of one type of GPU"),
     Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^sacct \S+ j\d+$", r".*\|(PENDING|CANCELLED).*", r".*\|(PENDING|CANCELLED).*",
           "stock counts the memory of one type of GPU"),
     Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "stock counts the memory of one type of GPU"),
     Known(ANY, r"--gpus-per-task=\w+:\d.*--cpus-per-gpu", r"^job \S+ CPUs/Task$", "2", r"\d+",
           "with a type stock shows the partition's CPUs of a GPU, and gives those that were asked for"),
-    Known(ANY, r"scontrol (u?hold|update jobid)", "^command err$", r"(j\d+)_\S+: Job has already finished.*", r"(j\d+)_\S+: Job has already finished.*",
+    Known(ANY, r"scontrol (u?hold|update jobid)", "^command err$", r".*j\d+_\S+: Job has already finished.*",
+          r".*j\d+_\S+: Job has already finished.*",
           "stock has forgotten which tasks were cancelled while they waited"),
     Known(ANY, r"sbatch.* -a \S+%|ArrayTaskThrottle=", r"^job \S+ Reason$", "JobArrayTaskLimit", r"(QOS|Assoc|Max)\w+", TWO),
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc|Max)\w+", r"(QOS|Assoc|Max)\w+", TWO),
@@ -406,8 +409,15 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ \S+\+0$", "", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "the same"),
-    Known(ANY, "release ", r"^sacct ", "", r"\S+_\[\S*%\d+\]\|\S+\|PENDING\|.*",
-          "tasks that wait for their throttle are no longer eligible on stock when somebody releases them, and sacct leaves them out"),
+    Known(ANY, "release |^set ", r"^sacct ", "", r"\S+_\[\S*%\d+\]\|\S+\|(PENDING|CANCELLED by \d+)\|.*",
+          "tasks that wait for their throttle are no longer eligible on stock after a release or a reconfigure, and sacct leaves them out"),
+    Known(ANY, r"jobid=\S+ NumNodes=", "^command err$", "Job is no longer pending execution.*", "Requested operation not supported.*",
+          "a running job can have neither more nodes nor the tasks that would come with them: either is told"),
+    Known(ANY, r"-A nosuch .*--signal=R", "^command err$", ".*Invalid account.*", ".*Preemption is required.*",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, r"-m arbitrary .*-w a1 -x a1", "^command err$", ".*Invalid node name specified", ".*Task count specification invalid",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, r"delete partitionname=", r"^job \S+ OverSubscribe$", "NO", "OK", "its partition is gone", "CANCELLED|COMPLETED|FAILED"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*(planned|plnd|mix(ed)?-).*", r".*", "for whom nodes are planned changes every moment"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*", r".*(planned|plnd|mix(ed)?-).*", "the same"),
     Known("22.05|24.11", r"corecnt=", r"^reservation \S+ (CoreIDs|NodeCnt|NodeName|Nodes|TRES)$", ANY, ANY,
@@ -520,7 +530,8 @@ APART: tuple[Apart, ...] = (
           "with gres for each task the last node may not have fewer tasks: stock takes the job, and lets it wait for ever"),
     Apart(ANY, "SUSPEND,GANG", "JobState", "SUSPENDED", "PENDING|", "stock gives cores that are in use to a job that cannot preempt, "
           "and suspends it at once; here it waits"),
-    Apart(ANY, r"sbatch.* (-n\d\d|-c\d\d|-G[5-9])", "JobState", "|FAILED", "PENDING", "its CPUs need more nodes than a limit allows: stock says that there are no such nodes, "
+    Apart(ANY, r"sbatch.* (-n\d\d|-c\d\d|-G[5-9]|-p short -n[5-9])", "JobState", "|FAILED", "PENDING",
+          "its CPUs need more nodes than a limit allows: stock says that there are no such nodes, "
           "ours lets it wait for the limit, as any job that asks for too much", waits=r"(Assoc|QOS|Max)[A-Z]"),
     Apart("26.05", " : ", "JobState", "RUNNING|PENDING", "PENDING|", TOGETHER + ", with the jobs that are there: 26.05 lets them pass, "
           "earlier releases and ours do not", limit=True),
@@ -605,6 +616,10 @@ APART: tuple[Apart, ...] = (
           "what one component takes may be all that another could have: ours lets that one choose first, stock waits for ever"),
     Apart(ANY, r"(?=.* -c\d)(?!.* -n\d).*--mincpus=", "JobState", "PENDING", "RUNNING",
           "with a range of nodes, and --mincpus that is no whole number of tasks, stock waits for ever", r" -N\d-"),
+    Apart(ANY, r"--core-spec=.* -c\d.*--mem=", r"on \w+ CPUs", "4", r"\d+",
+          "the job has the whole node but for those cores; with --mem and -c stock gives it only the CPUs of its task"),
+    Apart(ANY, r"bob\$ sbatch.* -p main,shared", "Reason", "PartitionNodeLimit", "None",
+          "its first partition is for root only: stock takes no number of nodes for the job, and lets it wait for ever"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )
@@ -670,6 +685,30 @@ def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:
     job in another of its partitions."""
     return seen.get((job, SCHEDULER)) == "Backfill" and (any(re.search(PARTS, line) for line in lines) or
                                                         any(field == PLANNED for _, field in seen))
+
+
+def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Where cores may be shared a job starts here alone, or on other nodes, and one of two things explains it.
+
+    Too few cores are free.  Stock sorts the jobs of a partition into layers and takes the fullest layer that
+    has room, if one has; ours takes the cores that the fewest jobs use.
+
+    Or its node has jobs that share and jobs that do not, each kind on cores of its own.  Stock keeps them on different nodes."""
+    def running(seen: Seen, node: str) -> list[str]:
+        return [name for name, field in seen if field == f"on {node} CPUs" and seen.get((name, "JobState")) == "RUNNING"]
+
+    def overfull(seen: Seen) -> bool:
+        return any(sum(int(seen[job, f"on {node} CPUs"]) for job in running(seen, node)) > int(seen[f"node {node}", "CPUTot"])
+                   for node in node_names(seen.get((key[0], "NodeList"), "")))
+
+    def may(job: str) -> bool:
+        return ours.get((job, "OverSubscribe")) == "YES" and ours[job, "Partition"] != "short"
+    if key[1] == "NodeList" and all(found[key]):
+        return may(key[0]) and (overfull(stock) or overfull(ours))
+    if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING"):
+        return False
+    beside = [job for node in node_names(ours.get((key[0], "NodeList"), "")) for job in running(ours, node)]
+    return may(key[0]) and overfull(ours) or len(set(map(may, beside))) > 1
 
 
 def just_left(before: Seen, seen: Seen) -> set[str]:
