@@ -40,23 +40,31 @@ void resv_follow_clock(struct core *c, int32_t utc_offset)
 
 void resv_mark_nodes(struct core *c)
 {
-	struct bitset *reserved = bitset_new(c->node_count), *maintained = bitset_new(c->node_count);
+	struct bitset *maintained = bitset_new(c->node_count);
+	uint32_t *id = mem_zalloc((c->node_count + 1) * sizeof(*id));
 
 	for (const struct resv *r = c->resv_first; r; r = r->next) {
 		if (!r->nodes || !resv_is_active(c, r))
 			continue;
-		bitset_foreach(i, r->nodes)
-			bitset_set(r->flags & RESV_MAINT ? maintained : reserved, i);
+		bitset_foreach(i, r->nodes) {
+			id[i] = r->id;
+			if (r->flags & RESV_MAINT)
+				bitset_set(maintained, i);
+		}
 	}
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 		uint32_t all = NODE_STATE_RES | NODE_STATE_MAINT;
-		uint32_t want = bitset_test(maintained, i) ? all : bitset_test(reserved, i) ? NODE_STATE_RES : 0;
+		uint32_t want = bitset_test(maintained, i) ? all : id[i] ? NODE_STATE_RES : 0;
 
 		if (n && (n->state & all) != want)
 			node_move(c, n, (n->state & ~all) | want);
+		if (n && n->resv_id != id[i]) {         /* its name is shown */
+			n->resv_id = id[i];
+			node_touch(c, n);
+		}
 	}
-	bitset_free(reserved);
+	free(id);
 	bitset_free(maintained);
 }
 
@@ -149,12 +157,12 @@ void resv_advance(struct core *c, struct resv *r)
 	resv_dirty(c, r);
 }
 
-/* Those who wait for it can start from now on: the accounts are told. */
-static void jobs_may_begin(struct core *c, const struct resv *r)
+/* Those who wait for it are shown as eligible, or no longer.  The accounts are told when they can start. */
+static void waiters_follow(struct core *c, const struct resv *r, bool begins)
 {
 	for (struct job *j = c->job_first; j; j = j->next)
 		if (job_is_pending(j) && resv_listed(job_str(j, JS_RESERVATION), r->name))
-			job_dirty(c, j);
+			(begins ? job_dirty : job_touch)(c, j);
 }
 
 /* Nobody used it for a while.  True: removed. */
@@ -188,14 +196,11 @@ static void look_at(struct core *c, struct resv *r, struct effects *out)
 	bool now = resv_is_active(c, r);
 	uint32_t run, wait;
 
-	if (now && !r->active) {
-		resv_script(r, c->conf->resvprolog, out);
-		jobs_may_begin(c, r);
-	}
-	if (!now && r->active)
-		resv_script(r, c->conf->resvepilog, out);
-	if (now != r->active)
+	if (now != r->active) {
+		resv_script(r, now ? c->conf->resvprolog : c->conf->resvepilog, out);
+		waiters_follow(c, r, now);
 		c->last_resv_update = c->now;
+	}
 	r->active = now;
 	if (resv_purged(c, r, out) || resv_end(c, r) > c->now)
 		return;

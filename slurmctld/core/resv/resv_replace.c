@@ -13,6 +13,12 @@ static bool is_replaced(const struct resv *r, const struct core *c)
 		!(r->core_text && bitset_count(r->nodes) > 1);
 }
 
+/* A node for which this does not hold is replaced, and replaces no other: the two would change places for ever. */
+static bool may_stay(const struct resv *r, const struct node *n)
+{
+	return n && node_usable(n) && !(r->flags & RESV_REPLACE && n->run_jobs + n->comp_jobs);
+}
+
 /* Nodes that stay.  True: not all do. */
 static bool some_go(const struct core *c, const struct resv *r, struct bitset *keep)
 {
@@ -20,10 +26,7 @@ static bool some_go(const struct core *c, const struct resv *r, struct bitset *k
 	bool go = false;
 
 	bitset_foreach(i, r->nodes) {
-		const struct node *n = c->node[i];
-
-		if (n && node_usable(n) && (!p || bitset_test(p->nodes, i)) &&
-		    !(r->flags & RESV_REPLACE && n->run_jobs + n->comp_jobs))
+		if (may_stay(r, c->node[i]) && (!p || bitset_test(p->nodes, i)))
 			bitset_set(keep, i);
 		else
 			go = true;
@@ -39,6 +42,9 @@ static enum err other_nodes(struct change *k, const struct bitset *keep)
 
 	bitset_clear_all(r->nodes);
 	resv_pick_more(k, want);
+	bitset_foreach(i, r->nodes)
+		if (!may_stay(r, k->c->node[i]))
+			bitset_clear(r->nodes, i);
 	got = bitset_count(r->nodes);
 	if (!got)
 		return E_NODES_BUSY;
@@ -66,7 +72,7 @@ static enum err other_cores(struct change *k)
 	k->gres = *gres ? gres : NULL;
 	rc = k->core_cnt ? resv_pick_cores(k, NULL, k->old->nodes) : E_NODES_BUSY;
 	free(gres);
-	return rc;
+	return rc == E_OK && !may_stay(k->r, k->c->node[bitset_next(k->r->nodes, 0)]) ? E_NODES_BUSY : rc;
 }
 
 static bool resv_replace_replace(struct core *c, struct resv *r, struct effects *out)
@@ -113,6 +119,7 @@ void resv_replace_all(struct core *c, struct effects *out)
 	}
 	if (!any)
 		return;
+	resv_mark_nodes(c);
 	sched_nodes_changed(c);
 	c->wants_sched = true;
 }

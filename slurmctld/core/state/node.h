@@ -62,6 +62,7 @@ struct node {
 	uint32_t state;                 /* base | flags; node_move() only */
 	uint32_t next_state;
 	uint32_t gen;                   /* counts changes that others may see (node_touch) */
+	uint32_t resv_id;               /* of resv_of_node() when it was last looked for; 0 none */
 	/* what is scheduled with (configured; see config_overrides) */
 	uint16_t cpus, boards, sockets, cores_per_socket, threads;      /* sockets: total */
 	uint32_t cores;                 /* sockets * cores_per_socket */

@@ -273,6 +273,45 @@ static void licensed(void)
 	world_end(&w);
 }
 
+static uint32_t runs_on(struct world *w, const char *node, const char *reservation)
+{
+	struct job_desc_msg *d = desc(w, true);
+	uint32_t id;
+
+	d->req_nodes = node;
+	d->reservation = reservation;
+	id = submit(w, d);
+	sched(w);
+	return id;
+}
+
+/* Flags=REPLACE wants idle nodes.  One whose job is ending is none. */
+static void replaced_once(void)
+{
+	struct update_resv_msg m = blank("r");
+	struct world w;
+	uint32_t ending;
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	m.start_time = w.now;
+	m.duration = 60;
+	m.node_cnt = 1;
+	m.users = "alice";
+	m.flags = RESV_REPLACE;
+	request(&w, REQUEST_CREATE_RESERVATION, &m);
+	runs_on(&w, "c2", NULL);
+	runs_on(&w, "c3", NULL);
+	ending = runs_on(&w, "c4", NULL);
+	batch_complete(&w, ending, 0);
+	runs_on(&w, "c1", "r");
+	ok(streq(resv_find(w.c, "r")->node_text, "c1"), "no busy node takes the place of another: %s", resv_find(w.c, "r")->node_text);
+	clean(&w, ending);
+	ok(streq(resv_find(w.c, "r")->node_text, "c4") && node_find(w.c, "c4")->state & NODE_STATE_RES &&
+	   !(node_find(w.c, "c1")->state & NODE_STATE_RES), "an idle one does");
+	world_end(&w);
+}
+
 static void triggers(void)
 {
 	struct event_name runnable = { .found = true };
@@ -326,6 +365,7 @@ int main(void)
 	replaced();
 	several();
 	licensed();
+	replaced_once();
 	triggers();
 	return tap_done();
 }
