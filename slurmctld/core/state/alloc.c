@@ -380,8 +380,12 @@ void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 {
 	struct job_alloc *a = j->alloc;
 	uint32_t kept = 0, off = 0;
-	struct bitset *prolog = a->prolog ? bitset_new(a->node_count) : NULL;
+	uint32_t stay = 0;
+	struct bitset *prolog;
 
+	for (uint32_t i = 0; i < a->node_count; i++)
+		stay += !bitset_test(gone, a->share[i].node);
+	prolog = a->prolog ? bitset_new(stay) : NULL;
 	for (uint32_t i = 0; i < a->node_count; i++) {
 		struct job_share *s = &a->share[i];
 		struct node *n = c->node[s->node];

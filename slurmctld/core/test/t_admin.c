@@ -132,6 +132,26 @@ static void gives_up_sleeping_node(void)
 	free(text);
 }
 
+static void shrinks_in_prolog(void)
+{
+	char *text = mem_printf("%sProlog=/p\nPrologFlags=Alloc,DeferBatch\n", world_conf);
+	struct complete_prolog_msg done = { .node_name = "c1" };
+	struct world w;
+
+	world_begin(&w, text);
+	register_all(&w);
+	done.step_id.job_id = runs_on(&w, 3);
+	keeps_nodes(&w, done.step_id.job_id, "c[1,3]");
+	world_restart(&w);
+	rpc_as(&w, 0, REQUEST_COMPLETE_PROLOG, &done);
+	ok(job_find(w.c, done.step_id.job_id)->reason == WAIT_PROLOG, "a job that shrank waits for its prologs after a restart");
+	done.node_name = "c3";
+	rpc_as(&w, 0, REQUEST_COMPLETE_PROLOG, &done);
+	ok(find_effect(&w, EFF_NODES, REQUEST_BATCH_JOB_LAUNCH), "and is launched when the last one is over");
+	world_end(&w);
+	free(text);
+}
+
 /* MaxCPUsPerNode counts the jobs of a node by their partitions. */
 static void beside_job_without_partition(void)
 {
@@ -568,6 +588,7 @@ int main(void)
 	gives_up_nodes();
 	step_without_a_node();
 	gives_up_sleeping_node();
+	shrinks_in_prolog();
 	beside_job_without_partition();
 	nodes();
 	low_memory();
