@@ -394,6 +394,8 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 	struct requirements liked;
 	enum err e;
 
+	if (r->max_nodes < r->min_nodes)
+		return E_NODES_BUSY;
 	if (r->prefers && view == FIT_NOW) {
 		liked = *r;
 		liked.alt = r->prefer.alt;

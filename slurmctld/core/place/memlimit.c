@@ -168,21 +168,47 @@ static void tell_cpus(struct job *j, uint32_t cpt)
 	job_str_set(j, JS_TRES_PER_TASK, text);
 }
 
-void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
+static bool memory_goes_by_gpus(const struct core *c, const struct job *j)
 {
-	struct ask a, was;
 	char buf[40];
 
-	if (!(j->bitflags & JOB_MEM_SET) && job_per_gpu(c, j, true, buf)) {
+	return !(j->bitflags & JOB_MEM_SET) && job_per_gpu(c, j, true, buf);
+}
+
+/* What the limit of that partition makes of the job.  False: it stays as it is. */
+static bool ask_raised(const struct core *c, const struct part *p, const struct job *j, struct ask *a)
+{
+	struct ask was;
+
+	ask_of_job(c, p, j, a);
+	was = *a;
+	if (!memlimit_within(c, p, a) || (a->mem == was.mem && a->pn_cpus == was.pn_cpus &&
+				  a->cpt == was.cpt && a->min_cpus == was.min_cpus))
+		return false;
+	return a->cpt < NO_VAL16 && a->pn_cpus < NO_VAL16;      /* no node has so many: it is refused as it stands */
+}
+
+void mem_limit_request(const struct core *c, struct requirements *r)
+{
+	struct ask a;
+
+	if (!ask_raised(c, r->part, r->job, &a) || memory_goes_by_gpus(c, r->job))
+		return;
+	r->cpt = memlimit_max32(a.cpt, 1);
+	r->pn_cpus = a.pn_cpus;
+	r->min_cpus = memlimit_max32(r->min_cpus, a.min_cpus);
+}
+
+void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
+{
+	uint32_t cpt = value_or16(j->cpus_per_task, 0);
+	struct ask a;
+
+	if (memory_goes_by_gpus(c, j)) {
 		j->pn_min_memory = 0;   /* as users and srun see it: there is no other */
 		return;
 	}
-	ask_of_job(c, p, j, &a);
-	was = a;
-	if (!memlimit_within(c, p, &a) || (a.mem == was.mem && a.pn_cpus == was.pn_cpus &&
-				  a.cpt == was.cpt && a.min_cpus == was.min_cpus))
-		return;
-	if (a.cpt >= NO_VAL16 || a.pn_cpus >= NO_VAL16)         /* no node has so many: it is refused as it stands */
+	if (!ask_raised(c, p, j, &a))
 		return;
 	j->pn_min_memory = a.mem;
 	j->cpus_per_task = (uint16_t)a.cpt;
@@ -190,6 +216,6 @@ void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
 	j->min_cpus = a.min_cpus;
 	if (value_or(j->max_cpus, 0))
 		j->max_cpus = a.max_cpus;
-	if (a.cpt != was.cpt)
+	if (a.cpt != cpt)
 		tell_cpus(j, a.cpt);
 }

@@ -344,5 +344,7 @@ uint64_t mem_default(const struct core *c, const struct part *p);
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);
 /* A job that wants more per CPU gets more CPUs. */
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j);
+/* The same for the CPUs of a request with memory by node.  A job for several partitions is changed only when it starts. */
+void mem_limit_request(const struct core *c, struct requirements *r);
 
 #endif

@@ -339,7 +339,6 @@ static void request_cpus(struct core *c, struct requirements *r)
 {
 	const struct job *j = r->job;
 
-	(void)c;
 	r->overcommit = j->rare->overcommit == 1;
 	r->tasks = requirements_set32(j->num_tasks);
 	r->tasks_set = r->tasks && (j->bitflags & JOB_NTASKS_SET);
@@ -353,6 +352,8 @@ static void request_cpus(struct core *c, struct requirements *r)
 	r->min_cpus = requirements_set32(j->min_cpus);
 	if (!r->min_cpus)
 		r->min_cpus = 1;
+	if (!(mem_asked(c, r->part, j) & MEM_PER_CPU))
+		mem_limit_request(c, r);
 	/* an update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was */
 	if (r->tasks_set && !r->overcommit && r->min_cpus < (uint64_t)r->tasks * r->cpt)
 		r->min_cpus = (uint64_t)r->tasks * r->cpt < NO_VAL ? r->tasks * r->cpt : NO_VAL - 1;
