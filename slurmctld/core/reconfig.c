@@ -275,7 +275,7 @@ static void parts_follow(struct core *c, bool quiet)
 			c->default_part = p;
 	}
 	part_nodes_index(c);
-	c->last_part_update = c->now;
+	settings_touch(c);
 }
 
 /* ---- jobs -------------------------------------------------------------- */

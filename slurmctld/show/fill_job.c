@@ -468,7 +468,7 @@ static bool jobs_at(const struct core *c, const struct job *j, struct view_recor
 	if (!j)
 		return false;
 	at->key = j->id;
-	at->gen = j->gen ^ (uint64_t)c->last_part_update << 32;
+	at->gen = j->gen ^ (uint64_t)c->settings_gen << 32;
 	if (j->array_job_id && !j->array)       /* shows its head's limit */
 		at->gen ^= (uint64_t)array_limit(c, j) << 8;
 	return true;

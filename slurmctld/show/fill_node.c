@@ -326,7 +326,7 @@ static bool nodes_next(const struct core *c, struct view_record *at)
 		return false;
 	at->object = c->node[i];
 	at->key = i;
-	at->gen = c->node[i]->gen ^ (uint64_t)c->last_conf_update << 32;
+	at->gen = c->node[i]->gen ^ (uint64_t)c->settings_gen << 32;
 	return true;
 }
 
@@ -339,7 +339,7 @@ static bool nodes_from(const struct core *c, uint64_t key, struct view_record *a
 	if (!at->object)
 		return false;
 	at->key = ((const struct node *)at->object)->index;
-	at->gen = ((const struct node *)at->object)->gen ^ (uint64_t)c->last_conf_update << 32;
+	at->gen = ((const struct node *)at->object)->gen ^ (uint64_t)c->settings_gen << 32;
 	return true;
 }
 

@@ -42,7 +42,7 @@ struct view {
 	struct part_of_view **part;
 	uint32_t parts, parts_cap;
 	int64_t last_use;               /* monotonic seconds */
-	int64_t epoch;                  /* of what all records depend on */
+	uint32_t epoch;                 /* settings_gen: all records depend on it */
 	bool filling;                   /* in slices; fill_key is next */
 	uint64_t fill_key;
 	struct request **waiting;       /* to be handled when it is full */
@@ -196,12 +196,6 @@ static void view_refresh(struct ctld *ctld, struct view *v)
 }
 
 /* ---- filling in slices ------------------------------------------------- */
-
-/* Changes of partitions or of the configuration make every record another. */
-static int64_t view_epoch(const struct core *c)
-{
-	return c->last_part_update ^ c->last_conf_update << 32;
-}
 
 static void part_add(struct view *v, struct part_of_view *p)
 {
@@ -427,14 +421,14 @@ bool view_prepared(struct ctld *c, enum view_kind kind, enum wire_version versio
 {
 	struct view *v = view_find(c->views, kind, version, flags);
 
-	if (v->parts && !v->filling && v->epoch == view_epoch(c->core))
+	if (v->parts && !v->filling && v->epoch == c->core->settings_gen)
 		return true;
 	if (!v->filling) {
 		for (uint32_t i = 0; i < v->parts; i++)
 			part_free(v->part[i]);
 		v->parts = 0;
 		v->fill_key = 0;
-		v->epoch = view_epoch(c->core);
+		v->epoch = c->core->settings_gen;
 		v->filling = fill_slice(c, v);
 		if (!v->filling)        /* a small cluster is done with the first slice */
 			return true;
@@ -452,7 +446,7 @@ uint32_t view_append(struct ctld *c, enum view_kind kind, enum wire_version vers
 	uint32_t cap = a->spans, shown = 0;
 
 	v->filling = false;             /* all that is missing is packed here */
-	v->epoch = view_epoch(c->core);
+	v->epoch = c->core->settings_gen;
 	view_refresh(c, v);
 	if (filter)
 		shown = append_filtered(c, v, filter, arg, a, &cap);

@@ -593,14 +593,17 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	struct dbd_qos_list q = { .list = l->qos, .count = l->qoses };
 	struct dbd_wckey_list w = { .list = l->wckey, .count = l->wckeys };
 	struct dbd_res_list r = { .list = l->res, .count = l->resources };
-	uint64_t *hash;
+	uint64_t *hash, of_qos;
 
 	accounts_build(c, l);
 	assoc_recount(c);
 	hash = c->accounts->hash;
 	accounts_put(c, out, ROW_USERS, &dbd_user_list_desc, &u, &hash[0]);
 	accounts_put(c, out, ROW_ASSOCS, &dbd_assoc_list_desc, &a, &hash[1]);
+	of_qos = hash[2];
 	accounts_put(c, out, ROW_QOS, &dbd_qos_list_desc, &q, &hash[2]);
+	if (hash[2] != of_qos)
+		settings_touch(c);
 	accounts_put(c, out, ROW_WCKEYS, &dbd_wckey_list_desc, &w, &hash[3]);
 	accounts_put(c, out, ROW_RES, &dbd_res_list_desc, &r, &hash[4]);
 	c->share_at = c->now;           /* shares may be others now */

@@ -16,10 +16,16 @@ struct part *part_find(const struct core *c, const char *name)
 	return NULL;
 }
 
+void settings_touch(struct core *c)
+{
+	c->settings_gen++;
+	c->last_part_update = c->last_job_update = c->now;
+}
+
 void part_dirty(struct core *c, struct part *p)
 {
 	p->gen++;
-	c->last_part_update = c->now;
+	settings_touch(c);
 	if (p->dirty)
 		return;
 	p->dirty = true;

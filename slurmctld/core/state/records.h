@@ -258,6 +258,8 @@ void node_from_conf(struct core *c, struct node *n, const struct conf_node *cn);
 void node_free(struct node *n);
 /* Something that users see changed, but nothing that is kept. */
 void node_touch(struct core *c, struct node *n);
+/* Partitions, QOS or the configuration have changed, and with them what is shown of any job or node. */
+void settings_touch(struct core *c);
 /* Replace a heap string; NULL and "" unset it. */
 void node_set_str(char **where, const char *value);
 /* No new work goes there; the reason is kept when it drains already. */

@@ -119,6 +119,7 @@ struct core {
 	uint64_t next_sluid;
 
 	int64_t last_job_update, last_node_update, last_part_update, last_conf_update;
+	uint32_t settings_gen;          /* counts the calls of settings_touch() */
 	struct job *dirty_jobs;         /* changed during this event */
 	struct node *dirty_nodes;
 	struct bitset *touched;         /* nodes changed since the placer looked; NULL: it has not yet */
