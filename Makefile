@@ -130,7 +130,7 @@ $(call tests-in,slurmctld/journal): ROOMS := $(call libs,$(addprefix slurmctld/,
                                              $(L_CORE) $(L_DAEMON) $(L_CONF)
 $(call tests-in,slurmctld/core) $(BENCHES): ROOMS := $(L_CORE) $(L_CONF)
 $(B)/compat-tests/bench/bench_engine: ROOMS := $(call libs,slurmctld/engine) $(L_DAEMON)
-$(call tests-in,slurmctld/sim): ROOMS := $(SIMOBJ) $(L_CORE) $(L_CONF)
+$(call tests-in,slurmctld/sim): ROOMS := $(SIMOBJ) $(L_CTLD)
 $(call tests-in,slurmd): ROOMS := $(L_NODE)
 $(call tests-in,slurmd/stepd): ROOMS := $(L_STEP)
 $(call tests-in,slurmdbd): ROOMS := $(L_DBD)

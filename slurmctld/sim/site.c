@@ -53,9 +53,13 @@ static const char *conf_draw(struct vcluster *v, char *text, size_t size)
 				    "ExclusiveUser=YES", "MaxCPUsPerSocket=4", "GraceTime=20");
 	const char *few = ONE_OF(v, "", "", "OverSubscribe=FORCE:2", "LLN=YES");
 	const char *nodes = ONE_OF(v, "", "", "MemSpecLimit=500", "CoreSpecCount=1");
+	const char *network = ONE_OF(v, "", "", "", "Topology=tree", "Topology=block", "Topology=ring", "Topology=torus");
+	const char *programs = ONE_OF(v, "", "", "PrologSlurmctld=/p\nEpilogSlurmctld=/e\n", "Prolog=/p\nPrologFlags=Alloc\n",
+				      "PrologSlurmctld=/p\nProlog=/p\nPrologFlags=Alloc,DeferBatch\n");
 
-	snprintf(text, size, SITE_WITH("%s%s", "%s", "%s", "%s", "%s") "SchedulerParameters=%s\n%s%s",
-		 unit, manner, scheduler, nodes, normal, few, tuning, preemption, v->kind->wild ? wild_keys(v) : "");
+	snprintf(text, size, SITE_WITH("%s%s", "%s", "%s", "%s %s", "%s") "SchedulerParameters=%s\n%s%s%s%s",
+		 unit, manner, scheduler, nodes, normal, network, few, tuning, preemption, programs,
+		 v->kind->wild ? wild_keys(v) : "", v->kind->wild ? WILD_ALWAYS : "");
 	return text;
 }
 
@@ -111,6 +115,8 @@ void site_accounts(struct vcluster *v, bool limited)
 	q[1].preempt_bitstr = below;
 	if (limited)
 		limits_set(a, q);
+	if (limited && v->kind->wild && v->w.c->job_count)
+		accounts_change(v, &all, a, q);
 	step(&v->w, &ev);
 	vcluster_collect(v, false);
 	bitset_free(below);

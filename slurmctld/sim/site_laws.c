@@ -7,6 +7,7 @@
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/sim/vcluster.h"
+#include "wire/proto/assoc.h"
 
 static bool holds(const struct job *j)
 {
@@ -240,13 +241,24 @@ static void check_limits(struct vcluster *v, const struct job *j)
 
 /* ---- the books --------------------------------------------------------- */
 
-static void check_used(struct vcluster *v, const struct bound *b, const struct used *u)
+/* Associations may move or go. */
+static bool is_below(const struct core *c, const struct job *j, uint32_t account)
+{
+	const struct assoc *a = assoc_find(c, j->assoc_id);
+
+	while (a && a->rec->id != account)
+		a = a->parent;
+	return a;
+}
+
+/* account: 0 for any. */
+static void check_used(struct vcluster *v, const struct bound *b, uint32_t account, const struct used *u)
 {
 	struct bitset *had = bitset_new(v->w.c->node_count);
 	uint64_t jobs = 0, submitted = 0, cpus = 0, nodes = 0;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
-		if (job_is_finished(j) || !counts(b, j))
+		if (job_is_finished(j) || !counts(b, j) || (account && !is_below(v->w.c, j, account)))
 			continue;
 		submitted += j->array ? bitset_count(j->array->pending) : 1;
 		if (!holds(j))
@@ -277,9 +289,11 @@ void site_check_books(struct vcluster *v)
 {
 	const struct core *c = v->w.c;
 
-	check_used(v, &(struct bound){ .name = "account phys", .uid_to = 1 }, &assoc_find(c, 2)->used);
-	check_used(v, &(struct bound){ .name = "QOS high", .uid_to = 2, .qos = 2 }, &qos_find(c, 2)->used);
-	check_used(v, &(struct bound){ .name = "QOS part", .uid_to = 2, .part = "few" }, &qos_find(c, 3)->used);
+	check_used(v, &(struct bound){ .name = "account phys", .uid_to = 2 }, 2, &assoc_find(c, 2)->used);
+	if (qos_find(c, 2))
+		check_used(v, &(struct bound){ .name = "QOS high", .uid_to = 2, .qos = 2 }, 0, &qos_find(c, 2)->used);
+	if (qos_find(c, 3))
+		check_used(v, &(struct bound){ .name = "QOS part", .uid_to = 2, .part = "few" }, 0, &qos_find(c, 3)->used);
 	for (const struct job *j = c->job_first; j; j = j->next)
 		if (j->array && job_is_pending(j))
 			check_array(v, j);

@@ -3,6 +3,7 @@
  * See vcluster.h. */
 #include "slurmctld/sim/vcluster.h"
 #include "slurmctld/core/sched/gate.h"
+#include "wire/frame.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
@@ -64,12 +65,23 @@ static void collect_nodes(struct vcluster *v, const struct effect *e)
 			const struct batch_job_launch_msg *b = e->body;
 
 			m.sluid = b->cred.cred.step_id.sluid;
+		} else if (e->type == REQUEST_LAUNCH_PROLOG) {
+			m.sluid = ((const struct prolog_launch_msg *)e->body)->cred.cred.step_id.sluid;
 		} else if (e->type == REQUEST_TERMINATE_JOB || e->type == REQUEST_KILL_TIMELIMIT ||
 			   e->type == REQUEST_KILL_PREEMPTED) {
 			m.sluid = ((const struct kill_job_msg *)e->body)->step_id.sluid;
 		}
 		mail(v, m);
 	}
+}
+
+/* As the daemon would, when the step is over: a sanitizer sees what points at memory that was freed. */
+static void body_pack(const struct effect *e)
+{
+	struct wire_out out = { 0 };
+
+	wire_body_pack(&out, e->type, e->body, WIRE_VERSION_NEWEST);
+	wire_out_fini(&out);
 }
 
 /* What the last step wants done.  lost: the controller died before it was. */
@@ -82,6 +94,11 @@ void vcluster_collect(struct vcluster *v, bool lost)
 		trace(v, e->job_id);
 		if (e->kind == EFF_NODES && !lost)
 			collect_nodes(v, e);
+		if (e->kind == EFF_RUN && e->run && !lost)
+			mail(v, (struct vmail){ .kind = MAIL_PROGRAM, .type = (uint16_t)e->run_kind, .job_id = e->job_id, .sluid = e->run,
+						.status = v->calm || vcluster_rnd(v, 10) ? 0 : 1 << 8 });
+		if (e->body && e->kind <= EFF_CLIENT)
+			body_pack(e);
 		if (e->kind == EFF_LOG && v->calm)
 			laws_note_log(v, e->text);
 	}
@@ -157,6 +174,11 @@ static void to_node(struct vcluster *v, const struct vmail *m)
 	case REQUEST_BATCH_JOB_LAUNCH:
 		r.status = node_launch(v, n, m);
 		break;
+	case REQUEST_LAUNCH_PROLOG:
+		if (!task_find(n, m->job_id) && n->tasks < VTASKS)
+			n->task[n->tasks++] = (struct vtask){ .job_id = m->job_id, .sluid = m->sluid };
+		mail(v, (struct vmail){ .kind = MAIL_PROLOG, .node = m->node, .job_id = m->job_id, .sluid = m->sluid });
+		break;
 	case REQUEST_TERMINATE_JOB:
 	case REQUEST_KILL_TIMELIMIT:
 	case REQUEST_KILL_PREEMPTED:
@@ -225,8 +247,17 @@ static void deliver(struct vcluster *v, const struct vmail *m)
 		e.node_name = v->node[m->node].name;
 		vcluster_send(v, 0, MESSAGE_EPILOG_COMPLETE, &e);
 		break;
+	case MAIL_PROLOG:
+		vcluster_send(v, 0, REQUEST_COMPLETE_PROLOG, &(struct complete_prolog_msg){
+			.step_id = { .job_id = m->job_id, .sluid = m->sluid }, .node_name = v->node[m->node].name });
+		break;
 	case MAIL_REGISTER:
 		node_registers(v, m->node);
+		break;
+	case MAIL_PROGRAM:
+		step(&v->w, &(struct core_event){ .kind = EV_PROGRAM, .run_kind = m->type, .run = m->sluid, .job_id = m->job_id,
+						  .status = (int)m->status });
+		vcluster_collect(v, false);
 		break;
 	}
 }
@@ -241,7 +272,7 @@ static void some_mail(struct vcluster *v)
 	i = v->calm ? 0 : vcluster_rnd(v, v->mails);
 	m = v->mail[i];
 	/* Repeated: it stays under way. */
-	if (v->calm || m.kind == MAIL_RESULT || vcluster_rnd(v, 12)) {
+	if (v->calm || m.kind == MAIL_RESULT || m.kind == MAIL_PROGRAM || vcluster_rnd(v, 12)) {
 		memmove(&v->mail[i], &v->mail[i + 1], (v->mails - i - 1) * sizeof(m));
 		v->mails--;
 	}
@@ -322,6 +353,13 @@ static void controller_dies(struct vcluster *v)
 	for (uint32_t i = 0; i < v->w.rows && n < 64; i++)
 		if (v->w.row[i].table == TAB_JOB)
 			before[n++] = job_row_now(&v->w, &v->w.row[i]);
+	/* Answers to the dead one go nowhere. */
+	for (uint32_t i = 0; i < v->mails;)
+		if (v->mail[i].kind == MAIL_RESULT || v->mail[i].kind == MAIL_PROGRAM)
+			v->mail[i] = v->mail[--v->mails];
+		else
+			i++;
+	shown_forget(v);
 	world_restart(&v->w);
 	vcluster_collect(v, false);
 	for (uint32_t i = 0; i < n; i++) {
@@ -341,22 +379,12 @@ static void controller_dies(struct vcluster *v)
 		effects_fini(&out);
 		free(before[i].image);
 	}
-	/* Answers to the dead one go nowhere. */
-	for (uint32_t i = 0; i < v->mails;)
-		if (v->mail[i].kind == MAIL_RESULT)
-			v->mail[i] = v->mail[--v->mails];
-		else
-			i++;
 }
 
 static void reconfigure(struct vcluster *v, const char *text)
 {
-	struct core_event ev = { .kind = EV_RECONFIG };
+	struct core_event ev = { .kind = EV_RECONFIG, .conf = files_read(text) };
 
-	if (conf_parse(text, NULL, NULL, &ev.conf, NULL) != E_OK) {
-		vcluster_fault(v, "the configuration is bad");
-		return;
-	}
 	/* read again as it was, everything has to hold as before */
 	v->reconfigs += v->kind->conf[1] != NULL;
 	step(&v->w, &ev);
@@ -404,7 +432,7 @@ void vcluster_begin(struct vcluster *v, uint64_t seed)
 	v->kind = vkind_of(seed);
 	if (!v->kind->conf)
 		site_draw(v);
-	world_begin(&v->w, v->kind->conf[0]);
+	world_begin_with(&v->w, files_read(v->kind->conf[0]));
 	for (uint32_t i = 0; i < VNODES; i++) {
 		v->node[i].name = ((const char *[]){ "c1", "c2", "c3", "c4", "q1", "c5" })[i];
 		v->node[i].up = true;
@@ -419,6 +447,7 @@ void vcluster_begin(struct vcluster *v, uint64_t seed)
 
 void vcluster_end(struct vcluster *v)
 {
+	shown_forget(v);
 	world_end(&v->w);
 	for (uint32_t i = 0; i < VNODES; i++)
 		wire_out_fini(&v->gres[i]);
@@ -476,6 +505,11 @@ bool vcluster_step(struct vcluster *v)
 	if (vcluster_rnd(v, 20) == 0)   /* squeue --start */
 		core_outlook(v->w.c, v->w.c->now_usec);
 	laws_check(v);
+	if (vcluster_rnd(v, 8) == 0) {
+		if (core_next_time(v->w.c) <= v->w.now)
+			time_passes(v, 0);
+		shown_check(v);
+	}
 	return !v->fault[0];
 }
 

@@ -6,6 +6,7 @@
 #ifndef SLURMCTLD_SIM_VCLUSTER_H
 #define SLURMCTLD_SIM_VCLUSTER_H
 
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/test/world.h"
 
 #define VNODES 6
@@ -32,7 +33,8 @@ struct vnode {
 enum vmail_kind {
 	MAIL_TO_NODE,           /* an effect for one node */
 	MAIL_RESULT,            /* its answer */
-	MAIL_BATCH_DONE, MAIL_EPILOG, MAIL_REGISTER
+	MAIL_BATCH_DONE, MAIL_PROLOG, MAIL_EPILOG, MAIL_REGISTER,
+	MAIL_PROGRAM            /* one at the controller has ended: type is its run_kind, sluid its number */
 };
 
 /* A message under way. */
@@ -67,6 +69,12 @@ struct vkind {
 	bool wild;                      /* wild.c */
 };
 
+/* Records of one kind as clients were last shown them, by key. */
+struct vview {
+	struct vshown *record;
+	uint32_t count;
+};
+
 struct vcluster {
 	struct world w;
 	uint64_t seed;
@@ -74,7 +82,7 @@ struct vcluster {
 	struct {
 		struct vkind kind;
 		const char *conf[3];
-		char text[2][2048];
+		char text[2][2560];
 	} drawn;
 	struct vnode node[VNODES];
 	struct vmail mail[VMAIL];
@@ -86,6 +94,7 @@ struct vcluster {
 	bool calm;              /* no more trouble: let everything end */
 	bool limited;           /* the accounts have their limits */
 	uint32_t restarts, crashes, reconfigs, reservations;
+	struct vview jobs, nodes;
 	struct wire_out gres[VNODES];   /* what each says of its devices */
 };
 
@@ -100,8 +109,8 @@ bool vcluster_settle(struct vcluster *v);
 
 /* A number below n, from the seed. */
 uint32_t vcluster_rnd(struct vcluster *v, uint32_t n);
-#define ONE_OF(v, ...) ((const char *[]){ __VA_ARGS__ })[ \
-	vcluster_rnd(v, sizeof((const char *[]){ __VA_ARGS__ }) / sizeof(const char *))]
+#define ANY_OF(v, type, ...) ((type[]){ __VA_ARGS__ })[vcluster_rnd(v, sizeof((type[]){ __VA_ARGS__ }) / sizeof(type))]
+#define ONE_OF(v, ...) ANY_OF(v, const char *, __VA_ARGS__)
 /* A request, and what follows from it. */
 void vcluster_send(struct vcluster *v, uint32_t uid, uint16_t type, const void *body);
 /* What the last step wants done.  lost: the controller died before it was. */
@@ -143,9 +152,22 @@ void site_check_books(struct vcluster *v);
 void site_check_start(struct vcluster *v, const struct job *j, const struct vwish *w);
 
 /* wild.c: more lines of slurm.conf; one more option of a submission; one of the rarer orders. */
+#define WILD_ALWAYS "ScronParameters=enable\nMailProg=/m\nJobCompType=jobcomp/script\nJobCompLoc=/c\n"
 const char *wild_keys(struct vcluster *v);
 void wild_wants(struct vcluster *v, struct job_desc_msg *d);
 void wild_acts(struct vcluster *v);
+
+/* orders.c: one more kind of order, about that job or none; other limits, and associations and QOS that are gone. */
+void orders_give(struct vcluster *v, const struct job *j);
+void accounts_change(struct vcluster *v, struct accounts_lists *all, struct slurmdb_assoc_rec *a, struct slurmdb_qos_rec *q);
+
+/* files.c: that slurm.conf, with topology.yaml if it names a Topology=, and resources.yaml if it has this line. */
+#define WITH_RESOURCES "# resources.yaml\n"
+struct conf *files_read(const char *slurm_conf);
+
+/* shown.c: squeue and sinfo look; the daemon that kept records for them is gone. */
+void shown_check(struct vcluster *v);
+void shown_forget(struct vcluster *v);
 
 /* Note a broken law; the first one counts. */
 void vcluster_fault(struct vcluster *v, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

@@ -13,7 +13,6 @@
 #include "wire/proto/part.h"
 #include "wire/proto/step.h"
 
-#define ANY_OF(v, type, ...) ((type[]){ __VA_ARGS__ })[vcluster_rnd(v, sizeof((type[]){ __VA_ARGS__ }) / sizeof(type))]
 #define SOME_NODES(v) ONE_OF(v, "c1", "c2", "c3", "c5", "c[1-2]", "c[2-4]", "c[3-5]", "c[1-5]")
 
 static uint16_t up_to(struct vcluster *v, uint32_t most)
@@ -23,7 +22,9 @@ static uint16_t up_to(struct vcluster *v, uint32_t most)
 
 const char *wild_keys(struct vcluster *v)
 {
-	return ONE_OF(v, "", "", "RebootProgram=/bin/true\nResumeTimeout=90\n", "MCSPlugin=mcs/user\nMCSParameters=enforced,select\n",
+	return ONE_OF(v, "MaxMemPerCPU=400\n", "MpiParams=ports=12000-12009\n", "PriorityWeightFairshare=500\nPriorityWeightJobSize=300\n"
+		      "PriorityWeightPartition=200\nPriorityWeightTRES=cpu=100,gres/gpu=100\nPriorityCalcPeriod=1\n", WITH_RESOURCES,
+		      "", "RebootProgram=/bin/true\nResumeTimeout=90\n", "MCSPlugin=mcs/user\nMCSParameters=enforced,select\n",
 		      "SuspendProgram=/bin/true\nResumeProgram=/bin/true\nSuspendTime=60\nSuspendTimeout=20\nResumeTimeout=90\n",
 		      "RequeueExit=1\nMaxBatchRequeue=2\n", "OverTimeLimit=1\nResvOverRun=1\n", "CompleteWait=10\nInactiveLimit=60\n");
 }
@@ -32,7 +33,7 @@ const char *wild_keys(struct vcluster *v)
 
 void wild_wants(struct vcluster *v, struct job_desc_msg *d)
 {
-	switch (vcluster_rnd(v, 24)) {
+	switch (vcluster_rnd(v, 30)) {
 	case 0: d->contiguous = 1; break;
 	case 1: d->overcommit = 1; break;
 	case 2: d->prefer = ONE_OF(v, "x", "z", "x&y"); break;
@@ -55,6 +56,15 @@ void wild_wants(struct vcluster *v, struct job_desc_msg *d)
 		d->tres_per_socket = "gres/gpu:1";
 		break;
 	case 15: case 16: case 17: d->kill_on_node_fail = 0; break;
+	case 18: d->segment_size = up_to(v, 2); break;
+	case 19:
+		d->req_switch = 1;
+		d->wait4switch = 100;
+		break;
+	case 20: d->licenses = ONE_OF(v, "flat:1", "natural:2", "flat:2,natural:1"); break;
+	case 21: case 22: d->mail_type = ANY_OF(v, uint16_t, 0x00f, 0x7ff); break;      /* begin to requeue; all */
+	case 23: case 24: d->script = d->script ? "#!/bin/sh\n#SLUICE retry=time:2\ntrue\n" : NULL; break;
+	case 25: d->resv_port_cnt = up_to(v, 4); break;
 	default: break;
 	}
 }
@@ -126,6 +136,7 @@ static void step_begins(struct vcluster *v, const struct job *j)
 	m.num_tasks = m.min_nodes + vcluster_rnd(v, 3);
 	m.cpu_count = m.num_tasks * up_to(v, 2);
 	m.task_dist = ANY_OF(v, uint32_t, DIST_BLOCK, DIST_CYCLIC);
+	m.resv_port_cnt = ANY_OF(v, uint16_t, NO_VAL16, NO_VAL16, 0, 3);
 	m.time_limit = ANY_OF(v, uint32_t, NO_VAL, NO_VAL, 1);
 	m.pn_min_memory = ANY_OF(v, uint64_t, 0, 100, MEM_PER_CPU | 100);
 	m.flags = ANY_OF(v, uint32_t, SSF_EXCLUSIVE, SSF_EXCLUSIVE, SSF_EXCLUSIVE | SSF_WHOLE, SSF_OVERLAP_FORCE, SSF_OVERCOMMIT,
@@ -257,9 +268,11 @@ static const struct job *running_job(struct vcluster *v)
 void wild_acts(struct vcluster *v)
 {
 	const struct job *runs = running_job(v), *any = any_job(v);
-	uint32_t what = vcluster_rnd(v, 23);
+	uint32_t what = vcluster_rnd(v, 30);
 
-	if (what < 3 && runs && runs->steps)
+	if (what >= 23 && any)
+		orders_give(v, runs && vcluster_rnd(v, 2) ? runs : any);
+	else if (what < 3 && runs && runs->steps)
 		step_ends(v, runs);
 	else if (what < 9 && runs)
 		step_begins(v, runs);

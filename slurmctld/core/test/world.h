@@ -157,19 +157,26 @@ static void core_begin(struct world *w)
 	store(w);
 }
 
-__attribute__((unused)) static void world_begin(struct world *w, const char *text)
+static void world_begin_with(struct world *w, struct conf *conf)
 {
-	struct conf_problems p = { 0 };
-
 	memset(w, 0, sizeof(*w));
 	w->now = 1000000;
 	w->uid = 1000;
-	if (conf_parse(text ? text : world_conf, NULL, NULL, &w->conf, &p) != E_OK) {
+	w->conf = conf;
+	core_begin(w);
+}
+
+__attribute__((unused)) static void world_begin(struct world *w, const char *text)
+{
+	struct conf_problems p = { 0 };
+	struct conf *conf;
+
+	if (conf_parse(text ? text : world_conf, NULL, NULL, &conf, &p) != E_OK) {
 		printf("Bail out! conf: %s\n", p.count ? p.v[0].text : "?");
 		exit(1);
 	}
 	conf_problems_fini(&p);
-	core_begin(w);
+	world_begin_with(w, conf);
 }
 
 /* kill -9 and start: everything that is not in a row is gone. */
