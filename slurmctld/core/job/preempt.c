@@ -66,6 +66,7 @@ bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t m
 		for (struct job *k = j; k; k = k->ties->het_next)
 			if (job_is_running(k))
 				job_suspend(c, k, false, out);
+		c->gang_waiting += j->alloc && j->alloc->shares;        /* it goes on as soon as its cores are free */
 		return true;
 	}
 	for (struct job *k = j; k; k = k->ties->het_next) {

@@ -231,7 +231,7 @@ static bool whole_free(const struct requirements *r, const struct node *n, const
 {
 	if (v->used_cores || (v->jobs && !r->share))
 		return false;
-	for (uint32_t t = 0; v->jobs && t < r->gres_types; t++)
+	for (uint32_t t = 0; t < r->gres_types; t++)    /* a suspended job keeps its devices */
 		if (v->gres.used ? v->gres.used[t] : n->gres[t].used)
 			return false;
 	return true;

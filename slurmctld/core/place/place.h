@@ -68,6 +68,7 @@ struct requirements {
 	bool mixes;                     /* it runs among jobs that share cores (job_mixes()) */
 	bool whole, whole_user, share, overcommit, contiguous, lln, spread, serial_end, cyclic,
 	     pack;
+	uint32_t passes;                /* not 0: suspended sharers with this job_alloc.open_to are not in its way */
 	uint16_t rows;                  /* jobs that may share a core */
 	uint16_t plane;
 	uint32_t max_cpus_node;
@@ -149,6 +150,7 @@ struct placer {
 	uint64_t work;                  /* nodes looked at, ever */
 	const struct bitset *coming;    /* nodes that view FIT_LOAD counts on */
 	bool busy_first;                /* and it rather takes nodes that are in use now */
+	uint32_t passes;                /* the last number given to a request */
 	uint32_t trials;                /* number of the last trial of preemption (job_alloc.gone_in) */
 	uint32_t trial;                 /* the same while that trial asks, by FIT_LOAD; else 0 */
 	bool trial_lifted;              /* its victims are off the nodes: which cores and devices are free is known */

@@ -79,7 +79,7 @@ bool ground_has_room(const struct core *c, const struct ground *g, const struct 
 
 /* ---- stopped.c --------------------------------------------------------- */
 /* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt,
- * and those of jobs that were resumed beside others. */
+ * and those of jobs that were resumed beside others; opens those of suspended sharers that it may preempt. */
 void stopped_keep_cores(struct core *c, struct requirements *r);
 
 /* ---- preempt_pass.c: in a round of backfill ---------------------------- */

@@ -29,6 +29,51 @@ struct room {
 	bool done;
 };
 
+static bool somebody_leaves_node(struct core *c, const struct node *n)
+{
+	uint32_t *id, count = share_jobs(c, n, &c->sched->preempt_mem, &id);
+
+	for (uint32_t i = 0; i < count; i++) {
+		const struct job *k = share_job(c, id[i], n);
+
+		if (k && !job_is_completing(k) && preempt_is_going(k))
+			return true;
+	}
+	return n->comp_jobs;
+}
+
+/* Could j start at that place at once, were the victims suspended? */
+static bool place_is_clear(struct core *c, const struct job *j, const struct placement *pl)
+{
+	fit_prepare(c);
+	for (const struct job *k = j; k; k = k->ties->het_next, pl++)
+		for (uint32_t i = 0; i < pl->node_count; i++)
+			if (!bitset_test(c->placer->usable, pl->share[i].node) || somebody_leaves_node(c, c->node[pl->share[i].node]))
+				return false;
+	return true;
+}
+
+/* As preempt_choose(), but nobody is suspended while the job has to wait for others to leave: the suspended ones
+ * would go on with the next pass, and be suspended again. */
+static enum preempt_answer victims_now(struct core *c, struct job *j, struct part *p, const struct plan *plan,
+				       struct victims *v)
+{
+	enum preempt_answer a = preempt_choose(c, j, p, plan, v);
+	uint32_t leave = 0;
+
+	for (uint32_t i = 0; i < v->count; i++)
+		leave += preempt_mode_of(c, v->job[i]) != PREEMPT_MODE_SUSPEND;
+	if (leave == v->count || (!leave && place_is_clear(c, j, v->place)))
+		return a;
+	leave = 0;
+	for (uint32_t i = 0; i < v->count; i++)
+		if (preempt_mode_of(c, v->job[i]) != PREEMPT_MODE_SUSPEND)
+			v->job[leave++] = v->job[i];
+	v->count = leave;
+	v->going |= !leave;
+	return leave ? PREEMPT_THESE : PREEMPT_COMING;
+}
+
 /* True: their cores are free at once. */
 static bool victims_go(struct core *c, const struct sched_ops *ops, struct effects *out,
 		       const struct victims *v, const struct job *by)
@@ -297,7 +342,7 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
 		struct room *r;
 		bool free_now;
 
-		switch (preempt_choose(c, j, sched_is_het(j) ? NULL : q->part[i], NULL, &v)) {
+		switch (victims_now(c, j, sched_is_het(j) ? NULL : q->part[i], NULL, &v)) {
 		case PREEMPT_NONE:
 			continue;
 		case PREEMPT_COMING:
@@ -373,7 +418,7 @@ enum preempt_answer preempt_behind(struct core *c, const struct sched_ops *ops, 
 
 		if (!may_ask(c, j, p))
 			continue;
-		a = preempt_choose(c, j, p, plan, &v);
+		a = victims_now(c, j, p, plan, &v);
 		if (a == PREEMPT_NONE || (a == PREEMPT_COMING && !v.going && !v.over))
 			continue;
 		if (v.over)

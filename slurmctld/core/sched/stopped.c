@@ -7,10 +7,14 @@
 
 /* Who was suspended by an administrator has no priority meanwhile; who shares his cores
  * waits for his turn (core/job/gang.c). */
+static bool waits_to_go_on(const struct job *k)
+{
+	return job_base(k) == JOB_SUSPENDED && k->priority && k->alloc && !job_is_completing(k);
+}
+
 static bool waits_for_cores(const struct job *k)
 {
-	return job_base(k) == JOB_SUSPENDED && k->priority && k->alloc && !k->alloc->shares &&
-		!job_is_completing(k);
+	return waits_to_go_on(k) && !k->alloc->shares;
 }
 
 static void close_cores(struct core *c, struct requirements *r, const struct job_alloc *a)
@@ -46,19 +50,28 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	uint32_t n = holders_stopped(c->placer);
 	struct preempt_rank mine, its;
 
+	r->passes = 0;
 	if (!n || (!suspends && !c->placer->resumed_count))
 		return;
 	preempt_rank_of(c, r->job, r->part, &mine);
 	for (uint32_t i = 0; i < n; i++) {
 		const struct job *k = c->placer->stopped[i]->job;
+		bool may;
 
 		if (runs_uncounted(k))
 			close_cores(c, r, k->alloc);
-		if (!suspends || !waits_for_cores(k))
+		if (!suspends || !waits_to_go_on(k))
 			continue;
 		preempt_rank_of(c, k, NULL, &its);
-		if (!preempt_allowed(c, &mine, r->job->priority, &its, k->priority))
+		may = preempt_allowed(c, &mine, r->job->priority, &its, k->priority);
+		/* The cores of a job that shares stay counted while it is suspended; those of others are free. */
+		if (!may && !k->alloc->shares) {
 			close_cores(c, r, k->alloc);
+		} else if (may && k->alloc->shares && preempt_mode_of(c, k) == PREEMPT_MODE_SUSPEND) {
+			while (!r->passes)
+				r->passes = ++c->placer->passes;
+			k->alloc->open_to = r->passes;
+		}
 	}
 }
 

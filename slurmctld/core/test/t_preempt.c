@@ -146,6 +146,46 @@ static void suspend_for_whole_nodes(void)
 	world_end(&W);
 }
 
+static void suspend_sharers(void)
+{
+	uint32_t low[2], high;
+
+	with("SUSPEND,GANG", "OverSubscribe=FORCE:2");
+	for (int i = 0; i < 2; i++) {
+		low[i] = put("low", 4, 16, true);
+		sched(&W);
+	}
+	tick(&W, 40);
+	high = put("high", 1, 4, true);
+	sched(&W);
+	tick(&W, 40);
+	ok(base_of(high) == JOB_RUNNING && base_of(low[0]) == JOB_SUSPENDED && base_of(low[1]) == JOB_SUSPENDED,
+	   "jobs that share cores give way, too");
+	batch_complete(&W, high, 0);
+	clean(&W, high);
+	tick(&W, 0);
+	ok((base_of(low[0]) == JOB_RUNNING) != (base_of(low[1]) == JOB_RUNNING), "and take their turns again at once");
+	world_end(&W);
+}
+
+static void suspend_not_in_vain(void)
+{
+	uint32_t low, ending, high;
+
+	with("SUSPEND,GANG", "");
+	ending = put("low", 1, 4, true);
+	low = put("low", 3, 12, true);
+	sched(&W);
+	batch_complete(&W, ending, 0);
+	high = put("high", 4, 16, true);
+	sched(&W);
+	ok(base_of(low) == JOB_RUNNING && !job_find(W.c, low)->run->suspend_time, "nobody is suspended while another node cleans up");
+	clean(&W, ending);
+	sched(&W);
+	ok(base_of(low) == JOB_SUSPENDED && base_of(high) == JOB_RUNNING, "but when that helps");
+	world_end(&W);
+}
+
 static void rights(void)
 {
 	uint32_t low, high;
@@ -602,6 +642,8 @@ int main(void)
 	requeue();
 	suspend();
 	suspend_for_whole_nodes();
+	suspend_sharers();
+	suspend_not_in_vain();
 	rights();
 	fewest();
 	strict();
