@@ -20,7 +20,7 @@ def start():
                     part_lines="PartitionName=all Default=YES Nodes=c[1-4] MaxTime=INFINITE State=UP\n",
                     conf={**sldbd.ACCT, "TrackWCKey": "yes", "PriorityType": "priority/multifactor",
                           "DefMemPerCPU": "100"})
-    sldbd.accounted(c, "ours" if OURS else REL)
+    sldbd.accounted(c, "ours" if OURS else REL, ("c1", "c2", "c3"))
     ok(sldbd.registered(c, REL), "the cluster is registered")
     for order in ("add account phys,bio", "add user alice account=phys", "add user alice wckeys=w1"):
         check("sacctmgr -i " + order, c=c, out=None)
@@ -56,6 +56,29 @@ def resized():
          "a job that gave nodes back has two records")
     if OURS or VER > (25, 5):   # before, its script seems to run for ever
         told(j + ".batch", ["J|COMPLETED"], why="its script has ended")
+
+
+def resized_twice():
+    """A step that runs from one change of size over the next, and a requeue afterwards."""
+    if not OURS:
+        return
+    go, on = c.path("shared", "go2"), c.path("shared", "on2")
+    j = submit("-N3 -n3", f"while ! [ -e {go} ]; do sleep .1; done\n"
+                          f"srun -N1 -n1 sh -c 'while ! [ -e {on} ]; do sleep .1; done'\n")
+    runs(j, "batch")
+    time.sleep(1.1)
+    check(f"scontrol update jobid={j} numnodes=2", c=c, out=None, err=None)
+    time.sleep(1.1)
+    open(go, "w").close()
+    runs(j, 0)
+    time.sleep(1.1)
+    check(f"scontrol update jobid={j} numnodes=1", c=c, out=None, err=None)
+    open(on, "w").close()
+    told(j + ".0", ["J|COMPLETED"], why="a step has ended under the record in which it began")
+    wait_end(j, c=c)
+    check(f"scontrol requeuehold {j}", c=c, out=None, err=None)
+    check(f"scancel {j}", c=c)
+    told(j, ["J|RESIZING", "J|RESIZING", "J|COMPLETED", "J|CANCELLED by 0"], options="-D -X", why="each life keeps its record")
 
 
 def cancelled():
@@ -97,4 +120,4 @@ def asked():
         check("sacctmgr ping", c=c, out=rx(" is UP"))
 
 
-main(start, resized, cancelled, remembered, asked)
+main(start, resized, resized_twice, cancelled, remembered, asked)

@@ -120,8 +120,11 @@ enum err step_complete(struct request *r)
 		query_blob(&q, ", usage=", usage.p, usage.len);
 		query_int(&q, ", ntasks=", m->total_tasks);
 	}
-	query_int(&q, " WHERE db_index=", inx);
-	query_int(&q, " AND step_id=", m->step_id.step_id);
+	/* A job that changed its size has several records, and the step may have begun under any of them. */
+	query_int(&q, " WHERE db_index IN (SELECT db_index FROM job WHERE cl=", cl);
+	query_int(&q, " AND jobid=", m->step_id.job_id);
+	query_int(&q, ") AND (end=0 OR db_index=", inx);
+	query_int(&q, ") AND step_id=", m->step_id.step_id);
 	query_int(&q, " AND het_comp=", m->step_id.step_het_comp);
 	e = query_run(&q);
 	if (!e)

@@ -174,8 +174,10 @@ void rpc_complete_prolog(struct core *c, const struct core_event *ev, struct eff
 	if (m->prolog_rc) {
 		effect_log(out, 2, "Prolog launch failure, JobId=%u on %s: %s", j->id,
 			   m->node_name ? m->node_name : "?", err_str((int)m->prolog_rc));
-		if (job_is_running(j))
+		if (job_is_running(j)) {
 			job_run(j)->exit_code = m->prolog_rc;
+			job_dirty(c, j);
+		}
 		return;
 	}
 	if (job_is_completing(j) || !j->alloc || !j->alloc->prolog || !n)

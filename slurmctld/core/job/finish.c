@@ -464,6 +464,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		run_clean(c, j, message, unheard, out);
 	resv_draw_in(c, j, 0);
 	if (finished) {
+		record_back(c, j);
 		job_past(j, NULL);
 		if (!j->alloc)
 			job_forget_nodes(j);

@@ -336,13 +336,16 @@ uint32_t record_state_back(const struct job *j)
 	return j->run->exit_code == 1 && job_str(j, JS_FAILED_NODE) ? JOB_NODE_FAIL : JOB_REQUEUE;
 }
 
-/* The next life of a job in the queue has a number of its own: its steps end under the old one. */
-static void record_back(struct core *c, struct job *j)
+void record_back(struct core *c, struct job *j)
 {
+	if (!c->records)
+		return;
 	for (struct step *s = j->steps; s; s = s->next)
 		record_step_end(c, j, s);
 	record_own_steps_over(c, j);
-	record_job_end(c, j, record_state_back(j), j->run->end_time);
+	if (!job_is_finished(j))
+		record_job_end(c, j, record_state_back(j), j->run->end_time);
+	j->record_hash = 0;             /* the service does not know the next life yet */
 	job_run(j)->db_index = 0;
 	job_run(j)->resize_time = 0;
 }
@@ -511,6 +514,7 @@ void record_own_step_start(struct core *c, struct job *j, uint32_t step_id)
 	if (!c->records || j->run->own_steps & own_bit(step_id))
 		return;
 	job_run(j)->own_steps |= own_bit(step_id);
+	job_dirty(c, j);
 	wire_init(&dbd_step_start_desc, &m);
 	m.name = batch ? "batch" : "extern";
 	m.container = batch ? job_str(j, JS_CONTAINER) : NULL;

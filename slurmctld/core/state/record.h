@@ -18,6 +18,9 @@ bool record_wanted(const struct conf *conf);
 /* The job's state changed from the base state `from`, and all that its record tells is set:
  * started, suspended, resumed, ended, or back in the queue.  Called by job_move() alone. */
 void record_job_moved(struct core *c, struct job *j, uint32_t from);
+/* The next life of a job in the queue has a number of its own: its steps end under the old one.  To be called for
+ * a finished job that is requeued, before it has the new number; record_job_moved() calls it for others. */
+void record_back(struct core *c, struct job *j);
 /* The state in which a run has ended whose job is back in the queue. */
 uint32_t record_state_back(const struct job *j);
 /* Which scheduler started the job, in the words of sacct's Flags; NULL: none did. */
