@@ -318,9 +318,15 @@ void laws_note_log(struct vcluster *v, const char *text)
 {
 	const char *by = strstr(text, " makes room for JobId=");
 	const struct job *j = by ? job_find(v->w.c, (uint32_t)strtoul(strchr(by, '=') + 1, NULL, 10)) : NULL;
-	struct vwish *w = j ? wish_at(v, j->id) : NULL;
+	const struct job *victim = j ? job_find(v->w.c, (uint32_t)strtoul(text + strlen("JobId="), NULL, 10)) : NULL;
+	struct vwish *w;
 
-	if (!w || v->kind->wild || w->room_at == v->w.now || !job_is_pending(j) || j->rare->het_job_id || job_str(j, JS_LICENSES) ||
+	if (victim && job_is_pending(j) && !j->array &&
+	    (job_base(victim) == JOB_SUSPENDED || (job_is_running(victim) && !victim->run->preempt_time)) &&
+	    ++wish_at(v, victim->id)->in_vain > 3)
+		vcluster_fault(v, "job %u is suspended again and again for job %u, which does not start", victim->id, j->id);
+	w = j ? wish_at(v, j->id) : NULL;
+	if (!w || !v->calm || v->kind->wild || w->room_at == v->w.now || !job_is_pending(j) || j->rare->het_job_id || job_str(j, JS_LICENSES) ||
 	    v->w.c->conf->preemptmode & PREEMPT_MODE_SUSPEND || strstr(v->kind->conf[0], "bf_max_job_user"))
 		return;
 	w->room_at = v->w.now;

@@ -86,6 +86,7 @@ static void request(struct vcluster *v)
 		aim(t->body, body);
 	}
 	rpc_as(&v->w, rnd(2) ? 0 : 1000, t->number, body);
+	vcluster_collect(v, true);
 	arena_fini(&mem);
 }
 
@@ -97,6 +98,7 @@ static void answers(struct vcluster *v)
 	node_answer(&v->w, v->w.c->node[rnd(v->w.c->node_count)]->name, (uint16_t)type[rnd(5)],
 		    rnd(20), rnd(4) ? E_OK : E_COMMUNICATIONS_CONNECTION_ERROR,
 		    rnd(2) ? 0 : 4000 + rnd(30));
+	vcluster_collect(v, true);
 }
 
 static void run(uint64_t first, uint32_t requests)

@@ -192,6 +192,7 @@ void user_submits(struct vcluster *v)
 	vcluster_collect(v, false);
 	if (id) {
 		w.acked = 1;
+		w.script = wish_at(v, id)->script;
 		*ack(v, id) = w;
 	} else if (reply_rc(&v->w) == -999) {
 		vcluster_fault(v, "a submission was not answered");

@@ -97,9 +97,10 @@ void vcluster_collect(struct vcluster *v, bool lost)
 		if (e->kind == EFF_RUN && e->run && !lost)
 			mail(v, (struct vmail){ .kind = MAIL_PROGRAM, .type = (uint16_t)e->run_kind, .job_id = e->job_id, .sluid = e->run,
 						.status = v->calm || vcluster_rnd(v, 10) ? 0 : 1 << 8 });
+		told_note(v, e);
 		if (e->body && e->kind <= EFF_CLIENT)
 			body_pack(e);
-		if (e->kind == EFF_LOG && v->calm)
+		if (e->kind == EFF_LOG)
 			laws_note_log(v, e->text);
 	}
 }
@@ -125,10 +126,20 @@ static void task_drop(struct vnode *n, struct vtask *t)
 	*t = n->task[--n->tasks];
 }
 
+static bool is_revoked(const struct vnode *n, uint64_t sluid)
+{
+	for (uint32_t i = 0; i < VREVOKED; i++)
+		if (n->revoked[i] == sluid)
+			return true;
+	return false;
+}
+
 static uint32_t node_launch(struct vcluster *v, struct vnode *n, const struct vmail *m)
 {
 	struct vtask *t = task_find(n, m->job_id);
 
+	if (is_revoked(n, m->sluid))
+		return E_D_CREDENTIAL_REVOKED;
 	if (t && t->batch)
 		return E_D_STEP_EXISTS;
 	if (!t && n->tasks == VTASKS)
@@ -147,6 +158,8 @@ static uint32_t node_kill(struct vcluster *v, struct vnode *n, const struct vmai
 {
 	struct vtask *t = task_find(n, m->job_id);
 
+	if (!is_revoked(n, m->sluid))
+		n->revoked[n->revokes++ % VREVOKED] = m->sluid;
 	if (!t)
 		return 4002;
 	if (t->batch)
@@ -175,7 +188,7 @@ static void to_node(struct vcluster *v, const struct vmail *m)
 		r.status = node_launch(v, n, m);
 		break;
 	case REQUEST_LAUNCH_PROLOG:
-		if (!task_find(n, m->job_id) && n->tasks < VTASKS)
+		if (!task_find(n, m->job_id) && n->tasks < VTASKS && !is_revoked(n, m->sluid))
 			n->task[n->tasks++] = (struct vtask){ .job_id = m->job_id, .sluid = m->sluid };
 		mail(v, (struct vmail){ .kind = MAIL_PROLOG, .node = m->node, .job_id = m->job_id, .sluid = m->sluid });
 		break;
@@ -452,11 +465,20 @@ void vcluster_end(struct vcluster *v)
 	for (uint32_t i = 0; i < VNODES; i++)
 		wire_out_fini(&v->gres[i]);
 	free(v->wish);
+	free(v->open);
 }
 
 static void time_passes(struct vcluster *v, int64_t seconds)
 {
+	bool due = core_next_time(v->w.c) <= v->w.now + seconds || v->w.c->trig_first;
+
 	tick(&v->w, seconds);
+	/* The daemon would have slept on.  Triggers and reboots may wait for any tick. */
+	due |= find_effect(&v->w, EFF_NODES, REQUEST_REBOOT_NODES) != NULL;
+	for (const struct effect *e = v->w.out.v; !due && e < v->w.out.v + v->w.out.count; e++)
+		if (e->kind == EFF_PUT || e->kind == EFF_DEL || e->kind == EFF_NODES || e->kind == EFF_RUN)
+			vcluster_fault(v, "the core had not asked for this tick, and has effect %u on table %u, job %u",
+				       e->kind, e->table, e->job_id ? e->job_id : (uint32_t)e->key);
 	vcluster_collect(v, false);
 	acknowledge(&v->w);
 	tasks_end(v);
@@ -467,6 +489,8 @@ static void schedule(struct vcluster *v)
 	for (int i = 0; i < 20 && core_wants_sched(v->w.c); i++) {
 		sched(&v->w);
 		vcluster_collect(v, false);
+		if (i == 19 && v->w.out.count)
+			vcluster_fault(v, "the scheduler does not come to rest");
 	}
 }
 
@@ -509,6 +533,7 @@ bool vcluster_step(struct vcluster *v)
 		if (core_next_time(v->w.c) <= v->w.now)
 			time_passes(v, 0);
 		shown_check(v);
+		told_check(v);
 	}
 	return !v->fault[0];
 }
@@ -577,6 +602,22 @@ static const struct job *not_over(struct vcluster *v)
 	return some_never ? NULL : depends;
 }
 
+/* Some minutes after the last job nothing of any is left on the nodes. */
+static bool all_is_back(struct vcluster *v)
+{
+	for (int round = 0; round < 12; round++) {
+		time_passes(v, 60);
+		for (int i = 0; i < 200 && v->mails; i++)
+			some_mail(v);
+	}
+	told_check(v);
+	for (uint32_t i = 0; i < VNODES; i++)
+		for (uint32_t k = 0; k < v->node[i].tasks && node_find(v->w.c, v->node[i].name); k++)
+			if (!job_find(v->w.c, v->node[i].task[k].job_id))
+				vcluster_fault(v, "job %u is gone, and %s still has it", v->node[i].task[k].job_id, v->node[i].name);
+	return !v->fault[0];
+}
+
 bool vcluster_settle(struct vcluster *v)
 {
 	const struct job *j;
@@ -601,7 +642,7 @@ bool vcluster_settle(struct vcluster *v)
 		schedule(v);
 		laws_check(v);
 		if (!not_over(v) && !v->limited)
-			return true;
+			return all_is_back(v);
 		time_passes(v, 30);
 	}
 	j = not_over(v);

@@ -12,6 +12,7 @@
 #define VNODES 6
 #define VTASKS 64
 #define VMAIL  1024
+#define VREVOKED 128
 
 /* A job on a node. */
 struct vtask {
@@ -28,6 +29,8 @@ struct vnode {
 	int64_t booted;
 	struct vtask task[VTASKS];
 	uint32_t tasks;
+	uint64_t revoked[VREVOKED];     /* the sluids of the last jobs that were ended: they are launched no more */
+	uint32_t revokes;
 };
 
 enum vmail_kind {
@@ -51,6 +54,8 @@ struct vmail {
 /* What a user asked for, to be held against what he gets. */
 struct vwish {
 	uint8_t acked;          /* 1 acknowledged, 2 seen finished */
+	uint64_t ended_as;      /* the number under which the accounts have its last end */
+	bool script;            /* is in the store */
 	bool over, over_ok;             /* it ended (well), with all its tasks */
 	uint32_t starts;                /* of the record with this id, that were looked at */
 	bool after_ok;          /* it waits for the good end of that job */
@@ -58,6 +63,7 @@ struct vwish {
 	int64_t begin;
 	uint32_t rooms;         /* how often others were preempted for it since it last started, */
 	int64_t room_at;        /* and when last */
+	uint32_t in_vain;       /* how often it was suspended for a job that did not start */
 	uint32_t throttle;      /* tasks at a time; 0 any */
 };
 
@@ -95,6 +101,8 @@ struct vcluster {
 	bool limited;           /* the accounts have their limits */
 	uint32_t restarts, crashes, reconfigs, reservations;
 	struct vview jobs, nodes;
+	struct vopen *open;     /* told.c */
+	uint32_t opens;
 	struct wire_out gres[VNODES];   /* what each says of its devices */
 };
 
@@ -165,6 +173,10 @@ void accounts_change(struct vcluster *v, struct accounts_lists *all, struct slur
 #define WITH_RESOURCES "# resources.yaml\n"
 struct conf *files_read(const char *slurm_conf);
 
+/* told.c: an effect that may be for the accounts or the store of scripts; do they agree with the jobs? */
+void told_note(struct vcluster *v, const struct effect *e);
+void told_check(struct vcluster *v);
+
 /* shown.c: squeue and sinfo look; the daemon that kept records for them is gone. */
 void shown_check(struct vcluster *v);
 void shown_forget(struct vcluster *v);
@@ -173,7 +185,7 @@ void shown_forget(struct vcluster *v);
 void vcluster_fault(struct vcluster *v, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Room for what is kept of that job id. */
 struct vwish *wish_at(struct vcluster *v, uint32_t id);
-/* A line of the controller's log, while there is no trouble. */
+/* A line of the controller's log. */
 void laws_note_log(struct vcluster *v, const char *text);
 /* Look for one: after each happening (laws.c). */
 void laws_check(struct vcluster *v);
