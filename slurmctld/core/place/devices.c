@@ -66,7 +66,7 @@ static void choice_add(struct choice *x, const struct gres_place *p)
 		~(x->n->gres[p->type].shared ? 0 : x->s->devs[p->type]);
 	if (!gres_has_sockets(x->n, p))
 		x->any |= p->devs;
-	for (uint32_t k = 0; k < x->sockets && !(x->any & p->devs); k++)
+	for (uint32_t k = 0; k < x->sockets && p->devs & ~x->any; k++)
 		x->near[k] |= gres_near(x->n, p, k) ? p->devs : 0;
 	for (uint64_t left = p->devs; left; left &= left - 1) {
 		uint32_t d = bits_first(left);

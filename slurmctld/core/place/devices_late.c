@@ -35,17 +35,40 @@ static void number_share(struct core *c, struct job *j, struct node *n, bool sha
 	}
 }
 
+static struct job *job_there(const struct core *c, uint32_t id, const struct node *n)
+{
+	struct job *j = share_job(c, id, n);
+
+	return j && (j->alloc->counted || bitset_test(j->alloc->completing, n->index)) ? j : NULL;
+}
+
+/* A device that was away for a while has forgotten which of its parts are in use: all are given back, and taken again. */
+static void parts_recount(struct core *c, struct node *n, const uint32_t *id, uint32_t count)
+{
+	for (int add = 0; add < 2; add++)
+		for (uint32_t i = 0; i < count; i++) {
+			const struct job *j = job_there(c, id[i], n);
+			const struct job_share *s = j ? &j->alloc->share[alloc_find(j->alloc, n->index)] : NULL;
+
+			for (uint32_t t = 0; s && s->gres && t < c->gres_type_count; t++)
+				if (n->gres[t].shared)
+					node_gres_use(c, n, t, s, add);
+		}
+}
+
 void devices_number_late(struct core *c, struct node *n)
 {
 	struct arena mem = { 0 };
 	uint32_t *id, count = n->run_jobs + n->comp_jobs && n->devices ? share_jobs(c, n, &mem, &id) : 0;
 
+	if (count)
+		parts_recount(c, n, id, count);
 	/* whole ones first: shards would spread over them */
 	for (int shared = 0; shared < 2; shared++)
 		for (uint32_t i = 0; i < count; i++) {
-			struct job *j = share_job(c, id[i], n);
+			struct job *j = job_there(c, id[i], n);
 
-			if (j && (j->alloc->counted || bitset_test(j->alloc->completing, n->index)))
+			if (j)
 				number_share(c, j, n, shared);
 		}
 	arena_fini(&mem);

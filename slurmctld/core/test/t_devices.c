@@ -276,8 +276,35 @@ static void powered_up(void)
 	world_end(&w);
 }
 
+static void more_than_configured(void)
+{
+	const struct record two[] = { g2[1], g2[3] };
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, HEAD "NodeName=g2 CPUs=4 RealMemory=4000 Gres=gpu:1\n" TAIL);
+	register_with(&w, "g2", two, 2);
+	id = run(&w, "g2", "gres/gpu:1");
+	ok(devs(&w, id, "gpu") == 1, "of a node with more GPUs than slurm.conf names, the first is given");
+	world_end(&w);
+}
+
+static void away_and_back(void)
+{
+	struct world w;
+
+	begin(&w);
+	run(&w, "g2", "gres/shard:3");
+	register_with(&w, "g2", q1, 1);
+	register_with(&w, "g2", g2, 4);
+	ok(node_find(w.c, "g2")->devices->place[0].parts_used == 3, "a GPU that was away still has its shards in use");
+	world_end(&w);
+}
+
 int main(void)
 {
+	away_and_back();
+	more_than_configured();
 	powered_up();
 	reserved();
 	retyped(false);
