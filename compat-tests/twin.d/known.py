@@ -417,6 +417,9 @@ TABLE: tuple[Known, ...] = (
           "it is refused for two reasons: either is told"),
     Known(ANY, r"-m arbitrary .*-w a1 -x a1", "^command err$", ".*Invalid node name specified", ".*Task count specification invalid",
           "it is refused for two reasons: either is told"),
+    Known(ANY, "delete user", "^command err$", ".*can not remove the default account.*", r".*Job\(s\) active.*",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ AllocTRES$", r"cpu=[^/]+", r"cpu=\S+gres/gpu\S+", "ours goes on showing the GPUs that jobs have"),
     Known(ANY, r"delete partitionname=", r"^job \S+ OverSubscribe$", "NO", "OK", "its partition is gone", "CANCELLED|COMPLETED|FAILED"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*(planned|plnd|mix(ed)?-).*", r".*", "for whom nodes are planned changes every moment"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*", r".*(planned|plnd|mix(ed)?-).*", "the same"),
@@ -618,8 +621,8 @@ APART: tuple[Apart, ...] = (
           "with a range of nodes, and --mincpus that is no whole number of tasks, stock waits for ever", r" -N\d-"),
     Apart(ANY, r"--core-spec=.* -c\d.*--mem=", r"on \w+ CPUs", "4", r"\d+",
           "the job has the whole node but for those cores; with --mem and -c stock gives it only the CPUs of its task"),
-    Apart(ANY, r"bob\$ sbatch.* -p main,shared", "Reason", "PartitionNodeLimit", "None",
-          "its first partition is for root only: stock takes no number of nodes for the job, and lets it wait for ever"),
+    Apart(ANY, r"sbatch.* -p \w+,", "Reason", "PartitionNodeLimit", "None",
+          "its first partition is closed to the user (RootOnly, AllocNodes): stock takes no number of nodes for the job, and lets it wait for ever"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )
@@ -711,6 +714,12 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
     return may(key[0]) and overfull(ours) or len(set(map(may, beside))) > 1
 
 
+def counted_late(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
+    """scontrol has given a partition a QOS: ours counts the jobs that are there already against its limits, stock only
+    after a reconfigure."""
+    return key[1] == "Reason" and found[key][1].startswith("QOS") and any(re.search(r"(?i)update partitionname=\w+ qos=\w", line) for line in typed)
+
+
 def just_left(before: Seen, seen: Seen) -> set[str]:
     """The nodes of jobs that have just ended."""
     return {node for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and
@@ -771,6 +780,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
         return False
+    if counted_late(typed, found, key):
+        return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]
     if (key[1] == "JobState" and waits and ours == "RUNNING" or key[1] == "NodeList" and stock and ours) and \

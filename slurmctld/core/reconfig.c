@@ -378,6 +378,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	jobs_follow(c, out);
 	job_memory_follow_all(c, memory, parts);
 	jobs_count_tres(c, old);
+	assoc_parts_follow(c);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_settle(c, c->node[i]);
 	resv_settle(c);

@@ -301,6 +301,12 @@ void assoc_clock_back(struct core *c, int64_t now)
 			charge_count(c, j, true);
 }
 
+void assoc_parts_follow(struct core *c)
+{
+	for (struct job *j = c->job_first; j; j = j->next)
+		assoc_job_follow(c, j);
+}
+
 void assoc_recount(struct core *c)
 {
 	const struct assoc *a;
