@@ -176,6 +176,8 @@ static void job_settle(struct core *c, struct job *j)
 		c->next_job_id = j->id + 1;
 	if ((j->sluid & SLUID_TIME) > c->next_sluid)
 		c->next_sluid = j->sluid & SLUID_TIME;
+	if ((j->run->db_index & SLUID_TIME) > c->next_sluid)
+		c->next_sluid = j->run->db_index & SLUID_TIME;
 	timer_set(c, j);
 }
 

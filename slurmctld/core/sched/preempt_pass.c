@@ -318,10 +318,11 @@ static bool meets_other_room(const struct core *c, const struct job *j, const st
 	return false;
 }
 
-/* Without backfill nothing starts a job on nodes that are held back for one ahead of it. */
+/* Without backfill nothing starts a job on nodes that are held back for one ahead of it.  With it, suspended victims
+ * would go on before backfill has come to the job. */
 static bool is_held_back(const struct core *c, const struct victims *v)
 {
-	if (!c->placer->blocked || sched_has_backfill(c))
+	if (!c->placer->blocked || (sched_has_backfill(c) && preempt_mode_of(c, v->job[0]) != PREEMPT_MODE_SUSPEND))
 		return false;
 	for (uint32_t i = 0; i < v->place->node_count; i++)
 		if (bitset_test(c->placer->blocked, v->place->share[i].node))
