@@ -380,7 +380,7 @@ static void check_gres(struct vcluster *v, const struct node *n)
 			units += s->gres[t];
 			if (n->gres[t].shared)
 				continue;
-			if (s->devs[t] & whole)
+			if (s->devs[t] & whole && !(v->reconfigs && conf_gres_shared(c->gres_name[t])))
 				vcluster_fault(v, "a %s of %s is given out twice", c->gres_type[t],
 					       n->name);
 			whole |= s->devs[t];

@@ -77,6 +77,8 @@ static void view_check(struct vcluster *v, struct vview *w, const struct view_so
 		expires = s->fill(c, at.object, SHOW_DETAIL, WIRE_VERSION_NEWEST, msg, &scratch);
 		if (s == &view_source_jobs)
 			looks_aside(msg);
+		if (s == &view_source_jobs && v->kind->wild)    /* a node may have other devices than its jobs got */
+			((struct job_info_members *)msg)->gres_detail_str_count = 0;
 		same = kept && wire_equal(s->desc, was->msg, msg, WIRE_VERSION_NEWEST);
 		if (kept && !same && (was->gen == at.gen || changed < was->at))
 			tell_stale(v, s->desc, was->msg, msg, kind, at.key,

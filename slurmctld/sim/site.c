@@ -67,6 +67,8 @@ void site_draw(struct vcluster *v)
 {
 	for (uint32_t i = 0; i < (v->kind->wild ? 1 + vcluster_rnd(v, 2) : 1); i++)
 		v->drawn.conf[i] = conf_draw(v, v->drawn.text[i], sizeof(v->drawn.text[i]));
+	for (uint32_t n = v->drawn.conf[1] ? vcluster_rnd(v, 3) : 0; n; n--)
+		wild_edits(v, v->drawn.text[1], sizeof(v->drawn.text[1]));
 	v->drawn.kind = *v->kind;
 	v->drawn.kind.conf = v->drawn.conf;
 	v->kind = &v->drawn.kind;

@@ -161,7 +161,7 @@ enum counted { JOBS, CPUS, MEMORY, NODES, GPUS, LICENSES };
 struct bound {
 	const char *name;
 	uint32_t uid_from, uid_to, qos;
-	const char *part;
+	const char *part;               /* the QOS of their partition */
 	enum counted what;
 	uint64_t most;
 };
@@ -169,7 +169,7 @@ struct bound {
 static bool counts(const struct bound *b, const struct job *j)
 {
 	return j->uid >= SITE_UID + b->uid_from && j->uid <= SITE_UID + b->uid_to && (!b->qos || j->qos_id == b->qos) &&
-	       (!b->part || (j->part && streq(j->part->name, b->part)));
+	       (!b->part || (j->part && streq(j->part->qos, b->part)));
 }
 
 static uint64_t gpus_of(const struct core *c, const struct job_share *s)
@@ -219,7 +219,7 @@ static void check_limits(struct vcluster *v, const struct job *j)
 		{ "GrpTRES node", 0, 1, 0, NULL, NODES, 4 }, { "GrpTRES gpu", 0, 1, 0, NULL, GPUS, 5 },
 		{ "GrpJobs", 0, 1, 0, NULL, JOBS, 6 }, { "GrpTRES lic", 2, 2, 0, NULL, LICENSES, 3 },
 		{ "MaxJobs", 0, 0, 0, NULL, JOBS, 4 },
-		{ "MaxTRESPerAccount cpu", 0, 1, 0, "few", CPUS, 6 }, { "MaxTRESPerAccount cpu", 2, 2, 0, "few", CPUS, 6 },
+		{ "MaxTRESPerAccount cpu", 0, 1, 0, "part", CPUS, 6 }, { "MaxTRESPerAccount cpu", 2, 2, 0, "part", CPUS, 6 },
 	};
 	uint32_t who = j->uid - SITE_UID;
 	uint64_t gpus = 0;
@@ -293,7 +293,7 @@ void site_check_books(struct vcluster *v)
 	if (qos_find(c, 2))
 		check_used(v, &(struct bound){ .name = "QOS high", .uid_to = 2, .qos = 2 }, 0, &qos_find(c, 2)->used);
 	if (qos_find(c, 3))
-		check_used(v, &(struct bound){ .name = "QOS part", .uid_to = 2, .part = "few" }, 0, &qos_find(c, 3)->used);
+		check_used(v, &(struct bound){ .name = "QOS part", .uid_to = 2, .part = "part" }, 0, &qos_find(c, 3)->used);
 	for (const struct job *j = c->job_first; j; j = j->next)
 		if (j->array && job_is_pending(j))
 			check_array(v, j);

@@ -37,17 +37,16 @@ static void begins(struct vcluster *v, struct vopen is)
 
 static void ends(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t step_id)
 {
-	const struct job *j = job_find(v->w.c, job_id);
 	uint32_t before = v->opens;
 
 	/* A step of a job that has changed its size ends under whichever of its records has it. */
 	for (uint32_t i = v->opens; i--;)
 		if (v->open[i].step_id == step_id && (v->open[i].index == index ||
-		    (step_id != NO_VAL && v->open[i].job_id == job_id && j && (j->run->resize_time || v->kind->wild))))
+		    (step_id != NO_VAL && v->open[i].job_id == job_id && wish_at(v, job_id)->resized)))
 			v->open[i] = v->open[--v->opens];
 	if (step_id == NO_VAL)
 		wish_at(v, job_id)->ended_as = index;
-	if (v->opens == before)
+	if (v->opens == before && (step_id == NO_VAL || !v->reconfigs))         /* told_forget_steps() */
 		vcluster_fault(v, "job %u, step %d ends in the accounts, where it is not open", job_id, (int)step_id);
 }
 
@@ -59,6 +58,8 @@ static void record_take(struct vcluster *v, uint16_t type, const void *body)
 	const struct dbd_step_start *step = body;
 	const struct dbd_step_complete *step_end = body;
 
+	if (type == DBD_JOB_COMPLETE && job_end->job_state & JOB_RESIZING)
+		wish_at(v, job_end->job_id)->resized = true;
 	if (type == DBD_JOB_START)
 		begins(v, (struct vopen){ job->db_index, job->job_id, NO_VAL, job->job_state & JOB_STATE_BASE });
 	else if (type == DBD_JOB_SUSPEND)
@@ -102,6 +103,17 @@ static void check_open(struct vcluster *v, const struct vopen *o)
 
 	if (o->step_id != NO_VAL ? !j || !j->alloc : !j || job_is_finished(j) || index_of(j) != o->index)
 		vcluster_fault(v, "job %u, step %d is over, and still open in the accounts", o->job_id, (int)o->step_id);
+}
+
+/* sacct shows them as ended with their job. */
+void told_forget_steps(struct vcluster *v)
+{
+	for (uint32_t i = v->opens; i--;) {
+		const struct job *j = job_find(v->w.c, v->open[i].job_id);
+
+		if (v->open[i].step_id != NO_VAL && j && !j->alloc)
+			v->open[i] = v->open[--v->opens];
+	}
 }
 
 void told_check(struct vcluster *v)

@@ -75,6 +75,31 @@ static void collect_nodes(struct vcluster *v, const struct effect *e)
 	}
 }
 
+static void node_boots(struct vcluster *v, uint32_t i)
+{
+	v->node[i].up = true;
+	v->node[i].tasks = 0;
+	v->node[i].booted = v->w.now;
+	mail(v, (struct vmail){ .kind = MAIL_REGISTER, .node = i });
+}
+
+/* SuspendProgram or ResumeProgram; the latter does not always work. */
+static void power_switched(struct vcluster *v, const struct effect *e)
+{
+	struct bitset *set = bitset_new(v->w.c->node_count);
+
+	(void)nodes_parse(v->w.c, e->argv[1], set, NULL);
+	bitset_foreach(i, set) {
+		if (streq(e->argv[0], "/off")) {
+			v->node[vnode_of(v, i)].up = false;
+			v->node[vnode_of(v, i)].tasks = 0;
+		} else if (v->calm || vcluster_rnd(v, 4)) {
+			node_boots(v, vnode_of(v, i));
+		}
+	}
+	bitset_free(set);
+}
+
 /* As the daemon would, when the step is over: a sanitizer sees what points at memory that was freed. */
 static void body_pack(const struct effect *e)
 {
@@ -97,6 +122,8 @@ void vcluster_collect(struct vcluster *v, bool lost)
 		if (e->kind == EFF_RUN && e->run && !lost)
 			mail(v, (struct vmail){ .kind = MAIL_PROGRAM, .type = (uint16_t)e->run_kind, .job_id = e->job_id, .sluid = e->run,
 						.status = v->calm || vcluster_rnd(v, 10) ? 0 : 1 << 8 });
+		if (e->kind == EFF_RUN && e->run_kind == RUN_POWER && !lost)
+			power_switched(v, e);
 		told_note(v, e);
 		if (e->body && e->kind <= EFF_CLIENT)
 			body_pack(e);
@@ -198,6 +225,9 @@ static void to_node(struct vcluster *v, const struct vmail *m)
 	case REQUEST_ABORT_JOB:
 		r.status = node_kill(v, n, m);
 		break;
+	case REQUEST_REBOOT_NODES:
+		node_boots(v, m->node);
+		break;
 	case REQUEST_NODE_REGISTRATION_STATUS:
 		mail(v, (struct vmail){ .kind = MAIL_REGISTER, .node = m->node });
 		break;
@@ -214,16 +244,20 @@ static void node_registers(struct vcluster *v, uint32_t i)
 {
 	struct step_id_members ids[VTASKS];
 	struct vnode *n = &v->node[i];
+	uint32_t k;
 
 	if (!n->up || !node_find(v->w.c, n->name))
 		return;
-	for (uint32_t k = 0; k < n->tasks; k++) {
+	for (k = 0; k < n->tasks; k++) {
 		ids[k].job_id = n->task[k].job_id;
 		ids[k].step_id = n->task[k].batch ? STEP_BATCH : STEP_EXTERN;
 		ids[k].step_het_comp = NO_VAL;
 		ids[k].sluid = n->task[k].sluid;
 	}
-	v->w.gres_info = (struct wire_mem){ v->gres[i].base, (uint32_t)v->gres[i].len };
+	/* Now and then a node has lost its devices, or has those of another. */
+	k = v->kind->wild && !v->calm && vcluster_rnd(v, 20) == 0 ? vcluster_rnd(v, VNODES) : i;
+	v->reconfigs += k != i;
+	v->w.gres_info = (struct wire_mem){ v->gres[k].base, (uint32_t)v->gres[k].len };
 	register_node(&v->w, n->name, (uint32_t)(v->w.now - n->booted), ids, n->tasks);
 	vcluster_collect(v, false);
 }
@@ -375,6 +409,8 @@ static void controller_dies(struct vcluster *v)
 	shown_forget(v);
 	world_restart(&v->w);
 	vcluster_collect(v, false);
+	if (v->reconfigs)
+		told_forget_steps(v);
 	for (uint32_t i = 0; i < n; i++) {
 		struct job *j = job_find(v->w.c, (uint32_t)before[i].key);
 		struct effects out = { 0 };
@@ -611,7 +647,7 @@ static bool all_is_back(struct vcluster *v)
 			some_mail(v);
 	}
 	told_check(v);
-	for (uint32_t i = 0; i < VNODES; i++)
+	for (uint32_t i = 0; i < VNODES && !v->kind->wild; i++)
 		for (uint32_t k = 0; k < v->node[i].tasks && node_find(v->w.c, v->node[i].name); k++)
 			if (!job_find(v->w.c, v->node[i].task[k].job_id))
 				vcluster_fault(v, "job %u is gone, and %s still has it", v->node[i].task[k].job_id, v->node[i].name);

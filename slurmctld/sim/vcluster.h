@@ -55,6 +55,7 @@ struct vmail {
 struct vwish {
 	uint8_t acked;          /* 1 acknowledged, 2 seen finished */
 	uint64_t ended_as;      /* the number under which the accounts have its last end */
+	bool resized;           /* they have several records of one life */
 	bool script;            /* is in the store */
 	bool over, over_ok;             /* it ended (well), with all its tasks */
 	uint32_t starts;                /* of the record with this id, that were looked at */
@@ -159,9 +160,10 @@ void site_check_books(struct vcluster *v);
 /* and of a job that has just started. */
 void site_check_start(struct vcluster *v, const struct job *j, const struct vwish *w);
 
-/* wild.c: more lines of slurm.conf; one more option of a submission; one of the rarer orders. */
+/* wild.c: more lines of slurm.conf; an edit of its nodes or partitions; one more option of a submission; one of the rarer orders. */
 #define WILD_ALWAYS "ScronParameters=enable\nMailProg=/m\nJobCompType=jobcomp/script\nJobCompLoc=/c\n"
 const char *wild_keys(struct vcluster *v);
+void wild_edits(struct vcluster *v, char *text, size_t size);
 void wild_wants(struct vcluster *v, struct job_desc_msg *d);
 void wild_acts(struct vcluster *v);
 
@@ -176,6 +178,8 @@ struct conf *files_read(const char *slurm_conf);
 /* told.c: an effect that may be for the accounts or the store of scripts; do they agree with the jobs? */
 void told_note(struct vcluster *v, const struct effect *e);
 void told_check(struct vcluster *v);
+/* After a start with other nodes: the steps of jobs that have lost theirs are not told to have ended. */
+void told_forget_steps(struct vcluster *v);
 
 /* shown.c: squeue and sinfo look; the daemon that kept records for them is gone. */
 void shown_check(struct vcluster *v);

@@ -25,8 +25,28 @@ const char *wild_keys(struct vcluster *v)
 	return ONE_OF(v, "MaxMemPerCPU=400\n", "MpiParams=ports=12000-12009\n", "PriorityWeightFairshare=500\nPriorityWeightJobSize=300\n"
 		      "PriorityWeightPartition=200\nPriorityWeightTRES=cpu=100,gres/gpu=100\nPriorityCalcPeriod=1\n", WITH_RESOURCES,
 		      "", "RebootProgram=/bin/true\nResumeTimeout=90\n", "MCSPlugin=mcs/user\nMCSParameters=enforced,select\n",
-		      "SuspendProgram=/bin/true\nResumeProgram=/bin/true\nSuspendTime=60\nSuspendTimeout=20\nResumeTimeout=90\n",
+		      "SuspendProgram=/off\nResumeProgram=/on\nSuspendTime=60\nSuspendTimeout=20\nResumeTimeout=90\n",
 		      "RequeueExit=1\nMaxBatchRequeue=2\n", "OverTimeLimit=1\nResvOverRun=1\n", "CompleteWait=10\nInactiveLimit=60\n");
+}
+
+void wild_edits(struct vcluster *v, char *text, size_t size)
+{
+	static const char *const edits[][2] = {
+		{ "c[3-4] CPUs=4", "c[3-4] CPUs=2" }, { "c[3-4] CPUs=4", "c[3-4] CPUs=6" },
+		{ "Sockets=1 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=8000", "Sockets=2 CoresPerSocket=4 RealMemory=2000" },
+		{ "Gres=gpu:2,shard:8", "Gres=gpu:1" }, { "Gres=gpu:2,shard:8", "" }, { "Gres=gpu:a:2,gpu:b:2", "Gres=gpu:c:4" },
+		{ "Features=z", "Features=x Gres=qpu:2" }, { "GresTypes=gpu,shard,qpu", "GresTypes=qpu,nic,shard,gpu" },
+		{ "Licenses=lic:5,two:2", "Licenses=new:1,lic:3" }, { "Name=few", "Name=more" }, { "Nodes=c[1-5]", "Nodes=c[1-3]" },
+		{ "NodeName=c1 ", "NodeName=a[1-70] CPUs=1 State=FUTURE\nNodeName=c1 " },
+		{ "NodeName=q1 CPUs=2 RealMemory=2000 Gres=qpu:1", "NodeName=q1 CPUs=2 State=FUTURE" },
+		{ "license/lic", "license/lic,gres/gpu:a" },
+	};
+	const char *const *e = edits[vcluster_rnd(v, sizeof(edits) / sizeof(edits[0]))];
+	char *at = strstr(text, e[0]), *rest = at ? mem_strdup(at + strlen(e[0])) : NULL;
+
+	if (at)
+		snprintf(at, size - (size_t)(at - text), "%s%s", e[1], rest);
+	free(rest);
 }
 
 /* ---- jobs -------------------------------------------------------------- */
@@ -212,12 +232,13 @@ static void partition_changes(struct vcluster *v)
 		vcluster_send(v, 0, REQUEST_DELETE_PARTITION, &(struct delete_partition_msg){ m.name });
 		return;
 	}
-	switch (part_find(v->w.c, m.name) ? vcluster_rnd(v, 6) : 0) {
+	switch (part_find(v->w.c, m.name) ? vcluster_rnd(v, 7) : 0) {
 	case 0: m.nodes = SOME_NODES(v); break;
 	case 1: m.max_share = ANY_OF(v, uint16_t, 0, 1, 2, SHARED_FORCE | 2); break;
 	case 2: m.priority_tier = up_to(v, 3); break;
 	case 3: m.grace_time = 30 * vcluster_rnd(v, 3); break;
 	case 4: m.over_time_limit = up_to(v, 2); break;
+	case 5: m.qos_char = ONE_OF(v, "part", ""); break;
 	default: m.preempt_mode = ANY_OF(v, uint16_t, 0, PREEMPT_MODE_CANCEL, PREEMPT_MODE_REQUEUE, PREEMPT_MODE_SUSPEND); break;
 	}
 	vcluster_send(v, 0, part_find(v->w.c, m.name) ? REQUEST_UPDATE_PARTITION : REQUEST_CREATE_PARTITION, &m);
