@@ -342,8 +342,10 @@ class Cluster:
             for name, text in (("slurm.conf", self.conf_text(release)),
                                ("gres.conf", (self.meta["gres"] or GRES).replace("{dir}", self.dir)),
                                ("cgroup.conf", CGROUP.format(plugin=plugin))):
-                with open(os.path.join(d, name), "w") as f:
+                # a node daemon may still be reading after the last reconfigure: it must not find an empty file
+                with open(os.path.join(d, name + ".new"), "w") as f:
                     f.write(text)
+                os.replace(os.path.join(d, name + ".new"), os.path.join(d, name))
         root_files = self.path("etc", "sys")
         for release in ("ours",) + PRESENT:
             root = root_of(release)
