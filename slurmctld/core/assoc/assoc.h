@@ -211,7 +211,7 @@ uint64_t charge_of(const struct job_charge *k, uint32_t tres);
 bool used_is_of(const struct used *u, const struct assoc *own, struct qos *const q[2], uint32_t uid);
 /* How many of the counter's submitted jobs this record is. */
 uint32_t charge_submitted(const struct core *c, const struct job *j, const struct used *u);
-/* Partitions may have other QOS now: count their jobs in these. */
+/* The QOS of a partition may have changed: count each job in the one that its partition has now. */
 void assoc_parts_follow(struct core *c);
 /* Count everything anew. */
 void assoc_recount(struct core *c);

@@ -121,7 +121,7 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 	v->used_cores = bitset_count(v->used);
 	view_socket_limit(c, r, n, v);
 	v->mem_used = n->mem_alloc_mb;
-	v->jobs = r->passes && !v->used_cores && !n->cpus_alloc ? n->comp_jobs : node_jobs_there(n);
+	v->jobs = r->sharer_key && !v->used_cores && !n->cpus_alloc ? n->comp_jobs : node_jobs_there(n);
 	if (s->extra_counts && s->extra) {
 		const struct load *x = &s->extra[n->index];
 

@@ -68,7 +68,7 @@ struct requirements {
 	bool mixes;                     /* it runs among jobs that share cores (job_mixes()) */
 	bool whole, whole_user, share, overcommit, contiguous, lln, spread, serial_end, cyclic,
 	     pack;
-	uint32_t passes;                /* not 0: suspended sharers with this job_alloc.open_to are not in its way */
+	uint32_t sharer_key;            /* not 0: it may have the cores of suspended sharers whose open_to is this */
 	uint16_t rows;                  /* jobs that may share a core */
 	uint16_t plane;
 	uint32_t max_cpus_node;
@@ -150,7 +150,7 @@ struct placer {
 	uint64_t work;                  /* nodes looked at, ever */
 	const struct bitset *coming;    /* nodes that view FIT_LOAD counts on */
 	bool busy_first;                /* and it rather takes nodes that are in use now */
-	uint32_t passes;                /* the last number given to a request */
+	uint32_t sharer_key;            /* the last requirements.sharer_key that was given out */
 	uint32_t trials;                /* number of the last trial of preemption (job_alloc.gone_in) */
 	uint32_t trial;                 /* the same while that trial asks, by FIT_LOAD; else 0 */
 	bool trial_lifted;              /* its victims are off the nodes: which cores and devices are free is known */
@@ -346,7 +346,8 @@ uint64_t mem_default(const struct core *c, const struct part *p);
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);
 /* A job that wants more per CPU gets more CPUs. */
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j);
-/* The same for the CPUs of a request with memory by node.  A job for several partitions is changed only when it starts. */
+/* Gives a request with memory by node the CPUs that MaxMemPerCPU demands.  The record of a job for several partitions
+ * gets them only when the job starts. */
 void mem_limit_request(const struct core *c, struct requirements *r);
 
 #endif

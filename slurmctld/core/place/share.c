@@ -111,7 +111,7 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 		bitset_set(s->share_used, k);
 	links_build(c);
 	links_foreach(i, s, n)
-		if (job_shares(s->link[i].job) && !(r->passes && s->link[i].job->alloc->open_to == r->passes))
+		if (job_shares(s->link[i].job) && !(r->sharer_key && s->link[i].job->alloc->open_to == r->sharer_key))
 			add_job(s, r, s->link[i].job, s->link[i].share);
 	return s->share_used;
 }

@@ -157,7 +157,7 @@ void resv_advance(struct core *c, struct resv *r)
 	resv_dirty(c, r);
 }
 
-/* Those who wait for it are shown as eligible, or no longer.  The accounts are told when they can start. */
+/* A reservation begins or ends: the jobs that wait for it are shown anew.  The accounts hear only of a beginning. */
 static void waiters_follow(struct core *c, const struct resv *r, bool begins)
 {
 	for (struct job *j = c->job_first; j; j = j->next)

@@ -13,7 +13,7 @@ static bool is_replaced(const struct resv *r, const struct core *c)
 		!(r->core_text && bitset_count(r->nodes) > 1);
 }
 
-/* A node for which this does not hold is replaced, and replaces no other: the two would change places for ever. */
+/* Is the node fit for the reservation?  An unfit one must not replace another: the two would change places for ever. */
 static bool may_stay(const struct resv *r, const struct node *n)
 {
 	return n && node_usable(n) && !(r->flags & RESV_REPLACE && n->run_jobs + n->comp_jobs);

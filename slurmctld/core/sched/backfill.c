@@ -555,8 +555,8 @@ static void later_add(struct core *c, struct backfill *b, struct sched_entry *e)
 	g->later = b->later_count;
 }
 
-/* Those who can be promised nothing come last, in an order of their own.  True: this
- * one has been put aside. */
+/* Jobs that can be promised nothing come last, in an order of their own.  True: the job
+ * of e has been put aside. */
 static bool put_aside(struct core *c, struct backfill *b, struct sched_entry *e)
 {
 	bool must;

@@ -50,7 +50,7 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	uint32_t n = holders_stopped(c->placer);
 	struct preempt_rank mine, its;
 
-	r->passes = 0;
+	r->sharer_key = 0;
 	if (!n || (!suspends && !c->placer->resumed_count))
 		return;
 	preempt_rank_of(c, r->job, r->part, &mine);
@@ -68,9 +68,9 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 		if (!may && !k->alloc->shares) {
 			close_cores(c, r, k->alloc);
 		} else if (may && k->alloc->shares && preempt_mode_of(c, k) == PREEMPT_MODE_SUSPEND) {
-			while (!r->passes)
-				r->passes = ++c->placer->passes;
-			k->alloc->open_to = r->passes;
+			while (!r->sharer_key)
+				r->sharer_key = ++c->placer->sharer_key;
+			k->alloc->open_to = r->sharer_key;
 		}
 	}
 }

@@ -67,7 +67,7 @@ struct job_alloc {
 	struct bitset *completing;      /* nodes that still have to report epilog complete */
 	struct bitset *prolog;          /* over share: prolog not reported yet; NULL none awaited */
 	uint32_t total_cpus;
-	uint32_t open_to;               /* it shares and is suspended: the request (passes) that may have its cores */
+	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
 	bool gone_whole;                /* ... from its nodes, not only from its cores */
 	bool whole_node;
