@@ -9,6 +9,8 @@
 #define BIT64(n) (1ull << (n))
 
 /* ---- jobs -------------------------------------------------------------- */
+enum suspend_op { SUSPEND_JOB, RESUME_JOB };
+
 enum job_base_state {
 	JOB_PENDING, JOB_RUNNING, JOB_SUSPENDED, JOB_COMPLETE, JOB_CANCELLED, JOB_FAILED,
 	JOB_TIMEOUT, JOB_NODE_FAIL, JOB_PREEMPTED, JOB_BOOT_FAIL, JOB_DEADLINE, JOB_OOM,

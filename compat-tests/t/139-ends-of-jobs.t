@@ -91,6 +91,19 @@ def requeued_in_its_prolog():
     c.stop()
 
 
+def suspended_in_its_prolog():
+    c = cluster_with({"Prolog": "touch began; until [ -e go ]; do sleep .1; done"})
+    j = sbatch("-p normal -o none", wrap="exec sleep 805", c=c)
+    ok(wait_for(lambda: os.path.exists(shared("began", c))), "the Prolog has begun")
+    check(f"scontrol suspend {j}", c=c, out="")
+    wait_for(lambda: os.path.exists(shared("go", c)), 1)        # the node is told meanwhile
+    open(shared("go", c), "w").close()
+    ok(wait_for(lambda: stopped(c, r"sleep 805|\S+ \S+/slurm_script") == [True], 30), "the script of a job that was suspended during its Prolog stands still")
+    check(f"scontrol resume {j}", c=c, out="")
+    ok(wait_for(lambda: stopped(c, "sleep 805") == [False], 30), "until it is resumed")
+    c.stop()
+
+
 def inactive():
     c = new_cluster(conf={"InactiveLimit": "3", "MessageTimeout": "5"})
     gone, there = (popen(f"salloc -p normal -J {name} sleep 100", c=c) for name in ("gone", "there"))
@@ -154,4 +167,5 @@ def minutes_are_used_up():
     like(slurp(shared("used.out", c), 5), r"REASON: account phys has used up its GrpTRESMins of cpu=1 ", "its output names the limit")
 
 
-main(node_is_set_down, orders_while_it_is_away, requeued_in_its_prolog, inactive, recorded, nodes_do_not_come, minutes_are_used_up)
+main(node_is_set_down, orders_while_it_is_away, requeued_in_its_prolog, suspended_in_its_prolog, inactive, recorded, nodes_do_not_come,
+     minutes_are_used_up)

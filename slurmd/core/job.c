@@ -33,6 +33,7 @@ struct njob {
 	bool end_unanswered;            /* end_ref is, until all is over or ANSWER_WAIT_MS */
 	struct waiter *wait;
 	uint32_t wait_count, wait_cap;
+	bool suspended;
 	bool batch;                     /* its script was started */
 	uint32_t restarts;              /* in this run of the job */
 };
@@ -260,7 +261,7 @@ static void job_reopen(struct run *r)
 	b->prolog = PRO_NONE;
 	b->end = END_NO;
 	b->end_quiet = false;
-	b->batch = false;
+	b->batch = b->suspended = false;
 	job_emit(r, NODE_JOB_DO_TIMER, 0, 0);
 }
 
@@ -377,6 +378,8 @@ static void on_step_up(struct run *r, const struct node_job_event *ev)
 		b->prolog = PRO_DONE;           /* found running at start */
 	if (b->end == END_STEPS)
 		emit_how(r, b->how);            /* it missed the call */
+	else if (b->suspended && b->end == END_NO)
+		job_emit(r, NODE_JOB_DO_STEPS_SUSPEND, 0, 0);
 	if (external)
 		prolog_finish(r, 0);            /* drops the request */
 	else if (ev->ref)
@@ -585,6 +588,10 @@ void node_job_step(struct node_jobs *j, const struct node_job_policy *p,
 		if (r.b->running)
 			r.b->running--;
 		end_check(&r);
+		break;
+	case NODE_JOB_SUSPEND:
+	case NODE_JOB_RESUME:
+		r.b->suspended = ev->type == NODE_JOB_SUSPEND;
 		break;
 	case NODE_JOB_END:
 		on_end(&r, ev);

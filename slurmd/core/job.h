@@ -39,6 +39,7 @@ enum node_job_event_type {
 	NODE_JOB_STEP_UP,             /* ref 0: found running at start */
 	NODE_JOB_STEP_FAILED,         /* code: why it did not start */
 	NODE_JOB_STEP_GONE,
+	NODE_JOB_SUSPEND, NODE_JOB_RESUME,
 	NODE_JOB_END,                 /* how */
 	NODE_JOB_EPILOG_ENDED,        /* code */
 	NODE_JOB_TIMER
@@ -58,6 +59,7 @@ enum node_job_effect_type {
 	NODE_JOB_DO_START, NODE_JOB_DO_START_EXTERN,
 	NODE_JOB_DO_REPLY,                              /* code */
 	NODE_JOB_DO_LAUNCH_FAILED,                      /* answered batch job will not run: code */
+	NODE_JOB_DO_STEPS_SUSPEND,                      /* a step has come up in a suspended job */
 	NODE_JOB_DO_STEPS_END,                          /* how */
 	NODE_JOB_DO_RUN_EPILOG, NODE_JOB_DO_EPILOG_COMPLETE,    /* code */
 	NODE_JOB_DO_DROP,                               /* request no longer needed */

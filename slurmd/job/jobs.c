@@ -242,6 +242,26 @@ static void steps_end(struct daemon *d, uint32_t job_id, const struct req *q,
 			step_end(d, s, q, how);
 }
 
+/* ---- suspending -------------------------------------------------------- */
+
+static void steps_suspend(struct daemon *d, uint32_t job_id, bool suspend)
+{
+	struct ask *a = ask_new(d, suspend ? STEPD_SUSPEND : STEPD_RESUME, 0);
+
+	for (struct step *s = steps_first(d); s; s = s->next)
+		if (s->job_id == job_id && s->up)
+			ask_add(a, s);
+	if (!a->count)
+		log_debug2("No steps in jobid %u to suspend/resume", job_id);
+	ask_start(a);
+}
+
+void jobs_suspend(struct daemon *d, uint32_t job_id, bool suspend)
+{
+	jobs_event(d, &(struct node_job_event){ .type = suspend ? NODE_JOB_SUSPEND : NODE_JOB_RESUME, .job_id = job_id });
+	steps_suspend(d, job_id, suspend);
+}
+
 /* ---- effects ----------------------------------------------------------- */
 
 /* The number under which the controller knows a component of a het job. */
@@ -315,6 +335,9 @@ static void effect_run(struct daemon *d, const struct node_job_effect *e)
 	case NODE_JOB_DO_LAUNCH_FAILED:
 		if (q)
 			ctld_launch_failed(d, leader_id(q), e->code);
+		break;
+	case NODE_JOB_DO_STEPS_SUSPEND:
+		steps_suspend(d, e->job_id, true);
 		break;
 	case NODE_JOB_DO_STEPS_END:
 		steps_end(d, e->job_id, q, e->how);

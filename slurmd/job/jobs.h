@@ -9,6 +9,8 @@
 struct job_shell *jobs_new(struct daemon *d);
 /* Feed one event and carry out what follows from it. */
 void jobs_event(struct daemon *d, const struct node_job_event *ev);
+/* Suspend or resume the job's steps, and those that come up later. */
+void jobs_suspend(struct daemon *d, uint32_t job_id, bool suspend);
 
 /* launch.c: start slurmstepd for a request; its outcome becomes an event. */
 void launch_start(struct req *q, bool extern_step);

@@ -11,17 +11,11 @@
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
 #include "wire/proto/job.h"
+#include "wire/states.h"
 #include "wire/proto/step.h"
-
-#define KILL_JOB_BATCH  0x01u           /* flags of cancel_tasks_msg */
-#define KILL_STEPS_ONLY 0x04u
-#define KILL_FULL_JOB   0x08u
 
 #define STARTING_PAUSE_MS 20            /* signals wait for a step that starts */
 #define STARTING_TRIES    250
-
-#define SUSPEND_JOB 0
-#define RESUME_JOB  1
 
 static void job_end(struct req *q, enum node_job_how how)
 {
@@ -203,7 +197,6 @@ void node_rpc_terminate_tasks(struct req *q)
 void node_rpc_suspend(struct req *q)
 {
 	const struct suspend_int_msg *m = q->body;
-	struct ask *a;
 
 	if (m->op != SUSPEND_JOB && m->op != RESUME_JOB) {
 		log_error("REQUEST_SUSPEND_INT: bad op code %u", m->op);
@@ -211,11 +204,5 @@ void node_rpc_suspend(struct req *q)
 		return;
 	}
 	req_answer_rc(q, 0);            /* the controller does not wait for the steps */
-	a = ask_new(q->d, m->op == SUSPEND_JOB ? STEPD_SUSPEND : STEPD_RESUME, q->who.uid);
-	for (struct step *s = steps_first(q->d); s; s = s->next)
-		if (s->job_id == m->step_id.job_id)
-			ask_add(a, s);
-	if (!a->count)
-		log_debug2("No steps in jobid %u to suspend/resume", m->step_id.job_id);
-	ask_start(a);
+	jobs_suspend(q->d, m->step_id.job_id, m->op == SUSPEND_JOB);
 }

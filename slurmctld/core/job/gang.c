@@ -3,19 +3,18 @@
  * Time slices (PreemptMode=GANG): of jobs that share cores (OverSubscribe) those run
  * together that do not meet on a core; after SchedulerTimeSlice others have their turn,
  * whoever has waited longest first.  The others are suspended meanwhile, which their time
- * limits do not count.  Components of one job have their turns together; those that share
- * nothing run on. */
+ * limits do not count; so is a job that starts on cores where others run.
+ * Components of one job have their turns together; those that share nothing run on. */
 #include <stdlib.h>
 
 #include "slurmctld/core/job/jobs.h"
 
 #define SLICE_MIN_SEC 5
-#define LAUNCH_SEC 3    /* younger jobs may not have reached their nodes: they are not stopped */
 
 struct turn {
 	struct job *job;
 	uint32_t tier;
-	int order;              /* 0 cannot be stopped, 1 has waited, 2 has run */
+	enum { TURN_FIXED, TURN_GOES_ON, TURN_WAITS, TURN_OVER } order;      /* FIXED: cannot be stopped */
 	int64_t since;
 };
 
@@ -33,7 +32,7 @@ static struct job *sharing(struct job *k)
 	return k;
 }
 
-/* Higher tiers first; then who has waited longest; who has run longest comes last. */
+/* Higher tiers first; then who has run or waited longest, but last where its slice is over. */
 static int turn_cmp(const void *x, const void *y)
 {
 	const struct turn *a = x, *b = y;
@@ -43,20 +42,20 @@ static int turn_cmp(const void *x, const void *y)
 	if (a->order != b->order)
 		return a->order < b->order ? -1 : 1;
 	if (a->since != b->since)
-		return (a->since < b->since) == (a->order == 1) ? -1 : 1;
+		return (a->since < b->since) == (a->order != TURN_OVER) ? -1 : 1;
 	return a->job->id < b->job->id ? -1 : a->job->id > b->job->id;
 }
 
-static struct turn turn_of(const struct core *c, struct job *leader, bool change)
+static struct turn turn_of(struct job *leader, bool change)
 {
 	const struct job *j = sharing(leader);
 	bool runs = job_is_running(j);
 	struct turn t = { .job = leader, .tier = j->part ? j->part->priority_tier : 0,
-			  .order = runs ? 2 : 1,
+			  .order = !runs ? TURN_WAITS : change ? TURN_OVER : TURN_GOES_ON,
 			  .since = j->run->suspend_time ? j->run->suspend_time : j->start_time };
 
-	if (runs && (!change || j->state & JOB_CONFIGURING || j->start_time > c->now - LAUNCH_SEC))
-		t.order = 0;
+	if (runs && j->state & JOB_CONFIGURING)
+		t.order = TURN_FIXED;
 	return t;
 }
 
@@ -112,13 +111,13 @@ static void take_turns(struct core *c, bool change, bool all, struct effects *ou
 
 	for (const struct holder *h = c->placer->holders; h; h = h->next)
 		if (!het_is_part(h->job) && sharing(h->job))
-			v[n++] = turn_of(c, h->job, change);
+			v[n++] = turn_of(h->job, change);
 	qsort(v, n, sizeof(*v), turn_cmp);
 	c->gang_waiting = 0;
 	for (uint32_t i = 0; i < n; i++) {
 		bool may = all || takes_cores(c, v[i].job, taken);
 
-		if (may || v[i].order)
+		if (may || v[i].order != TURN_FIXED)
 			turn_change(c, v[i].job, may, out);
 		c->gang_waiting += !may;
 	}
@@ -126,6 +125,33 @@ static void take_turns(struct core *c, bool change, bool all, struct effects *ou
 		bitset_free(taken[i]);
 	free(taken);
 	free(v);
+}
+
+static int64_t slice_end(const struct core *c)
+{
+	return c->now + (c->conf->schedulertimeslice > SLICE_MIN_SEC ? c->conf->schedulertimeslice : SLICE_MIN_SEC);
+}
+
+static bool meets_others(const struct core *c, const struct job_alloc *a)
+{
+	for (uint32_t i = 0; i < a->node_count; i++) {
+		const struct job_share *s = &a->share[i];
+		const struct node *n = c->node[s->node];
+
+		for (uint32_t k = 0; n->core_sharers && k < s->cores && k < n->cores; k++)
+			if (bitset_test(a->cores, s->core_off + k) && n->core_sharers[k] > 1)
+				return true;
+	}
+	return false;
+}
+
+void gang_arrives(struct core *c, const struct job *j)
+{
+	if (!(c->conf->preemptmode & PREEMPT_MODE_GANG) || !shares_cores(j) || !meets_others(c, j->alloc))
+		return;
+	if (!c->gang_waiting++)
+		c->gang_at = slice_end(c);
+	c->gang_gen = c->placer->holders_gen - 1;
 }
 
 int64_t gang_due(const struct core *c)
@@ -145,8 +171,7 @@ void gang_run(struct core *c, struct effects *out)
 	if (gang_due(c) > c->now)
 		return;
 	if (change)
-		c->gang_at = c->now + (c->conf->schedulertimeslice > SLICE_MIN_SEC ?
-				       c->conf->schedulertimeslice : SLICE_MIN_SEC);
+		c->gang_at = slice_end(c);
 	take_turns(c, change, off, out);
 	c->gang_gen = c->placer->holders_gen;
 }

@@ -12,7 +12,6 @@
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
 
-enum { SUSPEND_JOB, RESUME_JOB };
 
 /* To be given its nodes. */
 static struct effect *signal_new(struct core *c, struct effects *out, uint16_t type,
@@ -397,17 +396,32 @@ static void tell_suspend(struct core *c, struct job *j, uint16_t op, bool for_go
 	bitset_foreach(i, nodes)
 		effect_node_add(e, c->node[i]);
 	e->job_id = j->id;
+	e->step_id = op;        /* comes back with the answer */
 }
 
-void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out)
+static struct bitset *node_alone(struct core *c, const struct node *n, struct effects *out)
 {
 	struct bitset *there = effects_bitset(out, c->node_count);
 
 	bitset_set(there, n->index);
-	if (job_base(j) == JOB_SUSPENDED)
-		tell_suspend(c, j, SUSPEND_JOB, !j->priority, there, out);
-	else if (job_is_running(j) && j->run->suspend_time)
-		tell_suspend(c, j, RESUME_JOB, false, there, out);
+	return there;
+}
+
+void job_suspension_known(struct core *c, struct job *j, const struct node *n, uint32_t op, struct effects *out)
+{
+	if (alloc_find(j->alloc, n->index) == UINT32_MAX)
+		return;
+	if (job_base(j) == JOB_SUSPENDED && op != SUSPEND_JOB)
+		tell_suspend(c, j, SUSPEND_JOB, !j->priority, node_alone(c, n, out), out);
+	else if (job_is_running(j) && j->run->suspend_time && op != RESUME_JOB)
+		tell_suspend(c, j, RESUME_JOB, false, node_alone(c, n, out), out);
+}
+
+void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out)
+{
+	struct bitset *there = node_alone(c, n, out);
+
+	job_suspension_known(c, j, n, NO_VAL, out);
 	for (const struct step *s = j->steps; s; s = s->next)
 		for (uint32_t i = 0; i < s->node_count && (s->req_uid != UINT32_MAX || s->state == JOB_TIMEOUT); i++)
 			if (s->node[i] == n->index)

@@ -428,6 +428,7 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 	else if (j->batch && !(j->alloc->prolog &&
 			       c->conf->prologflags & PROLOG_FLAG_DEFER_BATCH))
 		job_launch_batch(c, j, out);
+	gang_arrives(c, j);
 }
 
 void job_start(struct core *c, struct job *head, const struct placement *p, bool backfill,

@@ -525,7 +525,7 @@ static void launch_again(struct core *c, struct job *j, int64_t delay_sec, struc
 static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t code,
 			 bool silent, struct effects *out)
 {
-	if (!job_is_running(j) || !j->alloc || job_batch_share(c, j)->node != n->index)
+	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || !j->alloc || job_batch_share(c, j)->node != n->index)
 		return;
 	/* The message arrived, and the script may run: the node says so when it registers, or is sent the
 	 * same again, which it does once. */
@@ -554,6 +554,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 			job_run(j)->launched = true;
 			job_dirty(c, j);
 		}
+		job_suspension_known(c, j, n, RESUME_JOB, out);
 		return;
 	}
 	/* We ended an earlier run of it there in this very second. */
@@ -629,6 +630,10 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 	case REQUEST_BATCH_JOB_LAUNCH:
 		if (j)
 			batch_answer(c, j, n, code, silent, out);
+		break;
+	case REQUEST_SUSPEND_INT:
+		if (j && !silent && !ev->unsent)
+			job_suspension_known(c, j, n, ev->step_id, out);
 		break;
 	case REQUEST_LAUNCH_PROLOG:
 		/* An allocation would wait for its prolog until the node is DOWN. */

@@ -540,6 +540,23 @@ static void turns_together(void)
 	world_end(&W);
 }
 
+static void newcomer_waits(void)
+{
+	uint32_t id[3];
+
+	begin("PreemptType=preempt/none\nPreemptMode=GANG\nSchedulerTimeSlice=600\n"
+	      "PartitionName=p Nodes=ALL Default=YES OverSubscribe=FORCE:3\n");
+	for (uint32_t i = 0; i < 3; i++) {
+		id[i] = put("p", 4, 16, false);
+		sched(&W);
+		tick(&W, 1);
+	}
+	ok(who_runs(id, 3) == 1, "jobs that start on cores in use wait for their turn at once");
+	tick(&W, 600);
+	ok(who_runs(id, 3) == 2, "which comes when the slice is over");
+	world_end(&W);
+}
+
 static uint32_t put_licensed(const char *part, const char *licenses)
 {
 	struct job_desc_msg *d = desc(&W, true);
@@ -636,6 +653,7 @@ int main(void)
 	no_more_than_needed();
 	components();
 	turns_together();
+	newcomer_waits();
 	licenses();
 	warned_and_requeued();
 	cancel();
