@@ -104,6 +104,18 @@ def suspended_in_its_prolog():
     c.stop()
 
 
+def closed_by_its_epilog():
+    c = cluster_with({"Epilog": "touch began; until [ -e go ]; do sleep .1; done"})
+    sbatch("-p normal -w c1 --mem=10 -o none", wrap="true", c=c)
+    ok(wait_for(lambda: os.path.exists(shared("began", c))), "the Epilog has begun")
+    there, elsewhere = (sbatch(f"-p normal -w {node} --mem=10 -o none", wrap="sleep 806", c=c) for node in ("c1", "c2"))
+    same(wait_state(elsewhere, "RUNNING", 60, c), "RUNNING", "jobs start on other nodes")
+    same(state(there, c), "PENDING", "but none on the node where it runs, though that has free CPUs")
+    open(shared("go", c), "w").close()
+    same(wait_state(there, "RUNNING", 60, c), "RUNNING", "until it is over")
+    c.stop()
+
+
 def inactive():
     c = new_cluster(conf={"InactiveLimit": "3", "MessageTimeout": "5"})
     gone, there = (popen(f"salloc -p normal -J {name} sleep 100", c=c) for name in ("gone", "there"))
@@ -167,5 +179,5 @@ def minutes_are_used_up():
     like(slurp(shared("used.out", c), 5), r"REASON: account phys has used up its GrpTRESMins of cpu=1 ", "its output names the limit")
 
 
-main(node_is_set_down, orders_while_it_is_away, requeued_in_its_prolog, suspended_in_its_prolog, inactive, recorded, nodes_do_not_come,
-     minutes_are_used_up)
+main(node_is_set_down, orders_while_it_is_away, requeued_in_its_prolog, suspended_in_its_prolog, closed_by_its_epilog, inactive,
+     recorded, nodes_do_not_come, minutes_are_used_up)

@@ -146,7 +146,7 @@ static void fill_node_counts(const struct core *c, const struct job *j,
 {
 	uint32_t per, n;
 
-	if (job_is_completing(j) && j->alloc) {
+	if (job_is_completing(j) && j->alloc && bitset_count(j->alloc->completing)) {
 		m->num_nodes = bitset_count(j->alloc->completing);
 		return;
 	}
@@ -186,7 +186,7 @@ static uint32_t completing_cpus(const struct job *j)
 
 static void fill_cpu_counts(const struct job *j, struct job_info_members *m)
 {
-	if (job_is_completing(j) && j->alloc && completing_cpus(j)) {
+	if (job_is_completing(j) && job_is_pending(j) && j->alloc && completing_cpus(j)) {
 		m->num_cpus = completing_cpus(j);
 		return;
 	}
@@ -414,7 +414,7 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	m->het_job_id = j->rare->het_job_id;
 	m->het_job_offset = j->rare->het_job_id ? j->rare->het_job_offset : 0;
 	m->profile = j->rare->profile;
-	m->job_state = j->state;
+	m->job_state = job_base(j) == JOB_SUSPENDED ? j->state & ~(uint32_t)JOB_CONFIGURING : j->state;
 	m->batch_flag = j->batch;
 	m->state_reason = j->reason;
 	m->reboot = j->rare->reboot == NO_VAL16 ? 0 : (uint8_t)j->rare->reboot;

@@ -54,7 +54,7 @@ static const char *conf_draw(struct vcluster *v, char *text, size_t size)
 	const char *few = ONE_OF(v, "", "", "OverSubscribe=FORCE:2", "LLN=YES");
 	const char *nodes = ONE_OF(v, "", "", "MemSpecLimit=500", "CoreSpecCount=1");
 	const char *network = ONE_OF(v, "", "", "", "Topology=tree", "Topology=block", "Topology=ring", "Topology=torus");
-	const char *programs = ONE_OF(v, "", "", "PrologSlurmctld=/p\nEpilogSlurmctld=/e\n", "Prolog=/p\nPrologFlags=Alloc\n",
+	const char *programs = ONE_OF(v, "", "", "PrologSlurmctld=/p\nEpilogSlurmctld=/e\n", "Prolog=/p\nEpilog=/e\nPrologFlags=Alloc\n",
 				      "PrologSlurmctld=/p\nProlog=/p\nPrologFlags=Alloc,DeferBatch\n");
 
 	snprintf(text, size, SITE_WITH("%s%s", "%s", "%s", "%s %s", "%s") "SchedulerParameters=%s\n%s%s%s%s",

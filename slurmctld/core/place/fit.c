@@ -43,6 +43,8 @@ void fit_scratch(struct core *c)
 /* May this user's job go there, whoever runs there now? */
 static bool node_open(struct core *c, const struct requirements *r, const struct node *n)
 {
+	if (node_in_epilog(c, n))
+		return false;
 	if (n->owner_uid != NO_VAL && n->owner_uid != r->uid && n->run_jobs + n->comp_jobs)
 		return false;
 	if (c->conf->mcsplugin && !mcs_node_open(c, r->job, n))

@@ -17,13 +17,13 @@
 #define SHORTER_SEC 600         /* less is no use, where nothing is known of such jobs */
 
 enum obstacle {
-	OB_NONE, OB_OTHER, OB_DOWN, OB_RESERVED, OB_AWAY, OB_CPUS, OB_MEMORY, OB_GRES, OB_COUNT
+	OB_NONE, OB_OTHER, OB_DOWN, OB_RESERVED, OB_AWAY, OB_EPILOG, OB_CPUS, OB_MEMORY, OB_GRES, OB_COUNT
 };
 
 static const char *const obstacle_text[OB_COUNT] = {
 	[OB_OTHER] = "are not of the kind asked for", [OB_DOWN] = "are down or drained",
 	[OB_RESERVED] = "are reserved", [OB_AWAY] = "have gres that is offline or calibrating",
-	[OB_CPUS] = "have too few free CPUs",
+	[OB_EPILOG] = "run the Epilog of a job", [OB_CPUS] = "have too few free CPUs",
 	[OB_MEMORY] = "have too little free memory", [OB_GRES] = "have too few free gres",
 };
 
@@ -75,6 +75,8 @@ static enum obstacle obstacle_of(struct core *c, const struct requirements *r, u
 		return OB_OTHER;
 	if (gres_lacks(c, r, n, &idle))
 		return OB_AWAY;
+	if (node_in_epilog(c, n))
+		return OB_EPILOG;
 	node_view(c, r, n, FIT_NOW, &v);
 	if (memory_lacks(r, &v))
 		return OB_MEMORY;

@@ -135,6 +135,11 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 	}
 }
 
+bool node_in_epilog(const struct core *c, const struct node *n)
+{
+	return n->comp_jobs && c->conf->epilog.count;
+}
+
 uint16_t node_cpus_held(const struct node *n)
 {
 	uint32_t per = n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;

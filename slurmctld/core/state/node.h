@@ -124,6 +124,8 @@ void node_reason(struct core *c, struct node *n, const char *reason, uint32_t ui
 struct node *node_find(const struct core *c, const char *name);
 /* May new work start here now (state only)? */
 bool node_usable(const struct node *n);
+/* While an Epilog runs there no job starts: it may clear up the whole node, or drain it. */
+bool node_in_epilog(const struct core *c, const struct node *n);
 /* Will it come back without an admin (counts for "can ever run")? */
 bool node_base_up(const struct node *n);
 
