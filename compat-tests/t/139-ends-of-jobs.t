@@ -105,14 +105,16 @@ def suspended_in_its_prolog():
 
 
 def closed_by_its_epilog():
-    c = cluster_with({"Epilog": "touch began; until [ -e go ]; do sleep .1; done"})
-    sbatch("-p normal -w c1 --mem=10 -o none", wrap="true", c=c)
+    c = cluster_with({"Epilog": "touch began; until [ -e go ]; do sleep .1; done"}, Licenses="one:1")
+    sbatch("-p normal -w c1 --mem=10 -L one -o none", wrap="true", c=c)
     ok(wait_for(lambda: os.path.exists(shared("began", c))), "the Epilog has begun")
+    licensed = sbatch("-p normal -w c3 --mem=10 -L one -o none", wrap="sleep 806", c=c)
     there, elsewhere = (sbatch(f"-p normal -w {node} --mem=10 -o none", wrap="sleep 806", c=c) for node in ("c1", "c2"))
     same(wait_state(elsewhere, "RUNNING", 60, c), "RUNNING", "jobs start on other nodes")
     same(state(there, c), "PENDING", "but none on the node where it runs, though that has free CPUs")
+    same(state(licensed, c), "PENDING", "nor one that needs the license of that job")
     open(shared("go", c), "w").close()
-    same(wait_state(there, "RUNNING", 60, c), "RUNNING", "until it is over")
+    same([wait_state(j, "RUNNING", 60, c) for j in (there, licensed)], ["RUNNING"] * 2, "until it is over")
     c.stop()
 
 

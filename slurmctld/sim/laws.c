@@ -341,7 +341,7 @@ static void check_licenses(struct vcluster *v)
 	uint64_t lic = 0, two = 0;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
-		const char *s = job_is_running(j) || job_base(j) == JOB_SUSPENDED ?
+		const char *s = job_is_running(j) || job_base(j) == JOB_SUSPENDED || job_is_completing(j) ?
 			licenses_taken(j) : NULL, *at;
 
 		if (s && (at = strstr(s, "lic:")))

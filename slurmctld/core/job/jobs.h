@@ -281,6 +281,8 @@ bool mail_address_valid(const char *list);
 void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out);
 /* The job started. */
 void mail_started(struct core *c, const struct job *j, struct effects *out);
+/* Would the mail about a whole array say something else without the record of this task, which has ended? */
+bool mail_needs_task(const struct core *c, const struct job *j);
 /* Send the mail that the job's owner wants when the job has ended in this state. */
 void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Mail about a run that has ended in this state, after which the job waits again. */

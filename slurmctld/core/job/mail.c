@@ -243,40 +243,62 @@ void mail_started(struct core *c, const struct job *j, struct effects *out)
 	if (as_array(j))
 		for (const struct job *t = job_array_first(c, j->array_job_id); t;
 		     t = job_array_next(t))
-			if (t != j && !job_is_pending(t))
+			if (t->run->restart_cnt || (t != j && !job_is_pending(t)))
 				return;
 	mail_event(c, speaker(c, j), MAIL_BEGIN, out);
 }
 
+static bool exits_badly(const struct job *j)
+{
+	return WIFEXITED((int)j->run->exit_code) && WEXITSTATUS((int)j->run->exit_code);
+}
+
 void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out)
 {
-	bool failed = (state & JOB_STATE_BASE) >= JOB_FAILED;
+	bool failed = (state & JOB_STATE_BASE) >= JOB_FAILED, requeued = false;
 
-	if (!(j->rare->mail_type & (MAIL_END | MAIL_FAIL)))
+	if (!(j->rare->mail_type & (MAIL_END | MAIL_FAIL | MAIL_REQUEUE)))
 		return;
 	if (as_array(j))
 		for (const struct job *t = job_array_first(c, j->array_job_id); t;
 		     t = job_array_next(t)) {
 			if (t != j && !job_is_finished(t))
 				return;
-			failed |= WIFEXITED((int)t->run->exit_code) &&
-				WEXITSTATUS((int)t->run->exit_code);
+			failed |= exits_badly(t);
+			requeued |= t->run->restart_cnt != 0;
 		}
-	if (failed && j->rare->mail_type & MAIL_FAIL)
-		mail_event(c, speaker(c, j), MAIL_FAIL, out);
-	else
-		mail_event(c, j, MAIL_END, out);
+	if (requeued)
+		mail_event(c, speaker(c, j), MAIL_REQUEUE, out);
+	mail_event(c, speaker(c, j), failed && j->rare->mail_type & MAIL_FAIL ? MAIL_FAIL : MAIL_END, out);
+}
+
+bool mail_needs_task(const struct core *c, const struct job *j)
+{
+	bool least = true, most = true, bad = exits_badly(j), requeued = j->run->restart_cnt;
+
+	if (!as_array(j) || !j->rare->mail_type)
+		return false;
+	for (const struct job *t = job_array_first(c, j->array_job_id); t && (least || most || bad || requeued);
+	     t = job_array_next(t)) {
+		if (t == j || !job_is_finished(t))
+			continue;
+		least &= t->run->exit_code > j->run->exit_code;
+		most &= t->run->exit_code < j->run->exit_code;
+		bad &= !exits_badly(t);
+		requeued &= !t->run->restart_cnt;
+	}
+	return least || most || bad || requeued;
 }
 
 void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out)
 {
 	struct job was = *j;
 
+	if (as_array(j))        /* one mail tells of all, when the last task has ended */
+		return;
 	if (state == JOB_NODE_FAIL || state == JOB_PREEMPTED) {
 		was.state = state;
-		if (!as_array(j))
-			mail_event(c, &was, state == JOB_NODE_FAIL && j->rare->mail_type & MAIL_FAIL ? MAIL_FAIL : MAIL_END,
-				   out);
+		mail_event(c, &was, state == JOB_NODE_FAIL && j->rare->mail_type & MAIL_FAIL ? MAIL_FAIL : MAIL_END, out);
 	}
 	mail_event(c, &was, MAIL_REQUEUE, out);
 }

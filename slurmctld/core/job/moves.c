@@ -75,7 +75,7 @@ void job_move(struct core *c, struct job *j, uint32_t new_state)
 	if (from == JOB_PENDING && to == JOB_RUNNING)
 		licenses_started(c, j);
 	else
-		c->license_turn += from != to;
+		c->license_turn += from != to || cleaning != job_is_completing(j);
 	if (c->placer && (from == JOB_SUSPENDED) != (to == JOB_SUSPENDED))      /* a step manager has none */
 		c->placer->stopped_valid = false;
 	job_queue_follow(c, j);

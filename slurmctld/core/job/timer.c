@@ -62,14 +62,15 @@ static int64_t pending_due_at(const struct core *c, const struct job *j)
 	return t;
 }
 
-/* The first record of an array has its throttle: it stays as long as a task may want to start. */
+/* The first record of an array has its throttle, and speaks for it: that stays until all tasks have ended, and so do the
+ * few of which its mail will tell. */
 static int64_t purge_due(const struct core *c, const struct job *j)
 {
 	int64_t at = het_purge_at(c, j);
 
-	if (at > c->now || j->id != j->array_job_id || !array_most_running(j))
+	if (at > c->now || (j->id != j->array_job_id && !mail_needs_task(c, j)))
 		return at;
-	for (const struct job *t = job_array_first(c, j->id); t; t = job_array_next(t))
+	for (const struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t))
 		if (!job_is_finished(t))
 			return c->now + c->conf->minjobage;
 	return at;

@@ -113,7 +113,7 @@ static void claim_reckon(const struct core *c, struct license_claim *k, const st
 	uint32_t n = 0;
 
 	for (const struct holder *h = c->placer->holders; h; h = h->next)
-		if (job_is_running(h->job) && licenses_taken(h->job))
+		if ((job_is_running(h->job) || job_is_completing(h->job)) && licenses_taken(h->job))
 			v[n++] = (struct giving){ h->job->run->end_time, h->job };
 	qsort(v, n, sizeof(*v), giving_cmp);
 	k->at = j->start_time > c->now ? j->start_time : c->now;        /* it has no nodes before */

@@ -135,7 +135,7 @@ uint64_t layer_used(const struct core *c, const struct layer *l, const struct wi
 	if (alone && l->counted && l->turn == c->license_turn)
 		return l->used;
 	for (const struct job *j = c->job_first; j; j = j->next)
-		if ((job_is_running(j) || job_base(j) == JOB_SUSPENDED) && j->alloc && !is_gone(j, w))
+		if (licenses_are_out(j) && j->alloc && !is_gone(j, w))
 			n += units_in(c, licenses_taken(j), l, j->alloc->nodes);
 	if (alone) {
 		note->counted = true;

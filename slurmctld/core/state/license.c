@@ -232,6 +232,11 @@ const char *licenses_taken(const struct job *j)
 	return NULL;                                            /* "a:0" */
 }
 
+bool licenses_are_out(const struct job *j)
+{
+	return job_is_running(j) || job_base(j) == JOB_SUSPENDED || job_is_completing(j);
+}
+
 uint64_t licenses_held(const struct job *j, const char *name)
 {
 	return count_of(licenses_taken(j), name, strlen(name));
@@ -249,7 +254,7 @@ uint64_t licenses_in_use(const struct core *c, const char *name, size_t len)
 		if (strncmp(u->v[i].name, name, len) == 0 && !u->v[i].name[len])
 			return u->v[i].in_use;
 	for (const struct job *j = c->job_first; j; j = j->next)
-		if (job_is_running(j) || job_base(j) == JOB_SUSPENDED)
+		if (licenses_are_out(j))
 			n += count_of(licenses_taken(j), name, len);
 	if (u && u->count < LICENSES_NOTED && len < sizeof(u->v[0].name)) {
 		u->turn = c->license_turn;
@@ -322,7 +327,7 @@ static bool license_enough(const struct core *c, const struct job *j, const char
 		return true;            /* that depends on its nodes */
 
 	for (uint32_t i = 0; i < w->count; i++)
-		if (job_is_running(w->job[i]))
+		if (job_is_running(w->job[i]) || job_is_completing(w->job[i]))
 			back += count_of(licenses_taken(w->job[i]), name, len);
 	return licenses_in_use(c, name, len) + licenses_deficit(c, name, len) + wanted_before(c, j, name, len) +
 		kept_for_others(c, j, name, len) + want <= licenses_count(c, name, len) + back;

@@ -172,10 +172,42 @@ static void mail(void)
 	world_end(&w);
 }
 
+static void mail_of_long_array(void)
+{
+	static const uint32_t status[] = { 3 << 8, 0, 0, 0, 0, 0 };
+	struct world w;
+	struct job_desc_msg *d;
+	uint32_t id, began = 0, kept = 0;
+
+	begin(&w, "MailProg=/mail\nMinJobAge=10\n");
+	d = desc(&w, true);
+	d->mail_type = MAIL_BEGIN | MAIL_FAIL;
+	d->array_inx = "0-5%1";
+	id = submit(&w, d);
+	for (uint32_t task = 0; task < 6; task++) {
+		uint32_t its;
+
+		tick(&w, 30);
+		sched(&w);
+		began += ran(&w, RUN_MAIL) != NULL;
+		its = job_find_task(w.c, id, task)->id;
+		batch_complete(&w, its, status[task]);
+		if (task < 5)
+			clean(&w, its);
+	}
+	ok(began == 1, "an array that outlasts MinJobAge begins once");
+	ok(strstr(subject(&w), "Job_id=1_* (1) Name=job Failed, Mixed, ExitCode [0-3]"), "its first task counts: %s", subject(&w));
+	for (const struct job *t = job_array_first(w.c, id); t; t = job_array_next(t))
+		kept++;
+	ok(kept == 3, "tasks that are like others are forgotten: %u are left", kept);
+	world_end(&w);
+}
+
 int main(void)
 {
 	life();
 	failures();
 	mail();
+	mail_of_long_array();
 	return tap_done();
 }
