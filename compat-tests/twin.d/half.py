@@ -60,7 +60,7 @@ class Half(slcluster.Cluster):
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
         for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV),
-                           ("prolog.sh", site.PROLOG), ("hook.sh", site.HOOK)):
+                           ("prolog.sh", site.PROLOG), ("hook.sh", site.HOOK), ("slow.sh", site.SLOW)):
             with open(self.path("shared", name), "w") as f:
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)
@@ -250,12 +250,12 @@ class Half(slcluster.Cluster):
 
     def clean(self, changed: bool, limited: bool, conf: dict | None, nodes_too: bool = False) -> bool:
         """Back to an empty cluster; after changes by the administrator slurmctld starts with an empty state."""
-        for path in glob.glob(self.path("shared", "on.*")):
-            os.unlink(path)
         for name in site.NAMES:
             if not self.pid(name):
                 self.start_node(name)
         for n in range(80):
+            for path in glob.glob(self.path("shared", "on.*")):
+                os.unlink(path)
             said = self.run(self.clients, ["squeue", "-h", "-t", "all", "-o", "%A %T"]).stdout.split()
             live = [i for i, state in zip(said[::2], said[1::2]) if state not in sight.ENDED]
             if not live:

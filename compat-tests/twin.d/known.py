@@ -20,7 +20,7 @@ class Known(NamedTuple):
     stock: str
     ours: str
     reason: str
-    job: str = ""           # the state that the job has on stock; "BEHIND": it waits, and another one does
+    job: str = ""           # the state that the job or node has on stock; "BEHIND": it waits, and another one does
 
 
 class Idle(NamedTuple):
@@ -51,6 +51,7 @@ class Apart(NamedTuple):
     waited: str = ""        # and why the job waited until then
     limit: bool = False     # only where ours names a limit of accounts, as its reason or in its answer
     waits: str = ""         # why it waits here
+    cleaning: bool = False  # only while stock has a node that is COMPLETING
 
 
 class Better(NamedTuple):
@@ -78,7 +79,18 @@ KEPT = r"Nodes_required_for_job\S*|ReqNodeNotAvail,_May_be_reserved_for_other_jo
 TURN = "its nodes are kept for others: stock has the words of whichever of its schedulers found that first, and keeps them"
 TWO = "it waits for two things: stock goes on telling the one that it found first"
 TOGETHER = "the components of a job are beyond a limit together"
+KEEPS = "ours counts what a job has on a node until that is clean; stock gives it back at once, and closes the node"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "slow.sh", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),
+    Known(ANY, "slow.sh", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
+    Known(ANY, "slow.sh", r"^job \S+ Reason$", "Prolog|None", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
+          "COMPLETING"),
+    Known(ANY, "state=down", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "stock does not count the CPUs of a node that was down when the job ended",
+          "COMPLETING"),
+    Known(ANY, "prolog_slurmd", r"^sacct \S+ \S+\.batch$", r".*\|CANCELLED\|.*", r"(.*\|CANCELLED\|.*)?",
+          "the script of a job that was cancelled during its Prolog never ran: each writes that down in its own way"),
+    Known(ANY, "reconfigure|^set |^restart slurmctld", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)",
+          "after a start stock shows what the cancelled rest of an array asked for as allocated", "CANCELLED"),
     Known(OLDER, "scontrol", "^command err$", r"slurm_update error: Unknown error \d+", r"slurm_update error: [A-Z].*",
           "stock sends codes for which such a client has no words"),
     Known(OLDER, "MinMemory", "^command err$", ".*Requested operation not supported.*", ".*Job is no longer pending execution.*", THEIRS),
@@ -623,6 +635,13 @@ APART: tuple[Apart, ...] = (
           "the job has the whole node but for those cores; with --mem and -c stock gives it only the CPUs of its task"),
     Apart(ANY, r"sbatch.* -p \w+,", "Reason", "PartitionNodeLimit", "None",
           "its first partition is closed to the user (RootOnly, AllocNodes): stock takes no number of nodes for the job, and lets it wait for ever"),
+    Apart(ANY, "slow.sh", "programs", r".*(\w+_slurmctld) \1.*", ANY, "with a reconfigure stock runs EpilogSlurmctld of a completing job once more", "reconfigure|^set "),
+    Apart(ANY, "log_slurmctld", "JobState", ANY, ANY, "with a reconfigure stock kills PrologSlurmctld and takes that for success, and "
+          "kills EpilogSlurmctld; ours lets them finish", "reconfigure|^set "),
+    Apart(ANY, "prolog_slurmd", "Reason", "Prolog", "None", "stock waits for the Prolog of a node that the job has given up", "NumNodes="),
+    Apart(ANY, "prolog_slurmd", "JobState", "PENDING", "CANCELLED", "stock requeues a cancelled job when its Prolog fails after that", r"\.fail"),
+    Apart(ANY, r"(?=.* : ).* -J ", "JobState", "PENDING", "RUNNING", "stock's backfill plans a heterogeneous job on nodes that run an "
+          "Epilog, and waits for these though others are free", waits="None", cleaning=True),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )
@@ -797,7 +816,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if re.fullmatch(r"on \w+ GRES", key[1]) and ends and other_devices(before, seen, key[1].split()[1], stock, ours):
         return True
     limit = any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", found.get(k, ("", ""))[1]) for k in ((key[0], "Reason"), ("command", "err")))
-    return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and
+    cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())
+    return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and cleaning >= row.cleaning and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)
@@ -806,7 +826,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
 def state_of(seen: Seen, job: str) -> str:
     """Its state, and BEHIND where others wait for nodes as well."""
     others = any(field == "Reason" and name != job and re.fullmatch(WAITS, why) for (name, field), why in seen.items())
-    state = seen.get((job, "JobState"), "")
+    state = seen.get((job, "JobState")) or seen.get((job, "State"), "")
     return state + " BEHIND" * (state == "PENDING" and others)
 
 

@@ -167,7 +167,7 @@ class Pair:
 
     def give_up(self, job: str) -> None:
         """A job is cancelled on both sides, and not looked at any more."""
-        self.both(lambda half: half.type(f"root# scancel -n {job}"))
+        self.both(lambda half: half.type(f"root# touch j.{{{job}}}.over; scancel -n {job}"))
         self.muted |= {(f"{kind} {job}", "*") for kind in ("job", "step", "sacct")}
 
     def rest(self) -> tuple[sight.Seen, Differences]:
@@ -243,7 +243,7 @@ class Pair:
         def cancel(half: Half) -> None:
             ids = [i for i, n in half.sight.ids.items() if whole(f"job {n}") in jobs and i not in half.sight.old]
             if ids:
-                half.run(half.clients, ["scancel", *ids])
+                half.run(half.clients, ["sh", "-c", 'for i; do touch j.$i.over; done; scancel "$@"', "sh", *ids])
         self.both(cancel)
         self.muted |= {(name, "*") for job in jobs for name in (job, job.replace("job", "step"))}
         return self.settle()[1]

@@ -125,6 +125,21 @@ SHARDS = ["-p gpu " + row for row in rows("""
 --gres=shard:a100:2\n-G{1-3}\n--gres=gpu:1,shard:1""")]
 HOOKED = {"JobCompType": "jobcomp/script",
           **dict.fromkeys(rows("Prolog Epilog PrologSlurmctld EpilogSlurmctld JobCompLoc MailProg"), "{dir}/shared/hook.sh")}
+SLOW = dict.fromkeys(rows("Prolog Epilog PrologSlurmctld EpilogSlurmctld"), "{dir}/shared/slow.sh")
+SLOW_SITES = rows("""
+JobRequeue=1\nJobRequeue=1\nPrologFlags=Alloc\nPrologFlags=Alloc,NoHold\nPrologFlags=Alloc,DeferBatch\nJobRequeue=0
+PreemptType=preempt/partition_prio; PreemptMode=REQUEUE\nPrologFlags=Alloc,ForceRequeueOnFail""")
+DELAYED = ["--comment=" + row for row in rows("""prolog_slurmd prolog_slurmd prolog_slurmctld prolog_slurmctld epilog_slurmd epilog_slurmd \
+epilog_slurmctld prolog_slurmd-a2 epilog_slurmd-a2 prolog_slurmctld,epilog_slurmd prolog_slurmd,epilog_slurmctld""")]
+# What befalls jobs while a prolog or an epilog runs
+MEANWHILE = rows("""
+rm -f on.wait.{J}.*\nrm -f on.wait.{J}.*\nrm -f on.wait.{J}.*\nrm -f on.wait.{J}.*\nrm -f on.wait.{J}.*\ntouch j.{J}.fail; rm -f on.wait.{J}.*
+scontrol update nodename=a{1-3} state=down reason=x\nscontrol update nodename=a{1-3} state=drain reason=x\nscontrol update nodename=ALL state=resume
+scontrol update nodename=a{1-3} state=resume\nscontrol suspend {J}\nscontrol resume {J}\nscontrol requeue {J}\nscontrol requeuehold {J}
+scontrol hold {J}\nscontrol release {J}\nscancel {J}\nscancel {J}\ntimeout 3 scancel -b -s USR1 {J}\ntimeout 3 scancel -f -s TERM {J}\nscancel -w a{1-2}
+scontrol update jobid={J} NumNodes=1\nscontrol update jobid={J} TimeLimit=20\nscontrol update jobid={J} StartTime=now\nscontrol notify {J} hello
+scontrol update jobid={J} Partition=short\nscontrol reconfigure\nscontrol update jobid={J} Requeue=0\nsqueue -h -j {J} -o '%T %r %N %D %C %B'
+sinfo -h -p main -N -o '%N %T'\nscontrol delete partitionname=shared\nscancel -t CF\nscancel -t CG""")
 MAIL = rows("--mail-type=ALL --mail-type=END,FAIL --mail-type=BEGIN,REQUEUE --mail-type=ALL,ARRAY_TASKS --mail-type=INVALID_DEPEND")
 # What befalls jobs that have steps which stay
 MISHAPS = rows("""

@@ -37,6 +37,7 @@ ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d|\[?\d\d:\d\d:\d\d\.\d+\]?")
 FORGOTTEN = "4294967294"    # which tasks the rest of an array were, when stock has cancelled them
+HELD = "held by"        # the field of a job for which programs of the site's are running
 PLANNED, SCHEDULER, START = "~planned", "~scheduler", "~start"      # a field that begins with ~ is not compared
 
 
@@ -208,6 +209,9 @@ class Sight:
 
 def busy(seen: Seen) -> bool:
     """Is something about to change by itself?"""
+    held = {name for name, field in seen if field == HELD}
+    if held:                # its nodes, and those who wait for them, stay as they are
+        return any(value in PASSING and name not in held for (name, _), value in seen.items())
     return not PASSING.isdisjoint(seen.values()) or \
         any((value == "None" and field == "Reason" and seen.get((name, "JobState")) == "PENDING") or
             (field == "State" and name.startswith("node") and ("COMPLETING" in value or "UNKNOWN" in value))

@@ -158,3 +158,18 @@ file=${0%/*}/j.${SLURM_JOB_ID:-$JOBID}.told.${who:-jobcomp}${SLURMD_NODENAME:+-$
 mv ${0%/*}/new.$$ "$file"
 [ ! -e "${0%/*}/on.$who" ] || . "${0%/*}/on.$who"
 """
+# The same, of a site where they take their time: for a job whose comment names the occasion it lasts as long as its file
+# on.wait.* does, and fails if there is a file j.ID.fail by then.  It does not wait for a job that was given up (j.ID.over)
+SLOW = """\
+#!/bin/bash
+PATH=/usr/bin:/bin
+cd "${0%/*}"
+here=$SLURM_SCRIPT_CONTEXT${SLURMD_NODENAME:+-$SLURMD_NODENAME}
+echo "$here" >> j.$SLURM_JOB_ID.ran
+case ,$SLURM_JOB_COMMENT, in *,"$SLURM_SCRIPT_CONTEXT",*|*,"$here",*) ;; *) exit 0;; esac
+file=on.wait.$SLURM_JOB_ID.$here.$$
+: > $file
+while [ -e $file ] && [ ! -e j.$SLURM_JOB_ID.over ]; do sleep .2; done
+rm -f $file
+[ ! -e j.$SLURM_JOB_ID.fail ]
+"""

@@ -6,7 +6,7 @@ import random
 import re
 
 import rarer
-from sight import ENDED, Seen
+from sight import ENDED, HELD, Seen
 from site_of_both import NAMES
 from words import GPU, GPU_PARTS, GPU_SHAPE, OPTIONS, PARTS, POOLS, STEP, STEP_GPU, SUBMIT, TYPED, area_of
 
@@ -77,7 +77,7 @@ class Stream:
         """The next line, when this is to be seen."""
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter")
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile")
         if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
@@ -104,6 +104,9 @@ class Stream:
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
         want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind in ("ofsteps", "mishap") else ""
         text = draw.choice(POOLS[kind])
+        held = [name[4:] for name, field in seen if field == HELD and not re.search(r"[_+]", name)]
+        if kind == "meanwhile" and held and draw.random() < .8:
+            text = text.replace("{J}", "{%s}" % draw.choice(held))
         if "-s " in text and kind in ("cancel", "mishap"):      # scancel asks stock for minutes to signal one that waits
             text = text.replace("{J}", "{%s}" % draw.choice([j for j in running if "_" not in j] or ["j0"]))
         typed = TYPED[kind].replace("{ALL}", ",".join({"{%s}" % re.split(r"[_+]", j)[0]: 0 for j in job_states(seen)}))

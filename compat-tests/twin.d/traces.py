@@ -6,9 +6,10 @@ import os
 import re
 import time
 
-from sight import ENDED, Seen, Sight
+from sight import ENDED, HELD, Seen, Sight
 
 TOLD = re.compile(r"j\.(\d+)\.told\.(.*)")
+WAITS = re.compile(r"on\.wait\.(\d+)\.(.*)\.(\d+)")
 TOLD_HIDDEN = re.compile(r"_TIME$|SLUID|^(SLURM_CONF|START|END|SUBMIT|ELIGIBLE)$")     # of these only that they are there
 DURATION = re.compile(r"\d\d:\d\d:\d\d")
 LASTING = re.compile(r"/slurm_script\0$|^sleep\x00900\0$")       # a script, and the task of a step that stays
@@ -74,7 +75,12 @@ def of_jobs(sight: Sight, seen: Seen, processes: Processes) -> Seen:
     for i, job in jobs.items():
         if seen.get((job, "JobState")) in ENDED | {"PENDING"}:
             out[job, "output"] = sight.words(text_of(f"{directory}/slurm-{i}.out"))
-    for name in os.listdir(directory):
+    for name in sorted(os.listdir(directory)):
+        match = WAITS.fullmatch(name)
+        if match and match[1] in jobs and "slow.sh" in text_of(f"/proc/{match[3]}/cmdline"):
+            out[jobs[match[1]], HELD] = f"{out.get((jobs[match[1]], HELD), '')} {match[2]}".strip()
+        if name.endswith(".ran") and name.split(".")[1] in jobs:
+            out[jobs[name.split(".")[1]], "programs"] = " ".join(sorted(text_of(f"{directory}/{name}").split()))
         match = TOLD.fullmatch(name)
         if match and match[1] in jobs:
             out |= sight.once(told, jobs[match[1]], match[2], text_of(f"{directory}/{name}"))

@@ -65,7 +65,7 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET,
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
-           "shares": ["-s"]}
+           "shares": ["-s"], "delayed": rarer.DELAYED}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -156,14 +156,14 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT,
          "ofsteps": rarer.OF_STEPS, "people": rarer.PEOPLE, "ofbob": rarer.OF_BOB, "rarereserve": rarer.RESERVE,
          "task": around.TASKS, "book": around.BOOKS, "shown": around.SHOWN, "filter": around.FILTERS, "tool": around.TOOLS,
-         "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS}
+         "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
 TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps": "root# ", "people": "root# sacctmgr -i ",
           "ofbob": "bob$ ", "rarereserve": TYPED["reserve"], "task": "in {R}: ", "book": "root# sacctmgr -i ",
           "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
-          "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# "}
+          "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# "}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", "")}
 
@@ -231,6 +231,8 @@ AREAS = {
     "hooks": area("sbatch=46 end=28 step=6 cancel=8 order=8 update=4", "cpu=.5 mem=.2 time=.2 who=.3 mail=.5 rare=.2 array=.1 "
                   "het=.1 license=.1 depend=.1 place=.2", .25, **rarer.HOOKED),
     "mishaps": area("sbatch=26 end=6 beside=28 mishap=40", "fragile=.9", 0),
+    "prologs": area("sbatch=24 end=14 meanwhile=62", "fragile=.6 delayed=.85 depend=.1", 0, **rarer.SLOW)._replace(
+        sites=1, lines=rarer.SLOW_SITES),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own
