@@ -345,6 +345,10 @@ static void jobs_check(struct parse *p)
 			"MaxJobId is too large, using 67108863");
 		c->maxjobid = 0x03ffffff;
 	}
+	if (c->maxarraysize > 4000001) {
+		PROBLEM(p, maxarraysize, false, "MaxArraySize is too large, using 4000001");
+		c->maxarraysize = 4000001;
+	}
 	if (c->firstjobid > c->maxjobid)
 		PROBLEM(p, firstjobid, true, "FirstJobId > MaxJobId");
 	else if (c->maxjobcount > c->maxjobid - c->firstjobid + 1)
@@ -396,7 +400,7 @@ static void times_check(struct parse *p)
 		PROBLEM(p, treewidth, false, "TreeWidth=0 is invalid");
 		c->treewidth = 16;
 	}
-	if (!c->prioritydecayhalflife && !c->priorityusageresetperiod)
+	if (!c->prioritydecayhalflife && !GIVEN(p, priorityusageresetperiod))
 		PROBLEM(p, prioritydecayhalflife, true, "PriorityDecayHalfLife=0 "
 			"needs a PriorityUsageResetPeriod");
 	if (!GIVEN(p, keepalivetime))

@@ -25,7 +25,7 @@ const char *value_number(const char *text, uint64_t max, uint64_t *out)
 	}
 	if (text[0] == '-')
 		return "is less than zero";
-	if (!isdigit((unsigned char)text[0]))
+	if (!isdigit((unsigned char)text[text[0] == '+']))
 		return "is not a number";
 	errno = 0;
 	v = strtoull(text, &end, 0);

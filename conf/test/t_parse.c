@@ -267,6 +267,9 @@ static void test_problems(void)
 	expect_problem("SlurmctldPlugstack=x\n", false, 1, "retired");
 	expect_problem("FrontendName=f State=UP\n", false, 1, "retired");
 	expect_problem("FirstJobId=10\nMaxJobId=5\n", true, 1, "FirstJobId >");
+	expect_problem("KillWait=+5\nMaxArraySize=UNLIMITED\n", false, 2, "using 4000001");
+	expect_problem("PriorityDecayHalfLife=0\n", true, 1, "needs a PriorityUsageResetPeriod");
+	expect_problem("PriorityDecayHalfLife=0\nPriorityUsageResetPeriod=NONE\nMinJobAge=1\n", false, 3, "at least 2");
 	expect_problem("PreemptMode=SUSPEND\n", true, 1, "requires GANG");
 	expect_problem("PreemptMode=REQUEUE\n", true, 1, "PreemptType");
 	expect_problem("PropagateResourceLimits=FOO\n", true, 1, "FOO");

@@ -592,6 +592,8 @@ int64_t core_next_time(const struct core *c)
 {
 	int64_t t = c->ping_at < c->sweep_at ? c->ping_at : c->sweep_at;
 
+	if (c->reboot_due)
+		t = c->now;
 	if (c->silent && c->silent_at < t)
 		t = c->silent_at;
 	if (c->health_at < t)

@@ -101,8 +101,7 @@ void step_tell_srun(const struct job *j, const struct step *s, uint16_t type, co
 	e->step_id = s->id;
 }
 
-/* The job that it waits for is over. */
-static void step_tell_over(const struct job *j, const struct step *s, struct effects *out)
+void step_tell_over(const struct job *j, const struct step *s, struct effects *out)
 {
 	struct step_id_members *id = effects_body(out, SRUN_JOB_COMPLETE);
 
@@ -131,11 +130,12 @@ void job_srun_complete(struct core *c, struct job *j, struct effects *out)
 		step_tell_over(j, s, out);
 }
 
-/* It waits at another port as long as it has no allocation. */
+/* It waits at another port as long as it has no allocation, and tells its user at the usual one. */
 static void waiting_srun_complete(struct core *c, struct job *j, struct effects *out)
 {
 	uint16_t port = j->other_port;
 
+	job_srun_complete(c, j, out);
 	j->other_port = j->alloc_resp_port;
 	job_srun_complete(c, j, out);
 	j->other_port = port;
@@ -265,7 +265,7 @@ void job_timed_out(struct core *c, struct job *j, const char *why, struct effect
 	struct srun_timeout_msg *m = effects_body(out, SRUN_TIMEOUT);
 
 	step_id_fill(j, NO_VAL, &m->step_id);
-	m->timeout = c->now;
+	m->timeout = c->now - 1;        /* salloc names the time limit only when that is past */
 	(void)manager_pass(c, j, SRUN_TIMEOUT, m, out);
 	job_tell_srun(c, j, SRUN_TIMEOUT, m, out);
 	if (job_retry_timeout(c, j, out))

@@ -110,7 +110,7 @@ static void add_array(struct env *e, struct core *c, const struct job *j, bool g
 		e->v[e->n++] = v[i];
 }
 
-static const char *exclusive_text(const struct job *j)
+const char *job_exclusive_text(const struct job *j)
 {
 	static const char *const word[] = { "NO", "NODE", "USER", "MCS", "TOPO" };
 
@@ -144,7 +144,7 @@ const char **job_environment(struct core *c, struct effects *out, const struct j
 	add(&e, "SLURM_JOB_CONSTRAINTS", job_features_had(c, j));
 	add(&e, "SLURM_JOB_STDOUT", job_std_out(j));
 	add(&e, "SLURM_JOB_OVERSUBSCRIBE", job_share_text(j));
-	add(&e, "SLURM_JOB_EXCLUSIVE", exclusive_text(j));
+	add(&e, "SLURM_JOB_EXCLUSIVE", job_exclusive_text(j));
 	add_number(&e, "SLURM_JOB_RESTART_COUNT", j->run->restart_cnt);
 	add_number(&e, "SLURM_JOB_START_TIME", j->start_time);
 	add_number(&e, "SLURM_JOB_END_TIME", j->run->end_time);
@@ -216,7 +216,7 @@ static void add_batch(struct env *e, struct core *c, const struct job *j)
 
 	add(e, "SLURM_JOB_NAME", job_str(j, JS_NAME));
 	add(e, "SLURM_JOB_OVERSUBSCRIBE", over[job_oversubscribe(j)]);
-	add(e, "SLURM_JOB_EXCLUSIVE", exclusive_text(j));
+	add(e, "SLURM_JOB_EXCLUSIVE", job_exclusive_text(j));
 	if (j->open_mode)
 		add(e, "SLURM_OPEN_MODE", j->open_mode == OPEN_MODE_APPEND ? "a" : "t");
 	add(e, "SLURM_JOB_DEPENDENCY", job_str(j, JS_DEPENDENCY));

@@ -207,6 +207,8 @@ void job_purge(struct core *c, struct job *j, struct effects *out);
 /* A message to the srun that waits for step s, if it can be reached. */
 void step_tell_srun(const struct job *j, const struct step *s, uint16_t type, const void *body,
 		    struct effects *out);
+/* The step, or its job, is over: its srun ends it, also where nodes do not answer. */
+void step_tell_over(const struct job *j, const struct step *s, struct effects *out);
 /* A message to the job's own srun or salloc, if it can be reached. */
 void job_tell_srun(struct core *c, struct job *j, uint16_t type, const void *body,
 		   struct effects *out);

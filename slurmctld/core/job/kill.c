@@ -249,6 +249,7 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 		if (m->signal == SIGKILL) {
 			s->req_uid = uid;
 			job_dirty(c, j);
+			step_tell_over(j, s, out);
 		}
 		if (s->node_count)
 			step_signal(c, j, s, m->signal, m->flags, NULL, out);

@@ -26,15 +26,13 @@ static int64_t running_due(const struct core *c, const struct job *j)
 
 	/* Its time has not begun. */
 	if (j->state & JOB_CONFIGURING)
-		return timer_sooner(NEVER, j->rare->deadline);
+		return NEVER;
 	t = timer_sooner(job_limit_end(c, j), mail_time_due(j));
 
 	if (j->rare->warn_time && !j->run->warned && j->run->end_time)
 		t = timer_sooner(t, j->run->end_time - j->rare->warn_time);
 	if (j->run->preempt_time)
 		t = timer_sooner(t, j->run->end_time);
-	if (j->rare->deadline)
-		t = timer_sooner(t, j->rare->deadline);
 	for (const struct step *s = j->steps; s; s = s->next)
 		t = timer_sooner(t, s->kill_time);
 	return timer_sooner(t, j->run->kill_time);
@@ -201,12 +199,8 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 			job_preempt_due(c, j, out);
 		else if (!configuring && c->now >= job_limit_end(c, j))
 			job_timed_out(c, j, NULL, out);
-		else if (time_due(j->rare->deadline, c->now)) {
-			job_reason(c, j, FAIL_DEADLINE, NULL);
-			job_end(c, j, JOB_DEADLINE, out);
-		} else {
+		else
 			steps_time_limits(c, j, out);
-		}
 	} else if (job_is_finished(j) && c->now >= purge_due(c, j)) {
 		job_purge(c, j, out);
 		return;

@@ -462,12 +462,19 @@ static void reboot_overdue(struct core *c)
 	}
 }
 
+bool node_can_reboot(const struct node *n)
+{
+	return !n->run_jobs && !n->comp_jobs &&
+		((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN || !(n->state & NODE_STATE_POWERING_UP));
+}
+
 /* An admin asked for a reboot while jobs ran there. */
 void reboot_idle(struct core *c, struct effects *out)
 {
 	struct bitset *set;
 	bool waiting = false;
 
+	c->reboot_due = false;
 	if (!c->reboot_waiting)
 		return;
 	set = effects_bitset(out, c->node_count);
@@ -476,7 +483,7 @@ void reboot_idle(struct core *c, struct effects *out)
 
 		if (!(n->state & NODE_STATE_REBOOT_REQUESTED))
 			continue;
-		if (n->run_jobs || n->comp_jobs)
+		if (!node_can_reboot(n))
 			waiting = true;
 		else
 			bitset_set(set, i);

@@ -277,7 +277,8 @@ static bool returns_to_service(const struct core *c, const struct node *n, bool 
 	return c->conf->returntoservice == 1 && streq(n->reason, "Not responding") && !rebooted;
 }
 
-static void come_up(struct core *c, struct node *n, bool rebooted, struct effects *out)
+/* drained: it was so, and without jobs, before it registered: somebody works on it. */
+static void come_up(struct core *c, struct node *n, bool rebooted, bool drained, struct effects *out)
 {
 	uint32_t base = n->state & NODE_STATE_BASE, flags = n->state & ~NODE_STATE_BASE;
 
@@ -303,16 +304,21 @@ static void come_up(struct core *c, struct node *n, bool rebooted, struct effect
 		       NODE_STATE_IDLE;
 		if (base == NODE_STATE_DOWN)
 			node_reason_add(c, n, "reboot complete");
+		else
+			n->last_busy = c->now;
 		n->next_state = NO_VAL;
-		n->last_busy = c->now;
 		effect_log(out, 3, "node %s returned to service", n->name);
 		if (!(flags & (NODE_STATE_DRAIN | NODE_STATE_FAIL)) && base != NODE_STATE_DOWN)
 			node_reason(c, n, NULL, NO_VAL, 0);
 		node_dirty(c, n);
 	} else if (rebooted && base != NODE_STATE_DOWN && c->conf->returntoservice != 2 &&
-		   !(flags & (NODE_STATE_MAINT | NODE_STATE_REBOOT_ISSUED))) {
-		node_move(c, n, base | flags);
-		if (!n->reason || streq(n->reason, "Not responding"))
+		   !(flags & (NODE_STATE_MAINT | NODE_STATE_REBOOT_ISSUED)) && !drained) {
+		bool asked = flags & NODE_STATE_REBOOT_REQUESTED;
+
+		if (asked && n->next_state != NO_VAL && n->next_state & NODE_STATE_UNDRAIN)
+			flags &= ~(uint32_t)NODE_STATE_DRAIN;
+		node_move(c, n, base | (flags & ~(uint32_t)NODE_STATE_REBOOT_REQUESTED));
+		if (!n->reason || streq(n->reason, "Not responding") || asked)
 			node_reason(c, n, "Node unexpectedly rebooted", c->conf->slurm_uid,
 				    c->now);
 		effect_log(out, 3, "Node %s unexpectedly rebooted", n->name);
@@ -461,7 +467,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	const registration *m = ev->body;
 	struct node *n = node_find(c, m->node_name);
 	char why[512];
-	bool rebooted, away;
+	bool rebooted, away, drained;
 
 	if (!ev->caller.root_or_slurm) {
 		effect_log(out, 2, "Security violation, NODE_REGISTER RPC from uid=%u",
@@ -489,14 +495,14 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	/* It was told to reboot and has not yet. */
 	if (n->state & NODE_STATE_REBOOT_ISSUED && n->boot_time < n->reboot_time)
 		return;
-	/* Its daemon was only restarted: it is on its way down, or not yet up. */
-	if (n->state & (NODE_STATE_POWERING_UP | NODE_STATE_POWERING_DOWN) &&
-	    n->boot_time < n->power_time)
+	/* It is on its way down, whatever it says, or only its daemon was restarted and it is not yet up. */
+	if (n->state & NODE_STATE_POWERING_DOWN || (n->state & NODE_STATE_POWERING_UP && n->boot_time < n->power_time))
 		return;
 	rebooted = n->boot_time > n->last_response + 2 &&
 		   (n->state & NODE_STATE_BASE) != NODE_STATE_UNKNOWN &&
 		   !(n->state & NODE_STATE_POWERING_UP);
 	away = n->state & NODE_POWER_AWAY;
+	drained = n->state & NODE_STATE_DRAIN && !n->run_jobs && !n->comp_jobs;
 	if (n->state & NODE_STATE_CLOUD)
 		cloud_place(n, ev, m, out);
 	check_jobs(c, n, m, out);
@@ -508,7 +514,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 		node_drain(c, n, m->status == E_D_PROLOG_FAILED ? "Prolog error" :
 			   "Job env setup error", c->conf->slurm_uid);
 	else
-		come_up(c, n, rebooted, out);
+		come_up(c, n, rebooted, drained, out);
 	n->last_response = c->now;
 	if (away)
 		start_waiting(c, n, out);

@@ -61,15 +61,11 @@ static enum err change_refusal(const struct core *c, uint32_t want, enum wire_ve
 		E_INVALID_NODE_STATE;
 }
 
-static void make_available(struct core *c, struct node *n, uint32_t clear)
+static void make_available(struct core *c, struct node *n, uint32_t base, uint32_t clear)
 {
-	uint32_t base = base_of(n);
-
-	if (base == NODE_STATE_DOWN || base == NODE_STATE_FUTURE)
-		base = NODE_STATE_IDLE;
 	node_move(c, n, base | (n->state & ~NODE_STATE_BASE & ~clear));
-	if (n->state & NODE_STATE_POWERING_DOWN)
-		power_is_down(c, n);
+	if (base == NODE_STATE_DOWN)
+		return;
 	/* It has SlurmdTimeout again to show that it lives. */
 	n->last_response = c->now;
 	n->last_busy = n->state & NODE_STATE_POWERED_DOWN ? 0 : c->now;
@@ -80,8 +76,12 @@ static void make_available(struct core *c, struct node *n, uint32_t clear)
 
 void node_resume(struct core *c, struct node *n)
 {
-	make_available(c, n, NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_REBOOT_REQUESTED |
+	uint32_t base = base_of(n) == NODE_STATE_DOWN || base_of(n) == NODE_STATE_FUTURE ? NODE_STATE_IDLE : base_of(n);
+
+	make_available(c, n, base, NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_REBOOT_REQUESTED |
 		       NODE_STATE_REBOOT_ISSUED);
+	if (n->state & NODE_STATE_POWERING_DOWN)
+		power_is_down(c, n);
 }
 
 static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t uid,
@@ -104,7 +104,7 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 		break;
 	case NODE_STATE_UNDRAIN:
 		/* stock takes an idle node's other mark away as well */
-		make_available(c, n, NODE_STATE_DRAIN | (base_of(n) == NODE_STATE_IDLE ? NODE_STATE_FAIL : 0));
+		make_available(c, n, base_of(n), NODE_STATE_DRAIN | (base_of(n) == NODE_STATE_IDLE ? NODE_STATE_FAIL : 0));
 		if (node_worth_asking(n))
 			bitset_set(ask, n->index);
 		break;
@@ -484,7 +484,7 @@ void rpc_reboot_nodes(struct core *c, const struct core_event *ev, struct effect
 							       REBOOT_POWER));
 		}
 		reboot_mark(c, n, m, ev->caller.uid);
-		if ((!n->run_jobs && !n->comp_jobs) || m->flags & REBOOT_FORCE)
+		if (node_can_reboot(n) || m->flags & REBOOT_FORCE)
 			bitset_set(now, i);
 		else
 			c->reboot_waiting = true;

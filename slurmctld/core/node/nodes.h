@@ -37,6 +37,8 @@ void health_run(struct core *c, struct effects *out);
 /* Now and then: groups, nodes that wait for a reboot. */
 #define SWEEP_SEC 60
 void sweep_run(struct core *c, struct effects *out);
+/* Nothing runs there, and it is not booting anyway. */
+bool node_can_reboot(const struct node *n);
 /* Reboot those nodes that wait for it and have no job any more. */
 void reboot_idle(struct core *c, struct effects *out);
 /* Is somebody expected to answer there? */

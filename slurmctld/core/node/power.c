@@ -293,8 +293,10 @@ static const char *resume_json(struct core *c, struct effects *out, const struct
 		bitset_copy(some, wake);
 		bitset_and(some, j->alloc->nodes);
 		strbuf_printf(&b, "%s{", sep);
+		json_add(&b, "exclusive", job_exclusive_text(j));
+		strbuf_addc(&b, ',');
 		json_add(&b, "extra", job_str(j, JS_EXTRA));
-		strbuf_printf(&b, ",\"job_id\":%u,", j->id);
+		strbuf_printf(&b, ",\"job_id\":%u,\"priority\":%u,", j->id, j->priority);
 		json_add(&b, "features", job_str(j, JS_FEATURES));
 		strbuf_addc(&b, ',');
 		json_add(&b, "nodes_alloc", job_str(j, JS_NODES));
@@ -322,6 +324,8 @@ static const char *resume_json(struct core *c, struct effects *out, const struct
 
 static void wake_node(struct core *c, struct node *n)
 {
+	if (n->run_jobs)        /* why it was powered down */
+		node_reason(c, n, NULL, NO_VAL, 0);
 	n->power_time = c->now;
 	node_move(c, n, (n->state & ~(uint32_t)(NODE_STATE_POWER_UP | NODE_STATE_POWERED_DOWN)) |
 		  NODE_STATE_POWERING_UP | NODE_STATE_NO_RESPOND);
@@ -350,6 +354,22 @@ static void sleep_node(struct core *c, struct node *n)
 	node_dirty(c, n);
 }
 
+/* What boots under this name next may be another machine. */
+static void machine_forget(struct core *c, struct node *n)
+{
+	if (!streq(n->features_active, n->features)) {
+		node_set_str(&n->features_active, n->features);
+		sched_nodes_changed(c);
+	}
+	node_set_str(&n->instance_id, NULL);
+	node_set_str(&n->instance_type, NULL);
+	n->last_busy = 0;
+	n->power_time = 0;
+	n->cpu_load = NO_VAL;
+	n->free_mem_mb = NO_VAL64;
+	node_dirty(c, n);
+}
+
 void power_is_down(struct core *c, struct node *n)
 {
 	node_move(c, n, (n->state & ~(uint32_t)(NODE_STATE_INVALID_REG |
@@ -359,13 +379,7 @@ void power_is_down(struct core *c, struct node *n)
 		node_set_str(&n->addr, n->name);
 		node_set_str(&n->hostname, n->name);
 	}
-	node_set_str(&n->instance_id, NULL);
-	node_set_str(&n->instance_type, NULL);
-	n->last_busy = 0;
-	n->power_time = 0;
-	n->cpu_load = NO_VAL;
-	n->free_mem_mb = NO_VAL64;
-	node_dirty(c, n);
+	machine_forget(c, n);
 }
 
 static void resume_failed(struct core *c, struct node *n, struct effects *out)
@@ -377,9 +391,7 @@ static void resume_failed(struct core *c, struct node *n, struct effects *out)
 						NODE_STATE_NO_RESPOND)) |
 		  NODE_STATE_POWERED_DOWN);
 	node_down(c, n, "ResumeTimeout reached", out);
-	n->last_busy = 0;
-	n->power_time = 0;
-	node_dirty(c, n);
+	machine_forget(c, n);
 }
 
 /* ---- a look at all nodes -------------------------------------------------- */
@@ -651,6 +663,7 @@ bool power_change_known(uint32_t want)
 	switch (want) {
 	case NODE_STATE_POWER_DOWN:
 	case NODE_STATE_POWER_UP:
+	case NODE_STATE_POWER_UP | NODE_STATE_POWERED_DOWN:
 	case NODE_STATE_POWER_DOWN | NODE_STATE_POWER_UP:
 	case NODE_STATE_POWER_DOWN | NODE_STATE_POWERED_DOWN:
 	case NODE_STATE_POWER_DOWN | NODE_STATE_POWER_DRAIN:
@@ -660,23 +673,28 @@ bool power_change_known(uint32_t want)
 	}
 }
 
-static void want_up(struct core *c, struct node *n)
+/* force: ResumeProgram runs whatever we think of the node. */
+static void want_up(struct core *c, struct node *n, bool force, struct effects *out)
 {
-	if (n->state & NODE_STATE_POWERED_DOWN)
-		node_move(c, n, n->state | NODE_STATE_POWER_UP);
-	else if (n->state & NODE_STATE_POWERING_UP)
-		node_move(c, n, n->state | NODE_STATE_POWERED_DOWN | NODE_STATE_POWER_UP);
+	uint32_t clear = force ? NODE_STATE_POWERING_DOWN | NODE_STATE_POWERING_UP | NODE_STATE_POWER_DRAIN : 0;
+
+	if (!force && !(n->state & (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_UP)))
+		return;
+	if (force)
+		node_kill_jobs(c, n, out);
+	n->next_state = NO_VAL;
+	node_move(c, n, (n->state & ~clear) | NODE_STATE_POWERED_DOWN | NODE_STATE_POWER_UP);
 }
 
 void power_change(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 		  struct effects *out)
 {
-	n->next_state = NO_VAL;
 	power_wanted(c);
-	if (want == NODE_STATE_POWER_UP) {
-		want_up(c, n);
+	if (!(want & NODE_STATE_POWER_DOWN)) {
+		want_up(c, n, want & NODE_STATE_POWERED_DOWN, out);
 		return;
 	}
+	n->next_state = NO_VAL;
 	if (want & NODE_STATE_POWER_UP && n->state & NODE_STATE_POWERING_UP) {
 		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_POWERING_UP);
 		return;
@@ -699,7 +717,7 @@ void power_change(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 	node_move(c, n, n->state | NODE_STATE_POWER_DOWN);
 	if (want & NODE_STATE_POWERED_DOWN) {
 		node_kill_jobs(c, n, out);
-		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_POWERING_UP);
+		node_move(c, n, n->state & ~(uint32_t)(NODE_STATE_POWER_UP | NODE_STATE_POWERING_UP));
 	} else if (want & NODE_STATE_POWER_DRAIN) {
 		node_drain(c, n, n->reason ? arena_strdup(&out->mem, n->reason) : "POWER_DOWN_ASAP", uid);
 	}

@@ -95,7 +95,7 @@ static void jobs_leave(struct core *c, const struct resv *r)
 		if (!resv_listed(job_str(j, JS_RESERVATION), r->name))
 			continue;
 		name_drop(j, r->name);
-		if (job_is_pending(j) && !job_str(j, JS_RESERVATION) && j->priority &&
+		if (job_is_pending(j) && !job_str(j, JS_RESERVATION) && (j->priority || j->reason == WAIT_HELD_USER) &&
 		    !(r->flags & RESV_NO_HOLD_JOBS)) {
 			snprintf(text, sizeof(text), "Reservation %s was deleted", r->name);
 			job_move(c, j, j->state | JOB_RESV_DEL_HOLD);

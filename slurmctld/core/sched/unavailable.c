@@ -14,7 +14,7 @@ static bool node_down(const struct node *n)
 
 	return base == NODE_STATE_DOWN || base == NODE_STATE_UNKNOWN || base == NODE_STATE_FUTURE ||
 		(n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_NO_RESPOND |
-			     NODE_STATE_INVALID_REG));
+			     NODE_STATE_INVALID_REG | NODE_STATE_POWERING_DOWN));
 }
 
 /* Nodes that would be candidates were they not down.  Number of the others. */

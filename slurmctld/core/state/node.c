@@ -162,8 +162,10 @@ void node_settle(struct core *c, struct node *n)
 			base = node_cpus_held(n) >= core_spec_cpus_left(n) ?
 				NODE_STATE_ALLOCATED : NODE_STATE_MIXED;
 	}
-	if (!n->run_jobs && !n->comp_jobs)
+	if (!n->run_jobs && !n->comp_jobs) {
 		node_set_str(&n->mcs_label, NULL);
+		c->reboot_due |= (flags & NODE_STATE_REBOOT_REQUESTED) != 0;
+	}
 	if (n->comp_jobs)
 		flags |= NODE_STATE_COMPLETING;
 	else

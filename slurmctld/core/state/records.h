@@ -144,6 +144,7 @@ double job_billing(const struct job *j);
 const char *span_text(struct arena *mem, int64_t sec);
 /* "NO", "YES", "USER": as the OverSubscribe of a job is shown. */
 const char *job_share_text(const struct job *j);
+const char *job_exclusive_text(const struct job *j);
 /* A string of several lines or words as a vector in the effects' arena. */
 void job_list_split(struct arena *mem, const struct job *j, enum job_string which,
 		    const char ***v, uint32_t *n);

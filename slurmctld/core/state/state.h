@@ -195,6 +195,7 @@ struct core {
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */
+	bool reboot_due;                /* and those of one have */
 	bool reboots_over;              /* none was told to, when all were last looked at */
 	int64_t groups_at;              /* AllowGroups are resolved again */
 	bool started;                   /* core_start ran */
