@@ -4,13 +4,12 @@ import os
 import random
 import shutil
 import signal
-import struct
-import subprocess
 import threading
 import time
 from collections.abc import Callable
 
 import slcluster
+from slclock import Clock
 from sldisks import Disk
 from slgroup import Group
 from sltest import wait_for
@@ -194,15 +193,12 @@ class Faults:
 
     def make_clocks(self) -> None:
         """Before any controller runs: each reads its time with the help of a library of ours."""
-        library = clock_library(self.g.c.path("sbin"))
-        for h in self.g.members:
-            self.set_clock(h, 0)
-            self.g.env[h] = {"LD_PRELOAD": library, "TEST_CLOCK": self.g.c.path(f"clock-{h}")}
+        self.clocks = {h: Clock(self.g.c.path(f"clock-{h}")) for h in self.g.members}
+        for h, clock in self.clocks.items():
+            self.g.env[h] = dict(clock.env)
 
     def set_clock(self, host: str, ahead: int) -> None:
-        path = self.g.c.path(f"clock-{host}")
-        with open(path, "r+b" if os.path.exists(path) else "wb", buffering=0) as f:
-            f.write(struct.pack("q", ahead))
+        self.clocks[host].set(ahead)
 
     def clock(self, host: str) -> Heal:
         ahead, begin = self.dice.choice((-HOUR, HOUR)), time.time()
@@ -228,64 +224,3 @@ class Faults:
         heal()
         self.start()
         return f"{kind} {host}{' (led)' if host == leader else ''}", at
-
-
-# Programs see the time of a file that the test writes.  What waits for a while does not notice.
-CLOCK = r"""
-#define _GNU_SOURCE
-#include <fcntl.h>
-#include <stdint.h>
-#include <stdlib.h>
-#include <sys/mman.h>
-#include <sys/syscall.h>
-#include <sys/time.h>
-#include <time.h>
-#include <unistd.h>
-static volatile int64_t *ahead;
-__attribute__((constructor)) static void begin(void)
-{
-	const char *path = getenv("TEST_CLOCK");
-	int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-	void *p = fd < 0 ? MAP_FAILED : mmap(NULL, sizeof *ahead, PROT_READ, MAP_SHARED, fd, 0);
-
-	if (p != MAP_FAILED)
-		ahead = p;
-	if (fd >= 0)
-		close(fd);
-}
-int clock_gettime(clockid_t id, struct timespec *t)
-{
-	int rc = (int)syscall(SYS_clock_gettime, id, t);
-
-	if (!rc && ahead && (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE))
-		t->tv_sec += *ahead;
-	return rc;
-}
-time_t time(time_t *out)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_REALTIME, &t);
-	if (out)
-		*out = t.tv_sec;
-	return t.tv_sec;
-}
-int gettimeofday(struct timeval *out, void *zone)
-{
-	struct timespec t;
-
-	(void)zone;
-	clock_gettime(CLOCK_REALTIME, &t);
-	out->tv_sec = t.tv_sec;
-	out->tv_usec = t.tv_nsec / 1000;
-	return 0;
-}
-"""
-
-
-def clock_library(where: str) -> str:
-    """Build it into this directory."""
-    path = os.path.join(where, "clock.so")
-    subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-x", "c", "-", "-o", path], input=CLOCK.encode(), check=True)
-    os.chmod(path, 0o755)
-    return path

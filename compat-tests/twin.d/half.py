@@ -9,18 +9,20 @@ import shutil
 import signal
 import subprocess
 import time
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
+import later
 import rarer
 import sight
 import site_of_both as site
 import slcluster
 import sldbd
 import traces
+from slclock import Clock
 
 OLD_MAX = 40            # jobs of earlier rounds that slurmctld may know
 UNKNOWN = "799999"      # the id of a job that never was
-NO_COMMAND = re.compile(r"(end|in|restart|kill|set|edit) ")
+NO_COMMAND = re.compile(r"(end|in|restart|kill|set|edit|pass|boot) ")
 
 
 class Said(NamedTuple):
@@ -50,6 +52,7 @@ class Half(slcluster.Cluster):
         super().__init__(directory)
         self.daemons, self.release, self.clients = daemons, release, clients
         self.files: dict[str, str] = {}
+        self.clock = Clock(self.path("clock"))
         for n in range(4):
             os.makedirs(self.path("dev"), exist_ok=True)
             os.symlink("/dev/null", self.path("dev", f"x{n}"))
@@ -60,7 +63,8 @@ class Half(slcluster.Cluster):
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
         for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV),
-                           ("prolog.sh", site.PROLOG), ("hook.sh", site.HOOK), ("slow.sh", site.SLOW)):
+                           ("prolog.sh", site.PROLOG), ("hook.sh", site.HOOK), ("slow.sh", site.SLOW), ("behind.sh", site.BEHIND),
+                           *((f"{name}.sh", site.SWITCH) for name in (*later.PROGRAMS, "Trigger"))):
             with open(self.path("shared", name), "w") as f:
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)
@@ -75,6 +79,16 @@ class Half(slcluster.Cluster):
 
     def default_client(self) -> str:
         return self.clients
+
+    def spawn(self, name: str, *where: Any, env: dict[str, str] | None = None, **how: Any) -> int:
+        """Slurm's daemons have the cluster's clock."""
+        if name in (*site.NAMES, "slurmctld", "slurmdbd"):
+            env = {**(env or {}), **self.clock.env, "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
+        return super().spawn(name, *where, env=env, **how)
+
+    def env(self, user: str | None = None, extra: dict[str, str] | None = None) -> dict[str, str]:
+        """And so have clients, and through them jobs."""
+        return super().env(user, {**(extra or {}), **self.clock.env})
 
     def write_conf(self, **changes: str) -> None:
         """Keys that name a file are not for slurm.conf: they choose its text."""
@@ -181,10 +195,24 @@ class Half(slcluster.Cluster):
             return self.tell(self.put(job), self.put(command), answer=True)
         if what in ("set", "edit"):
             return self.configure(rest, what == "edit")
+        if what == "pass":
+            self.jump(60 * int(rest))
+            return Said()
+        if what == "boot" and rest in site.NAMES:
+            self.kill(rest, signal.SIGKILL)
+            time.sleep(3.5)             # it is told from a restart by the time when the node was last heard
+            self.start_node(rest, "-b")
+        if what == "boot":
+            return Said()
         if what == "kill":
             self.kill(rest, signal.SIGKILL)
             return Said()
         return self.restart(*rest.split())
+
+    def jump(self, seconds: int) -> None:
+        """That much time passes at once."""
+        self.clock.set(self.clock.ahead + seconds)
+        self.run(self.clients, ["sbatch", "--test-only", "--wrap", "true"])     # ours looks at the clock when something happens
 
     def tell(self, job_id: str, text: str, answer: bool = False) -> Said:
         """Give a running job.sh a line."""

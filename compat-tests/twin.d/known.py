@@ -83,9 +83,26 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TABLE: tuple[Known, ...] = (
     Known(ANY, "slow.sh", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),
     Known(ANY, "slow.sh", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
-    Known(ANY, "slow.sh", r"^job \S+ Reason$", "Prolog|None", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
+    Known(ANY, "slow.sh", r"^job \S+ Reason$", r"\S+", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
           "COMPLETING"),
-    Known(ANY, "state=down", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "stock does not count the CPUs of a node that was down when the job ended",
+    Known(ANY, "--signal=B:USR1", r"^job \S+ output$", r"|.*DUE TO TIME LIMIT.*", r"|.*DUE TO TIME LIMIT.*",
+          "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
+    Known(ANY, r"^pass ", r"^job \S+ Begin$", r"\+\d+min", "", "stock goes on showing a begin time that is over as the time when the job may start"),
+    Known(ANY, "Resume.sh", r"^job \S+ BatchHost$", "", r"\w+", "ours tells where the script will run before the nodes are up"),
+    Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "stock goes on showing what a job had that its nodes failed", "PENDING"),
+    Known(ANY, "scontrol reboot", r"^node \S+ Reason$", "", r"reboot requested .*", "stock forgets that reason when a job starts there"),
+    Known(ANY, "power_down", r"^node \S+ Reason$", "", r"x .*", "stock forgets the reason of a node that is not drained when it starts anew"),
+    Known(ANY, "Resume.sh", r"^job \S+ Reason$", r"ReqNodeNotAvail,_May_be\S+|Priority", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
+          "ours names the nodes that are powering down"),
+    Known(ANY, "Resume.sh", r"^node \S+ State$", r"\w+\+POWERING_UP", r"\w+\+NOT_RESPONDING\+POWERING_UP", "stock forgets that when it starts anew"),
+    Known(ANY, "state=future", r"^node \S+ Reason$", "", r"\w+ .*", "stock forgets the reason of a FUTURE node when it starts anew", "FUTURE"),
+    Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r".*billing=\d+", r".*billing=\d+", "of a job that woke its nodes stock bills cores in the end",
+          "TIMEOUT|CANCELLED|COMPLETED|FAILED"),
+    Known(ANY, "^kill ", r"^job \S+ Reason$", "None", "NodeDown", "ours says why a job that could not be launched waits again"),
+    Known(ANY, "Resume.sh", r"^node \S+ Arch$", "", r"\w+", "stock forgets that of a node that is powered down when it starts anew"),
+    Known(ANY, "--exclusive.* sleep 900", r"^step \S+ (CPUs|TRES)$", r"0|cpu=0,\S+", r"\d+|cpu=\S+",
+          "stock counts no CPUs for the step of an srun that has made its own allocation with --exclusive"),
+    Known(ANY, "slow.sh", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "stock takes CPUs off for nodes that are down, and not always for clean ones",
           "COMPLETING"),
     Known(ANY, "prolog_slurmd", r"^sacct \S+ \S+\.batch$", r".*\|CANCELLED\|.*", r"(.*\|CANCELLED\|.*)?",
           "the script of a job that was cancelled during its Prolog never ran: each writes that down in its own way"),
@@ -468,6 +485,13 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^job \S+ said$", r"\n|s\w+: (Pending job allocation \w+|job \w+ queued and waiting for resources|job \w+ has been allocated resources)",
+         "stock queues a job with a deadline, or that one of its partitions refuses, before it looks for nodes", r"--deadline|-p \w+,"),
+    Idle(r"^job \S+ said$", r"\n|salloc: Job allocation \w+ has been revoked\.|srun: Force Terminated JobId=\w+",
+         "a client that gives up may be gone before it hears that its job has ended", r"kill -"),
+    Idle(r"^job \S+ said$", r"\n|s\w+: (Partition in DOWN state|Job is in held state, pending scheduler release)",
+         "each tells another of the things that the job waits for", "partitionname=main state=down"),
+    Idle(r"^job \S+ output$", r"(?<=REASON: ).*", "each has its own words for a limit that is used up", "GrpWall|GrpTRESMins|MinsPerJob"),
     Idle("^command err$", r"(?<=_)\[|\](?=:)", THEIRS, "scontrol", OLDER),
     Idle("^command out$", r"DIR/shared/(?=slurm-)", THEIRS, "(?i)stdout", OLDER),
     Idle("^command out$", r"(?m)^\w+\|[^|\n]*\|[^|\n]*\|{20,}$|\n", "26.05 also lists the accounts that the user has not",
@@ -642,9 +666,33 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "prolog_slurmd", "JobState", "PENDING", "CANCELLED", "stock requeues a cancelled job when its Prolog fails after that", r"\.fail"),
     Apart(ANY, r"(?=.* : ).* -J ", "JobState", "PENDING", "RUNNING", "stock's backfill plans a heterogeneous job on nodes that run an "
           "Epilog, and waits for these though others are free", waits="None", cleaning=True),
+    Apart(ANY, r"slow.sh", "JobState", "RUNNING", "PENDING|", "the next task of an array waits up to ten seconds for the nodes of the last",
+          waits="JobArrayTaskLimit", cleaning=True),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )
+
+# Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
+PARTED: tuple[Known, ...] = (
+    Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"(?!.*POWER_DOWN)\S+", r"\S+POWER_DOWN\S*",
+          "when stock starts anew it forgets that a node is to be powered down after its jobs"),
+    Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"UNKNOWN\S*", r"\S+NOT_RESPONDING\S*",
+          "when stock starts anew it forgets the state of a node that does not answer"),
+    Known(ANY, "state=down", r"^node \S+ State$", "IDLE", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
+)
+# States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
+SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEADLINE"))
+
+
+def scans(found: Differences) -> bool:
+    """May stock be behind by no more than its next scan, or its next ping?"""
+    return any((stock, ours) in SCANNED or stock != ours == stock + "+NOT_RESPONDING" for stock, ours in found.values())
+
+
+def parted(typed: list[str], found: Differences) -> bool:
+    """Is one of the differences in PARTED?"""
+    return any(re.search(row.typed, typed[-1]) and re.search(row.where, " ".join(key)) and re.fullmatch(row.stock, stock) and
+               re.fullmatch(row.ours, ours) for row in PARTED for key, (stock, ours) in found.items())
 
 
 def wholly(seen: Seen, job: str) -> bool:
@@ -808,7 +856,9 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [line for line in typed if f" -J {job} " in line or line.startswith("conf ")]
-    ends = re.match(r"end |.*(scancel|requeue)", typed[-1])
+    ends = re.match(r"end |pass |.*(scancel|requeue)", typed[-1])
+    if key[1] == "NodeList" and stock and ours and typed[-1].startswith("pass ") and just_left(before, seen):
+        return True         # ends and starts are due in one moment
     if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or ends and cleaned(before, seen, stock, ours)):
         return True
     if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):

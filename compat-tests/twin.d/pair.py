@@ -18,12 +18,12 @@ from known import Differences
 T = TypeVar("T")
 MOST, QUIET = 16.0, 3.0                 # seconds to look: at most, and without a change
 SOON, SURE = .35, 2.5                   # at least, until both have begun to act, and until backfill has
-LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart |^kill ")
+LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart |^kill |^boot ")
 STEADY = 1.2                            # a difference that is younger is none yet
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
 PLACE = ("JobState", "NodeList", "NumCPUs", "JOB_GRES")        # a job that differs in these moves the others
-CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete|reboot)| on\.|^set |^edit |^restart |^kill ")
+CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete|reboot|power)|^pass |^boot |strigger | on\.|^set |^edit |^restart |^kill ")
 
 
 def either(a: sight.Seen, b: sight.Seen) -> Differences:
@@ -108,7 +108,7 @@ class Pair:
 
     def told(self) -> list[str]:
         """All that the clusters were told; for the table every submission is one of sbatch."""
-        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell) ", " sbatch ", re.sub("^edit ", "set ", line)) for line in self.typed]
+        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell|\./behind\.sh \w+) ", " sbatch ", re.sub("^edit ", "set ", line)) for line in self.typed]
 
     def unknown(self, found: Differences) -> Differences:
         """Without what was told already and what the table explains."""
@@ -155,7 +155,17 @@ class Pair:
             self.give_up(rest)
         if known.first_of_parts(self.typed, said[0].err, said[1].err):
             said = [Said()] * len(said)
-        seen, found = self.settle(quiet, max(least, SOON if LATER.search(line) else 0))
+        triggers = any("Trigger.sh" in typed for typed in self.typed)
+        if triggers:                    # stock looks at them every 15 seconds
+            self.settle(0, SOON)
+            self.both(lambda half: half.jump(16))
+        seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
+        if known.scans(found):
+            self.both(lambda half: half.jump(61))
+            seen, found = self.settle(quiet, SURE)
+        if known.parted(self.told(), found):
+            self.clean(True)
+            return self.settle()
         words = [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
                  for half, answer in zip(self.halves, said)]
         found = self.beside_newest(self.unknown(either(*words[:2])), *words[2:])[0] | found

@@ -158,7 +158,8 @@ modify qos small,normal,high set MaxTRESPerAccount=cpu=-1 MaxJobsPerAccount=-1 M
 MaxTRESPerNode=cpu=-1,gres/gpu=-1 MaxTRESMinsPerJob=cpu=-1 GrpTRESRunMins=cpu=-1 GrpSubmitJobs=-1 MaxJobsAccruePerUser=-1 \
 MaxTRESPerJob=node=-1,mem=-1,billing=-1 LimitFactor=-1 MinTRESPerJob=gres/gpu=-1,mem=-1
 modify account phys set qos=
-modify account phys,chem set GrpTRESRunMins=cpu=-1 MaxTRESMinsPerJob=cpu=-1
+modify account phys,chem set GrpTRESRunMins=cpu=-1 MaxTRESMinsPerJob=cpu=-1 GrpTRESMins=cpu=-1
+modify qos small,normal,high set GrpTRESMins=cpu=-1 GrpWall=-1 UsageFactor=1
 modify user alice set qos=normal,high,small DefaultQOS=-1 Priority=-1
 modify user alice set DefaultAccount=phys AdminLevel=None
 """

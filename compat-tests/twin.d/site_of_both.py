@@ -173,3 +173,17 @@ while [ -e $file ] && [ ! -e j.$SLURM_JOB_ID.over ]; do sleep .2; done
 rm -f $file
 [ ! -e j.$SLURM_JOB_ID.fail ]
 """
+# SuspendProgram and its like: each leaves its name and its nodes
+SWITCH = """\
+#!/bin/bash
+PATH=/usr/bin:/bin
+name=${0##*/}
+echo "${name%.sh} $1" >> "${0%/*}/on.switched.$UID"
+"""
+# srun or salloc that goes on behind the user's back; what it says and its pid are in files named as its job
+BEHIND = """\
+#!/bin/bash
+name=$(sed 's/.* -J \\([^ ]*\\).*/\\1/' <<< "$*")
+setsid -f bash -c 'bash -c "echo \\$\\$ > j.$0.pid; exec \\"\\$@\\"" - "$@"; echo "exit $?"' "$name" "$@" > j.$name.said 2>&1 < /dev/null
+for i in {1..30}; do [ -s j.$name.said ] && break; sleep .05; done
+"""

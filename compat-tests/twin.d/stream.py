@@ -4,6 +4,7 @@
 A seed gives the same commands again as long as the stock cluster does the same."""
 import random
 import re
+from collections.abc import Sequence
 
 import rarer
 from sight import ENDED, HELD, Seen
@@ -30,6 +31,13 @@ class Stream:
     def __init__(self, seed: int, area: str) -> None:
         self.random, self.area, self.jobs = random.Random(f"{seed} {area}"), area_of(area), 0
         self.shapes = area.endswith("shapes")
+        self.last: dict[str, str] = {}          # what each mark stood for last
+
+    def again(self, mark: str, pool: Sequence[str]) -> str:
+        """One of these, often the same as last time: what several orders do to one thing is seldom seen otherwise."""
+        if self.last.get(mark) not in pool or self.random.random() < .4:
+            self.last[mark] = self.random.choice(pool)
+        return self.last[mark]
 
     def site(self) -> dict[str, str]:
         """What slurm.conf has in the next round; options of a partition or node stand under its first word."""
@@ -45,7 +53,7 @@ class Stream:
         live = [j for j in live if states.get(j) == want] or live
 
         def job(match: re.Match[str]) -> str:
-            name = draw.choice(live[-8:])
+            name = self.again("{J}", live[-8:])
             if match[1] == "K":
                 name = next((j for j in reversed(live) if j.split("_")[0] not in text), name)
             base = re.split(r"[_+]", name)[0]
@@ -54,9 +62,9 @@ class Stream:
         if not states:
             text = re.sub(r" (-J \S+ )?-d \S*\{\S+", "", text)
         text = re.sub(r"\{([JK])(:name)?\}([_+]\d|_\[[\d-]+\])?", job, text)
-        for mark, pool in (("{N}", NAMES), ("{P}", ("main", "main", "gpu", "short", "shared")), ("{A}", ("phys", "chem")),
+        for mark, pool in (("{N}", NAMES), ("{a}", NAMES[:3]), ("{P}", ("main", "main", "gpu", "short", "shared")), ("{A}", ("phys", "chem")),
                            ("{Q}", ("small", "normal", "high")), ("{who}", ("alice$", "root#", "root#"))):
-            text = text.replace(mark, draw.choice(pool))
+            text = text.replace(mark, self.again(mark, pool)) if mark in text else text
         return re.sub(r"\{(\d+)-(\d+)\}", lambda m: str(draw.randint(int(m[1]), int(m[2]))), text)
 
     def submit(self, kind: str, seen: Seen) -> str:
@@ -77,7 +85,7 @@ class Stream:
         """The next line, when this is to be seen."""
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile")
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client")
         if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
@@ -104,6 +112,11 @@ class Stream:
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
         want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind in ("ofsteps", "mishap") else ""
         text = draw.choice(POOLS[kind])
+        if "{off}" in text:
+            states = {name[5:]: state for (name, field), state in seen.items() if field == "State" and name.startswith("node ")}
+            idle = [node for node, state in states.items() if state.startswith(("IDLE", "DOWN")) and "COMPLETING" not in state]
+            off = [node for node, state in states.items() if re.search("POWERING_UP|REBOOT_ISSUED", state)]
+            text = text.replace("{off}", draw.choice(off) if off else self.again("{a}", idle or ["nosuch"]))
         held = [name[4:] for name, field in seen if field == HELD and not re.search(r"[_+]", name)]
         if kind == "meanwhile" and held and draw.random() < .8:
             text = text.replace("{J}", "{%s}" % draw.choice(held))

@@ -6,7 +6,7 @@ import os
 import re
 import time
 
-from sight import ENDED, HELD, Seen, Sight
+from sight import ENDED, HELD, Seen, Sight, node_names
 
 TOLD = re.compile(r"j\.(\d+)\.told\.(.*)")
 WAITS = re.compile(r"on\.wait\.(\d+)\.(.*)\.(\d+)")
@@ -73,12 +73,18 @@ def of_jobs(sight: Sight, seen: Seen, processes: Processes) -> Seen:
     jobs = {i: f"job {name}" for i, name in sight.ids.items() if i not in sight.old}
     out = {(jobs[i], "processes"): " ".join(sorted(some)) for i, some in processes.of_jobs().items() if i in jobs}
     for i, job in jobs.items():
+        if seen.get((job, "BatchFlag")) == "0":
+            out[job, "said"] = sight.words(text_of(f"{directory}/j.{job[4:].split('+')[0]}.said"))
         if seen.get((job, "JobState")) in ENDED | {"PENDING"}:
             out[job, "output"] = sight.words(text_of(f"{directory}/slurm-{i}.out"))
     for name in sorted(os.listdir(directory)):
         match = WAITS.fullmatch(name)
         if match and match[1] in jobs and "slow.sh" in text_of(f"/proc/{match[3]}/cmdline"):
             out[jobs[match[1]], HELD] = f"{out.get((jobs[match[1]], HELD), '')} {match[2]}".strip()
+        for line in text_of(f"{directory}/{name}").splitlines() if name.startswith("on.switched") else ():
+            program, _, whom = line.partition(" ")
+            for name_of in [f"node {node}" for node in node_names(whom)] or [jobs.get(whom, "cluster")]:
+                out[name_of, "programs"] = f"{out.get((name_of, 'programs'), '')} {program}".strip()
         if name.endswith(".ran") and name.split(".")[1] in jobs:
             out[jobs[name.split(".")[1]], "programs"] = " ".join(sorted(text_of(f"{directory}/{name}").split()))
         match = TOLD.fullmatch(name)

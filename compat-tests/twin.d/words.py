@@ -2,10 +2,11 @@
 """What people type, by area.
 
 {J} and {K} stand for jobs, {R} for one that runs, {ALL} for all of the round, {J:name} for a job's name, {N} for a node,
-{P} a partition, {A} an account, {Q} a QOS, {2-6} for a number between these."""
+{a} one of the first three, {off} one that is expected to boot or else has no job, {P} a partition, {A} an account, {Q} a QOS, {2-6} for a number between these."""
 from typing import NamedTuple
 
 import around
+import later
 import rarer
 from rarer import rows
 from site_of_both import NAMES
@@ -65,7 +66,8 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "when": WHEN, "place": PLACE, "license": LICENSE, "who": WHO, "reserved": RESERVED, "het": HET,
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
-           "shares": ["-s"], "delayed": rarer.DELAYED}
+           "shares": ["-s"], "delayed": rarer.DELAYED, "timed": later.OPTIONS, "waking": later.WAKING,
+           "waiting": later.OF_WAITING}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -156,16 +158,20 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT,
          "ofsteps": rarer.OF_STEPS, "people": rarer.PEOPLE, "ofbob": rarer.OF_BOB, "rarereserve": rarer.RESERVE,
          "task": around.TASKS, "book": around.BOOKS, "shown": around.SHOWN, "filter": around.FILTERS, "tool": around.TOOLS,
-         "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE}
+         "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE,
+         "pass": later.PASS, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
+         "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
 TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps": "root# ", "people": "root# sacctmgr -i ",
           "ofbob": "bob$ ", "rarereserve": TYPED["reserve"], "task": "in {R}: ", "book": "root# sacctmgr -i ",
           "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
-          "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# "}
-# How a job is asked for, and what follows its options.  Who would wait gives up at once.
-SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", "")}
+          "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# ",
+          "intime": "root# ", **dict.fromkeys(("pass", "power", "client", "failure", "trigger", "minutes"), "")}
+# How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
+SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
+          "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh")}
 
 
 class Area(NamedTuple):
@@ -233,6 +239,13 @@ AREAS = {
     "mishaps": area("sbatch=26 end=6 beside=28 mishap=40", "fragile=.9", 0),
     "prologs": area("sbatch=24 end=14 meanwhile=62", "fragile=.6 delayed=.85 depend=.1", 0, **rarer.SLOW)._replace(
         sites=1, lines=rarer.SLOW_SITES),
+    "hours": area("sbatch=44 end=8 pass=22 intime=26", "cpu=.5 timed=.9 license=.1", 0)._replace(sites=1, lines=later.SITES),
+    "power": area("sbatch=22 end=10 pass=20 power=44 cancel=4", "waking=1", 0, **later.POWER)._replace(sites=1, lines=later.POWER_SITES),
+    "clients": area("srunning=20 sallocing=20 end=8 pass=8 client=44", "waiting=.9", 0),
+    "failures": area("sbatch=24 end=6 pass=26 failure=40 cancel=4", "waking=1", 0)._replace(sites=1, lines=later.FAILURE_SITES),
+    "triggers": area("sbatch=14 end=8 pass=22 trigger=56", "waking=1", 0),
+    "minutes": area("sbatch=40 end=10 pass=26 minutes=24", "who=.4 time=.5", 0, PriorityDecayHalfLife="0", PriorityUsageResetPeriod="NONE")._replace(
+        sites=1, lines=later.MINUTE_SITES),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own
