@@ -193,9 +193,12 @@ static uint64_t fill(struct engine *e, const struct engine_term *t, uint64_t las
 	enum engine_result r = ENGINE_DONE;
 	struct engine_status s = { 0 };
 
-	for (int i = 0; !r && i < 40; i++)
+	for (int i = 0; !r && i < 40; i++) {
+		if (i >= 30)            /* a fast machine writes all forty between two looks of etcd at its size */
+			usleep(150000);
 		r = engine_append_with(e, t, &(struct engine_entry){ ++last, bytes, entry },
 				       &(struct engine_kept){ bytes, answer, 0 }, MSEC, &why);
+	}
 	ok(r == ENGINE_FULL, "the engine is full: %s", why.text);
 	free(bytes);
 	ok(!engine_status(e, &s, MSEC, &why) && s.full, "and says so");

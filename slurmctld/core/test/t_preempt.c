@@ -584,6 +584,9 @@ static void licenses(void)
 		high = put_licensed("high", "lic:1");
 		sched(&W);
 		sched(&W);
+		ok(base_of(high) == JOB_PENDING, "a license is not free before its job is gone");
+		clean(&W, with_it);
+		sched(&W);
 		ok(base_of(without) == JOB_RUNNING &&
 		   base_of(with_it) == (i ? JOB_PREEMPTED : JOB_RUNNING) &&
 		   base_of(high) == (i ? JOB_RUNNING : JOB_PENDING), i ?
