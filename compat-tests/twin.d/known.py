@@ -99,6 +99,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r".*billing=\d+", r".*billing=\d+", "of a job that woke its nodes stock bills cores in the end",
           "TIMEOUT|CANCELLED|COMPLETED|FAILED"),
     Known(ANY, "^kill ", r"^job \S+ Reason$", "None", "NodeDown", "ours says why a job that could not be launched waits again"),
+    Known(ANY, "GANG", r"^sacct \S+ \S+\.batch$", r".*\|RUNNING\|.*", r".*\|SUSPENDED\|.*",
+          "stock does not count the script of a job that waits for its first turn as suspended"),
     Known(ANY, "Resume.sh", r"^node \S+ Arch$", "", r"\w+", "stock forgets that of a node that is powered down when it starts anew"),
     Known(ANY, "--exclusive.* sleep 900", r"^step \S+ (CPUs|TRES)$", r"0|cpu=0,\S+", r"\d+|cpu=\S+",
           "stock counts no CPUs for the step of an srun that has made its own allocation with --exclusive"),
@@ -668,6 +670,8 @@ APART: tuple[Apart, ...] = (
           "Epilog, and waits for these though others are free", waits="None", cleaning=True),
     Apart(ANY, r"slow.sh", "JobState", "RUNNING", "PENDING|", "the next task of an array waits up to ten seconds for the nodes of the last",
           waits="JobArrayTaskLimit", cleaning=True),
+    Apart(ANY, r"-d after:\{j\d+\}( |$)", "JobState", "PENDING|", "RUNNING|", "it waits for the start of an array that was cancelled: "
+          "stock has not counted the tasks that never ran", "scancel"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
 )

@@ -200,7 +200,7 @@ static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate
 		t->reason = WAIT_NODE_NOT_AVAIL;
 		err_set(t->desc, E_OK, "%s", NODES_KEPT_TEXT);
 	}
-	t->by_node = r->must;
+	t->by_node = r->must && bitset_count(r->must) >= r->job->min_nodes;
 	return passed ? E_RESERVATION_BUSY : E_NODES_BUSY;
 }
 

@@ -12,8 +12,8 @@ static struct sched_key key_in(const struct core *c, const struct sched_entry *e
 
 	if (k.tier & TIER_RESERVED || sched_is_het(e->job) || p->priority_tier > k.tier)
 		return k;
+	k.priority = sched_priority_among(c, e->job, &p, 1, p->priority_tier == k.tier ? k.priority : e->job->priority);
 	k.tier = p->priority_tier;
-	k.priority = sched_priority_among(c, e->job, &p, 1, k.priority);
 	return k;
 }
 

@@ -269,7 +269,9 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			busy = part[i];
 		}
 	}
-	return e;
+	t->busy = e != E_OK && busy;
+	/* it keeps its place where it can run, though it never could in another partition */
+	return t->busy && (t->reason == FAIL_BAD_CONSTRAINTS || t->reason == WAIT_RESOURCES) ? E_NODES_BUSY : e;
 }
 
 bool prefers_among_parts(const struct job *j, uint32_t parts)
@@ -431,10 +433,25 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 			bitset_or(c->placer->closed_nodes, r.must);
 		return;
 	}
-	for (uint32_t i = 0; i < q->part_count; i++)
-		if (q->part_count == 1 || !part_refuses(c, j, q->part[i]))
-			bitset_or(c->placer->closed_nodes, q->part[i]->nodes);
+	for (uint32_t i = 0; i < q->part_count; i++) {
+		struct part *p = q->part[i];
+
+		if (q->part_count > 1 && (part_refuses(c, j, p) || sched_possible(c, j, p, NULL) != E_OK))
+			continue;
+		bitset_or(c->placer->closed_nodes, p->nodes);
+		if (p->held_in != c->sched->pass)
+			p->held_by = j->id;
+		p->held_in = c->sched->pass;
+	}
 	q->closed = true;
+}
+
+/* Does a job of another queue wait ahead of j in the partition that was tried last? */
+static bool is_behind(const struct core *c, const struct part_queue *q, const struct job *j)
+{
+	const struct part *p = q->part_count ? q->part[q->part_count - 1] : NULL;
+
+	return p && p->held_in == c->sched->pass && p->held_by != j->id && !job_str(j, JS_RESERVATION);
 }
 
 /* Do those behind have to wait as well?  For a job that its account or QOS may not have now
@@ -535,7 +552,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 		return true;
 	}
 	err = place_job(c, j, q->part, q->part_count, &t);
-	if ((err == E_NODES_BUSY || t.reason == WAIT_LICENSES) &&
+	if ((err == E_NODES_BUSY || t.busy || t.reason == WAIT_LICENSES) &&
 	    preempt_make_room(c, ops, out, q, j)) {
 		c->placer->usable_valid = false;
 		err = place_job(c, j, q->part, q->part_count, &t);
@@ -550,7 +567,10 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	arena_reset(&c->sched->out_mem);
 	if (!group_of_job(j))
 		return true;
-	note_head(c, ops, j->queued, t.reason, desc.text, t.by_node);
+	if (t.reason == WAIT_RESOURCES && is_behind(c, q, j))
+		note_head(c, ops, j->queued, WAIT_PRIORITY, NULL, false);
+	else
+		note_head(c, ops, j->queued, t.reason, desc.text, t.by_node);
 	if (must_hold_back(c, err, t.reason) && (!queue_is_withheld(q) || possible_in_turn(c, q, j)))
 		hold_back(c, q, j, t.by_node);
 	return false;

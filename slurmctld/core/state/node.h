@@ -155,6 +155,8 @@ struct part {
 	bool deleted;
 	bool dirty;
 	struct part *dirty_next;
+	uint32_t held_in;               /* the main pass in which a waiting job last held its nodes back */
+	uint32_t held_by;
 };
 struct part *part_find(const struct core *c, const char *name);
 /* Does a job get whole nodes there, by its own wish or the partition's? */
