@@ -87,7 +87,7 @@ class Half(slcluster.Cluster):
         return super().spawn(name, *where, env=env, **how)
 
     def env(self, user: str | None = None, extra: dict[str, str] | None = None) -> dict[str, str]:
-        """And so have clients, and through them jobs."""
+        """Clients have the cluster's clock, and pass it on to their jobs."""
         return super().env(user, {**(extra or {}), **self.clock.env})
 
     def write_conf(self, **changes: str) -> None:

@@ -156,7 +156,7 @@ class Pair:
         if known.first_of_parts(self.typed, said[0].err, said[1].err):
             said = [Said()] * len(said)
         triggers = any("Trigger.sh" in typed for typed in self.typed)
-        if triggers:                    # stock looks at them every 15 seconds
+        if triggers:                    # stock looks at triggers every 15 seconds
             self.settle(0, SOON)
             self.both(lambda half: half.jump(16))
         seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))

@@ -212,7 +212,7 @@ def busy(seen: Seen) -> bool:
     held = {name for name, field in seen if field == HELD}
     if any(field == "State" and re.search("POWERING_UP|REBOOT_ISSUED", state) for (_, field), state in seen.items()):
         held |= {name for (name, _), value in seen.items() if value == "CONFIGURING"}
-    if held:                # its nodes, and those who wait for them, stay as they are
+    if held:                # the nodes of such jobs, and jobs that wait for those, stay as they are
         return any(value in PASSING and name not in held for (name, _), value in seen.items())
     return not PASSING.isdisjoint(seen.values()) or \
         any((value == "None" and field == "Reason" and seen.get((name, "JobState")) == "PENDING") or

@@ -158,8 +158,8 @@ file=${0%/*}/j.${SLURM_JOB_ID:-$JOBID}.told.${who:-jobcomp}${SLURMD_NODENAME:+-$
 mv ${0%/*}/new.$$ "$file"
 [ ! -e "${0%/*}/on.$who" ] || . "${0%/*}/on.$who"
 """
-# The same, of a site where they take their time: for a job whose comment names the occasion it lasts as long as its file
-# on.wait.* does, and fails if there is a file j.ID.fail by then.  It does not wait for a job that was given up (j.ID.over)
+# A prolog or epilog that takes its time: for a job whose comment names the occasion it lasts as long as its file on.wait.*
+# does, and fails if there is a file j.ID.fail by then.  It does not wait for a job that was given up (j.ID.over).
 SLOW = """\
 #!/bin/bash
 PATH=/usr/bin:/bin

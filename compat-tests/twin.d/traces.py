@@ -67,6 +67,23 @@ def told(sight: Sight, job: str, occasion: str, text: str) -> Seen:
             for key, value in re.findall(r"^(\w+)=(.*)$", text, re.M) if key != "PATH"}
 
 
+def of_programs(directory: str, names: list[str], jobs: dict[str, str]) -> Seen:
+    """Which slow prologs and epilogs ran and still run for each job, and which power and trigger programs for whom."""
+    out = collections.defaultdict(list)
+    for name in names:
+        waits = WAITS.fullmatch(name)
+        if waits and waits[1] in jobs and "slow.sh" in text_of(f"/proc/{waits[3]}/cmdline"):
+            out[jobs[waits[1]], HELD].append(waits[2])
+        elif name.endswith(".ran") and name.split(".")[1] in jobs:
+            out[jobs[name.split(".")[1]], "programs"] += sorted(text_of(f"{directory}/{name}").split())
+        elif name.startswith("on.switched"):
+            for line in text_of(f"{directory}/{name}").splitlines():
+                program, _, whom = line.partition(" ")
+                for one in [f"node {node}" for node in node_names(whom)] or [jobs.get(whom, "cluster")]:
+                    out[one, "programs"].append(program)
+    return {key: " ".join(words) for key, words in out.items()}
+
+
 def of_jobs(sight: Sight, seen: Seen, processes: Processes) -> Seen:
     """All of that, of the jobs of this round."""
     directory = processes.directory
@@ -77,17 +94,9 @@ def of_jobs(sight: Sight, seen: Seen, processes: Processes) -> Seen:
             out[job, "said"] = sight.words(text_of(f"{directory}/j.{job[4:].split('+')[0]}.said"))
         if seen.get((job, "JobState")) in ENDED | {"PENDING"}:
             out[job, "output"] = sight.words(text_of(f"{directory}/slurm-{i}.out"))
-    for name in sorted(os.listdir(directory)):
-        match = WAITS.fullmatch(name)
-        if match and match[1] in jobs and "slow.sh" in text_of(f"/proc/{match[3]}/cmdline"):
-            out[jobs[match[1]], HELD] = f"{out.get((jobs[match[1]], HELD), '')} {match[2]}".strip()
-        for line in text_of(f"{directory}/{name}").splitlines() if name.startswith("on.switched") else ():
-            program, _, whom = line.partition(" ")
-            for name_of in [f"node {node}" for node in node_names(whom)] or [jobs.get(whom, "cluster")]:
-                out[name_of, "programs"] = f"{out.get((name_of, 'programs'), '')} {program}".strip()
-        if name.endswith(".ran") and name.split(".")[1] in jobs:
-            out[jobs[name.split(".")[1]], "programs"] = " ".join(sorted(text_of(f"{directory}/{name}").split()))
+    names = sorted(os.listdir(directory))
+    for name in names:
         match = TOLD.fullmatch(name)
         if match and match[1] in jobs:
             out |= sight.once(told, jobs[match[1]], match[2], text_of(f"{directory}/{name}"))
-    return out
+    return out | of_programs(directory, names, jobs)

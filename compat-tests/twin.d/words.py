@@ -2,7 +2,8 @@
 """What people type, by area.
 
 {J} and {K} stand for jobs, {R} for one that runs, {ALL} for all of the round, {J:name} for a job's name, {N} for a node,
-{a} one of the first three, {off} one that is expected to boot or else has no job, {P} a partition, {A} an account, {Q} a QOS, {2-6} for a number between these."""
+{a} one of the first three, {off} one that is expected to boot or else has no job, {P} a partition, {A} an account,
+{Q} a QOS, {2-6} for a number between these."""
 from typing import NamedTuple
 
 import around
@@ -248,7 +249,7 @@ AREAS = {
         sites=1, lines=later.MINUTE_SITES),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
 }
-MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own
+MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own, and no other clock
 
 
 def area_of(name: str) -> Area:
@@ -261,7 +262,7 @@ def area_of(name: str) -> Area:
                     [line for a in some if a.sites for line in a.lines])
     if name != MIXED:
         return AREAS[name]
-    plain = [a for a in AREAS.values() if not a.conf and not a.sites]
+    plain = [a for a in AREAS.values() if not a.conf and not a.sites and "pass" not in a.kinds]
     kinds = {k: sum(a.kinds.get(k, 0) for a in plain) for a in plain for k in a.kinds}
     options = {o: sum(a.options.get(o, 0) for a in plain) / len(plain) for a in plain for o in a.options}
     return Area(kinds, options, .25)

@@ -127,35 +127,10 @@ static void take_turns(struct core *c, bool change, bool all, struct effects *ou
 	free(v);
 }
 
-static int64_t slice_end(const struct core *c)
-{
-	return c->now + (c->conf->schedulertimeslice > SLICE_MIN_SEC ? c->conf->schedulertimeslice : SLICE_MIN_SEC);
-}
-
-static bool meets_others(const struct core *c, const struct job_alloc *a)
-{
-	for (uint32_t i = 0; i < a->node_count; i++) {
-		const struct job_share *s = &a->share[i];
-		const struct node *n = c->node[s->node];
-
-		for (uint32_t k = 0; n->core_sharers && k < s->cores && k < n->cores; k++)
-			if (bitset_test(a->cores, s->core_off + k) && n->core_sharers[k] > 1)
-				return true;
-	}
-	return false;
-}
-
-void gang_arrives(struct core *c, const struct job *j)
-{
-	if (!(c->conf->preemptmode & PREEMPT_MODE_GANG) || !shares_cores(j) || !meets_others(c, j->alloc))
-		return;
-	if (!c->gang_waiting++)
-		c->gang_at = slice_end(c);
-	c->gang_gen = c->placer->holders_gen - 1;
-}
-
 int64_t gang_due(const struct core *c)
 {
+	if (c->gang_newcomer)
+		return c->now;
 	if (!c->gang_waiting && !(c->conf->preemptmode & PREEMPT_MODE_GANG))
 		return NEVER;
 	if (c->gang_waiting && c->gang_gen != c->placer->holders_gen)
@@ -166,12 +141,15 @@ int64_t gang_due(const struct core *c)
 void gang_run(struct core *c, struct effects *out)
 {
 	bool off = !(c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND));
-	bool change = c->now >= c->gang_at && !off;
+	bool begins = c->gang_newcomer && !c->gang_waiting;     /* those that run have a whole slice from now on */
+	bool change = c->now >= c->gang_at && !off && !begins;
 
 	if (gang_due(c) > c->now)
 		return;
-	if (change)
-		c->gang_at = slice_end(c);
+	if (change || begins)
+		c->gang_at = c->now + (c->conf->schedulertimeslice > SLICE_MIN_SEC ?
+				       c->conf->schedulertimeslice : SLICE_MIN_SEC);
+	c->gang_newcomer = false;
 	take_turns(c, change, off, out);
 	c->gang_gen = c->placer->holders_gen;
 }

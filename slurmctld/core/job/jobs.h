@@ -305,8 +305,8 @@ void job_preempt_due(struct core *c, struct job *j, struct effects *out);
 bool job_requeue_preempted(struct core *c, struct job *j, struct effects *out);
 /* Suspended for another job, it goes on. */
 void job_go_on(struct core *c, struct job *j, struct effects *out);
-/* The node has carried out op (SUSPEND_JOB, RESUME_JOB).  Orders overtake each other and launches: if the job is
- * otherwise by now, the node is told again. */
+/* The node has carried out op (SUSPEND_JOB, RESUME_JOB).  Orders overtake each other and launches: if the job's
+ * state has changed meanwhile, the node is told again. */
 void job_suspension_known(struct core *c, struct job *j, const struct node *n, uint32_t op, struct effects *out);
 /* The node has missed orders: it is told whether the job stands still, and which of its steps were to end. */
 void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out);
@@ -319,8 +319,6 @@ void job_resume(struct core *c, struct job *j, struct effects *out);
 /* Jobs that share cores take turns, when it is time (gang_due: not before). */
 void gang_run(struct core *c, struct effects *out);
 int64_t gang_due(const struct core *c);
-/* The job is launched: where others run on its cores, it waits for its turn. */
-void gang_arrives(struct core *c, const struct job *j);
 
 /* ---- memory.c ------------------------------------------------------------------- */
 

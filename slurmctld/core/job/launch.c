@@ -428,7 +428,8 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 	else if (j->batch && !(j->alloc->prolog &&
 			       c->conf->prologflags & PROLOG_FLAG_DEFER_BATCH))
 		job_launch_batch(c, j, out);
-	gang_arrives(c, j);
+	if (c->conf->preemptmode & PREEMPT_MODE_GANG && j->alloc && j->alloc->shares)
+		c->gang_newcomer |= alloc_meets_sharers(c, j->alloc);
 }
 
 void job_start(struct core *c, struct job *head, const struct placement *p, bool backfill,

@@ -277,7 +277,7 @@ static bool returns_to_service(const struct core *c, const struct node *n, bool 
 	return c->conf->returntoservice == 1 && streq(n->reason, "Not responding") && !rebooted;
 }
 
-/* drained: it was so, and without jobs, before it registered: somebody works on it. */
+/* drained: the node was drained and had no jobs before it registered; a boot of such a node is no surprise. */
 static void come_up(struct core *c, struct node *n, bool rebooted, bool drained, struct effects *out)
 {
 	uint32_t base = n->state & NODE_STATE_BASE, flags = n->state & ~NODE_STATE_BASE;
@@ -495,7 +495,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	/* It was told to reboot and has not yet. */
 	if (n->state & NODE_STATE_REBOOT_ISSUED && n->boot_time < n->reboot_time)
 		return;
-	/* It is on its way down, whatever it says, or only its daemon was restarted and it is not yet up. */
+	/* The node is on its way down, whatever it says; or only its daemon was restarted, and it is not yet up. */
 	if (n->state & NODE_STATE_POWERING_DOWN || (n->state & NODE_STATE_POWERING_UP && n->boot_time < n->power_time))
 		return;
 	rebooted = n->boot_time > n->last_response + 2 &&

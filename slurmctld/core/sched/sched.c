@@ -270,7 +270,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		}
 	}
 	t->busy = e != E_OK && busy;
-	/* it keeps its place where it can run, though it never could in another partition */
+	/* the job keeps its place where it can run, though it never could in another partition */
 	return t->busy && (t->reason == FAIL_BAD_CONSTRAINTS || t->reason == WAIT_RESOURCES) ? E_NODES_BUSY : e;
 }
 

@@ -106,6 +106,19 @@ bool alloc_is_whole(const struct core *c, const struct job_alloc *a)
 	return true;
 }
 
+bool alloc_meets_sharers(const struct core *c, const struct job_alloc *a)
+{
+	for (uint32_t i = 0; i < a->node_count; i++) {
+		const struct job_share *s = &a->share[i];
+		const struct node *n = c->node[s->node];
+
+		for (uint32_t k = 0; n->core_sharers && k < s->cores && k < n->cores; k++)
+			if (bitset_test(a->cores, s->core_off + k) && n->core_sharers[k] > 1)
+				return true;
+	}
+	return false;
+}
+
 uint32_t alloc_find(const struct job_alloc *a, uint32_t node)
 {
 	uint32_t i;

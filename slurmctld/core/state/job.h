@@ -80,6 +80,8 @@ struct job_alloc {
 };
 /* Are its nodes still there, as they were? */
 bool alloc_is_whole(const struct core *c, const struct job_alloc *a);
+/* Has another job that shares one of the cores of this allocation, which is charged? */
+bool alloc_meets_sharers(const struct core *c, const struct job_alloc *a);
 /* Its part on the node where the script runs: the first, or the one of --batch. */
 const struct job_share *job_batch_share(const struct core *c, const struct job *j);
 /* The node where the script runs.  A job with --no-kill may have lost that one, and has no share there then. */

@@ -26,7 +26,7 @@ char *licenses_tres(const struct core *c, const char *list, char *tres);
 void licenses_take(struct core *c, struct job *j);
 /* Those, "a:1;b:2". */
 const char *licenses_taken(const struct job *j);
-/* Has it those still?  A program holds its licenses until it is gone, and an epilog may be what returns them. */
+/* Does the job still have its licenses?  A program holds its licenses until it is gone, and an epilog may be what returns them. */
 bool licenses_are_out(const struct job *j);
 /* How many of one license the job has; how many it would take if it started now. */
 uint64_t licenses_held(const struct job *j, const char *name);

@@ -188,6 +188,7 @@ struct core {
 	int64_t mute_at;                /* when we could last not speak to a node, by our own fault */
 	int64_t gang_at;                /* the next time slice; gang.c */
 	uint32_t gang_waiting;          /* jobs without cores of their own; maybe, at start */
+	bool gang_newcomer;             /* a job was launched on cores that others have */
 	uint32_t gang_gen;              /* placer->holders_gen as last seen */
 	int64_t health_at;              /* next HealthCheckProgram; 0 not yet begun */
 	uint32_t health_part;
@@ -195,7 +196,7 @@ struct core {
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */
-	bool reboot_due;                /* and those of one have */
+	bool reboot_due;                /* such a node has no jobs any more */
 	bool reboots_over;              /* none was told to, when all were last looked at */
 	int64_t groups_at;              /* AllowGroups are resolved again */
 	bool started;                   /* core_start ran */
