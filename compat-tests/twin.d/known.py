@@ -101,6 +101,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "^kill ", r"^job \S+ Reason$", "None", "NodeDown", "ours says why a job that could not be launched waits again"),
     Known(ANY, "GANG", r"^sacct \S+ \S+\.batch$", r".*\|RUNNING\|.*", r".*\|SUSPENDED\|.*",
           "stock does not count the script of a job that waits for its first turn as suspended"),
+    Known(ANY, "--signal=B:USR1", r"^job \S+ output$", r"error: _handle_signal_container.*", "", "stock's node tells that the script was gone"),
+    Known(ANY, "DeferBatch", r"^sacct \S+ \S+\.batch$", r".*\|RUNNING\|.*", "", "stock has a step for a script that is not launched yet"),
     Known(ANY, "Resume.sh", r"^node \S+ Arch$", "", r"\w+", "stock forgets that of a node that is powered down when it starts anew"),
     Known(ANY, "--exclusive.* sleep 900", r"^step \S+ (CPUs|TRES)$", r"0|cpu=0,\S+", r"\d+|cpu=\S+",
           "stock counts no CPUs for the step of an srun that has made its own allocation with --exclusive"),

@@ -378,6 +378,7 @@ void rpc_update_node(struct core *c, const struct core_event *ev, struct effects
 	}
 	rc = update_nodes(c, ev, out);
 	arena_reset(&c->scratch);
+	trigger_event(c, TRIGGER_RECONFIG);     /* strigger(1): also when the state of a node is changed */
 	effect_reply_rc(out, ev, rc);
 }
 
