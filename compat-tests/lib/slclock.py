@@ -6,7 +6,7 @@ import subprocess
 
 
 class Clock:
-    """Its files are PATH and PATH.so."""
+    """A clock keeps its offset in the file PATH, and its library in PATH.so."""
 
     def __init__(self, path: str) -> None:
         self.path, self.ahead = path, 0
@@ -18,7 +18,7 @@ class Clock:
         os.chmod(path, 0o644)
 
     def set(self, ahead: int) -> None:
-        """It is that many seconds ahead of the machine's."""
+        """Set the clock that many seconds ahead of the machine's."""
         self.ahead = ahead
         with open(self.path, "r+b" if os.path.exists(self.path) else "wb", buffering=0) as f:
             f.write(struct.pack("q", ahead))

@@ -200,7 +200,7 @@ class Half(slcluster.Cluster):
             return Said()
         if what == "boot" and rest in site.NAMES:
             self.kill(rest, signal.SIGKILL)
-            time.sleep(3.5)             # it is told from a restart by the time when the node was last heard
+            time.sleep(3.5)             # a boot counts as one only if it is later than the node's last answer
             self.start_node(rest, "-b")
         if what == "boot":
             return Said()
@@ -210,7 +210,7 @@ class Half(slcluster.Cluster):
         return self.restart(*rest.split())
 
     def jump(self, seconds: int) -> None:
-        """That much time passes at once."""
+        """Set the cluster's clock forward."""
         self.clock.set(self.clock.ahead + seconds)
         self.run(self.clients, ["sbatch", "--test-only", "--wrap", "true"])     # ours looks at the clock when something happens
 

@@ -414,7 +414,7 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	m->het_job_id = j->rare->het_job_id;
 	m->het_job_offset = j->rare->het_job_id ? j->rare->het_job_offset : 0;
 	m->profile = j->rare->profile;
-	m->job_state = job_base(j) == JOB_SUSPENDED ? j->state & ~(uint32_t)JOB_CONFIGURING : j->state;
+	m->job_state = job_state_shown(j);
 	m->batch_flag = j->batch;
 	m->state_reason = j->reason;
 	m->reboot = j->rare->reboot == NO_VAL16 ? 0 : (uint8_t)j->rare->reboot;

@@ -241,7 +241,7 @@ static void state_of(const struct job *j, struct job_state_item *it)
 	it->array_task_id = j->array_job_id ? j->array_task_id : NO_VAL;
 	it->array_task_id_bitmap = j->array ? j->array->pending : NULL;
 	it->het_job_id = j->rare->het_job_id;
-	it->state = j->state;
+	it->state = job_state_shown(j);
 }
 
 /* What is asked for, sorted: a question costs a search for each job, however many

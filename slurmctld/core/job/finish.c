@@ -130,7 +130,7 @@ void job_srun_complete(struct core *c, struct job *j, struct effects *out)
 		step_tell_over(j, s, out);
 }
 
-/* It waits at another port as long as it has no allocation, and tells its user at the usual one. */
+/* An srun or salloc without an allocation is told at two ports: at one it tells its user, at the other it stops waiting. */
 static void waiting_srun_complete(struct core *c, struct job *j, struct effects *out)
 {
 	uint16_t port = j->other_port;

@@ -32,7 +32,7 @@ static struct job *sharing(struct job *k)
 	return k;
 }
 
-/* Higher tiers first; then who has run or waited longest, but last where its slice is over. */
+/* Higher tiers first; then the job that has run or waited longest, but of jobs whose slice is over that one comes last. */
 static int turn_cmp(const void *x, const void *y)
 {
 	const struct turn *a = x, *b = y;
@@ -141,7 +141,7 @@ int64_t gang_due(const struct core *c)
 void gang_run(struct core *c, struct effects *out)
 {
 	bool off = !(c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND));
-	bool begins = c->gang_newcomer && !c->gang_waiting;     /* those that run have a whole slice from now on */
+	bool begins = c->gang_newcomer && !c->gang_waiting;     /* jobs that run have a whole slice from now on */
 	bool change = c->now >= c->gang_at && !off && !begins;
 
 	if (gang_due(c) > c->now)

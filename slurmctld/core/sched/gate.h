@@ -33,8 +33,8 @@ struct gate_ask {
 	/* why it cannot, without a plan: */
 	uint32_t reason;                /* WAIT_* */
 	struct err_text *desc;          /* in words; may be NULL */
-	bool by_node;                   /* it waits for nodes that it named, and needs no others */
-	bool busy;                      /* in one of the job's partitions it waits for nodes */
+	bool by_node;                   /* the job waits for nodes that it named, and needs no others */
+	bool busy;                      /* the job waits for nodes in one of its partitions */
 };
 /* E_RESERVATION_BUSY, E_ACCOUNTING_POLICY, E_PORTS_BUSY, E_NODES_BUSY: not now. */
 enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t);

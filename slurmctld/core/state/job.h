@@ -80,7 +80,7 @@ struct job_alloc {
 };
 /* Are its nodes still there, as they were? */
 bool alloc_is_whole(const struct core *c, const struct job_alloc *a);
-/* Has another job that shares one of the cores of this allocation, which is charged? */
+/* Does another sharing job have a core of this allocation?  The allocation must be charged already. */
 bool alloc_meets_sharers(const struct core *c, const struct job_alloc *a);
 /* Its part on the node where the script runs: the first, or the one of --batch. */
 const struct job_share *job_batch_share(const struct core *c, const struct job *j);
@@ -234,6 +234,11 @@ static inline bool job_is_pending(const struct job *j) { return job_base(j) == J
 static inline bool job_is_running(const struct job *j) { return job_base(j) == JOB_RUNNING; }
 static inline bool job_is_completing(const struct job *j) { return j->state & JOB_COMPLETING; }
 static inline bool job_is_finished(const struct job *j) { return job_base(j) > JOB_SUSPENDED; }
+/* The state that clients are told: they would print CONFIGURING for a job that is suspended while its nodes get ready. */
+static inline uint32_t job_state_shown(const struct job *j)
+{
+	return job_base(j) == JOB_SUSPENDED ? j->state & ~(uint32_t)JOB_CONFIGURING : j->state;
+}
 
 struct job *job_find(const struct core *c, uint32_t id);
 
