@@ -52,8 +52,10 @@ static void aging_job(struct core *c, struct job *j)
 		return;
 	j->priority = p;
 	job_touch(c, j);
-	if (j->listed)
-		sched_job_changed(c, j);
+	if (!j->listed)
+		return;
+	sched_job_changed(c, j);
+	c->wants_sched |= job_is_pending(j);
 }
 
 /* The job with the lowest id from that on. */

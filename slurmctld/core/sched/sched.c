@@ -739,10 +739,24 @@ static void tell_blocked(struct core *c, const struct sched_ops *ops)
 	c->sched->blocked_told = shut;
 }
 
+/* A pass may start what the one before could not, though nothing has happened: a round of backfill has its bounds,
+ * and what it starts changes the next plan. */
+static int64_t pass_period(const struct core *c)
+{
+	int64_t main = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, sched_interval));
+	int64_t fill = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, bf_interval));
+
+	return main > 0 && (main < fill || !sched_has_backfill(c)) ? main : fill;
+}
+
 static bool pass_run(struct core *c, const struct sched_ops *ops, struct effects *out, bool slice)
 {
 	struct sched *s = c->sched;
 
+	if (!slice) {
+		backfill_dirty(s);
+		s->again_at = c->now + pass_period(c);
+	}
 	if (!slice || s->main_left) {
 		queue_wake(c);
 		main_pass(c, ops, out);
@@ -783,6 +797,8 @@ int64_t sched_next_time(const struct core *c)
 
 	if (c->placer->switches_at < t)
 		t = c->placer->switches_at;
+	if (c->sched->ready && c->sched->again_at < t)
+		t = c->sched->again_at;
 	if (c->sched->preempt_at < t)
 		t = c->sched->preempt_at;
 	return n && n->key.first < t ? n->key.first : t;

@@ -143,6 +143,7 @@ struct sched {
 	struct room *room_open;         /* the one that is tried */
 	struct bitset *shut;            /* answer of rooms_shut */
 	bool blocked_told;              /* ops->blocked_nodes knows of some */
+	int64_t again_at;               /* the next pass while jobs are ready, if nothing else asks for one */
 	int64_t preempt_at;             /* when somebody may be preempted that may not yet */
 	uint64_t **part_tres;           /* prio.c: by partition, as core->tres; NULL not asked yet */
 	struct arena part_tres_mem;
