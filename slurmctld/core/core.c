@@ -406,7 +406,7 @@ void core_flush(struct core *c, struct effects *out)
 	}
 	for (struct resv *r = c->dirty_resvs ? c->resv_first : NULL; r; r = r->next) {
 		if (r->dirty)
-			record_resv(c, r, false);
+			resv_record(c, r);
 		if (r->dirty)
 			image_put_resv(c, out, r);
 		r->dirty = false;
@@ -550,12 +550,15 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		possible_forget(c);
 		break;
 	case EV_RECORDED:
-		if (ev->body)
+		if (ev->body) {
 			record_relay(c, ev->type, ev->reply_version, ev->body);
-		else if (ev->record)
+		} else if (ev->record) {
 			record_acknowledged(c, ev->record);
-		else
+		} else {
 			record_everything(c, ev->nodes_only);
+			for (struct resv *r = c->resv_first; r && !ev->nodes_only; r = r->next)
+				resv_dirty(c, r);
+		}
 		break;
 	case EV_ACCOUNTS:
 		accounts_load(c, ev->accounts, out);

@@ -214,6 +214,7 @@ void dbd_adapt(const struct dbd_names *n, uint16_t type, void *body, enum wire_v
 	case DBD_ADD_RESV:
 	case DBD_MODIFY_RESV:
 	case DBD_REMOVE_RESV:
+		rv->rec.tres_str = dbd_adapt_tres(n, rv->rec.tres_str, mem);
 		rv->rec.node_inx = node_places(n, rv->rec.nodes, mem);
 		break;
 	case DBD_NODE_STATE:

@@ -12,36 +12,21 @@
 #include "slurmctld/net/rpc.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/people.h"
-#include "wire/base/words.h"
 #include "wire/proto/resv.h"
 
 /* ---- showing ----------------------------------------------------------- */
 
-/* What is counted beside CPUs: gres and licences of AccountingStorageTRES. */
-static char *tres_text(const struct core *c, struct request *r, const struct resv *v,
-		       uint32_t cpus)
+/* CPUs, and the gres and licences of AccountingStorageTRES. */
+static char *tres_text(const struct core *c, struct request *r, const struct resv *v)
 {
-	char *t = cpus ? arena_printf(&r->mem, "cpu=%u", cpus) : NULL, *copy, *save = NULL;
-	uint64_t *units = arena_zalloc(&r->mem, c->tres_count * sizeof(*units));
+	uint64_t *units = arena_alloc(&r->mem, c->tres_count * sizeof(*units));
+	char *t = NULL;
 
-	for (uint32_t i = 0; v->gres && i < v->core_count; i++)
-		for (uint32_t g = 0; v->gres[i] && g < v->gres_types; g++)
-			tres_add_gres(c, g, v->gres[i][g], units);
-	for (uint32_t i = TRES_FIXED; i < c->tres_count; i++)
+	resv_tres(c, v, units);
+	for (uint32_t i = 0; i < c->tres_count; i++)
 		if (units[i])
 			t = arena_printf(&r->mem, "%s%s%s=%llu", t ? t : "", t ? "," : "", c->tres[i],
 					 (unsigned long long)units[i]);
-	copy = arena_strdup(&r->mem, v->licenses ? v->licenses : "");
-	for (char *p = strtok_r(copy, ",;", &save); p; p = strtok_r(NULL, ",;", &save)) {
-		size_t n = strcspn(p, ":=*");
-
-		if (!words_have_nocase(c->conf->accountingstoragetres,
-				       arena_printf(&r->mem, "license/%.*s", (int)n, p)))
-			continue;
-		t = arena_printf(&r->mem, "%s%slicense/%.*s=%lu", t ? t : "", t ? "," : "", (int)n,
-				 p,
-				 p[n] ? strtoul(p + n + 1, NULL, 10) : 1);
-	}
 	return t;
 }
 
@@ -94,7 +79,7 @@ void fill_resv(struct ctld *c, struct request *r, const struct resv *v,
 	resv_count_cores(c->core, v, &m->core_cnt, &cpus);
 	if (v->core_text)
 		fill_cores(c, r, v, m);
-	m->tres_str = tres_text(c->core, r, v, cpus);
+	m->tres_str = tres_text(c->core, r, v);
 }
 
 void rpc_q_resv(struct ctld *c, struct request *r)

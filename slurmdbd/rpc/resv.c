@@ -24,7 +24,7 @@ static enum err resv_store(struct request *r, int64_t cl, const struct slurmdb_r
 	    " flags, nodes, node_inx, tres_str, unused_wall, cl) VALUES (:id, :time_start,"
 	    " :time_end, :time_force, :name, :assocs, :comment, :flags, :nodes, :node_inx,"
 	    " :tres_str, :unused_wall, ?) ON CONFLICT DO UPDATE SET deleted=0,"
-	    " time_end=excluded.time_end, time_force=excluded.time_force,"
+	    " time_end=excluded.time_end, time_force=max(time_force, excluded.time_force),"
 	    " name=coalesce(excluded.name, name), assocs=coalesce(excluded.assocs, assocs),"
 	    " comment=coalesce(excluded.comment, comment), flags=excluded.flags,"
 	    " nodes=coalesce(excluded.nodes, nodes), node_inx=coalesce(excluded.node_inx,"
@@ -47,7 +47,6 @@ enum err resv_modify(struct request *r)
 	struct slurmdb_reservation_rec rec = ((const struct dbd_resv *)r->body)->rec, old;
 	int64_t cl = resv_cluster(r, &rec), start = 0;
 	struct query q;
-	bool same = false;
 
 	if (!cl || !rec.id || !rec.time_start || !rec.time_start_prev)
 		return E_FAIL;
@@ -63,9 +62,6 @@ enum err resv_modify(struct request *r)
 	query_end(&q);
 	if (!start)
 		return resv_store(r, cl, &rec);
-	same = (!rec.assocs || streq(rec.assocs, old.assocs)) && rec.flags == old.flags &&
-	       (!rec.nodes || streq(rec.nodes, old.nodes)) &&
-	       (!rec.tres_str || streq(rec.tres_str, old.tres_str));
 	rec.name = rec.name ? rec.name : old.name;
 	rec.assocs = rec.assocs ? rec.assocs : old.assocs;
 	rec.nodes = rec.nodes ? rec.nodes : old.nodes;
@@ -73,16 +69,16 @@ enum err resv_modify(struct request *r)
 	rec.tres_str = rec.tres_str ? rec.tres_str : old.tres_str;
 	rec.comment = rec.comment ? rec.comment : old.comment;
 	rec.time_end = rec.time_end ? rec.time_end : old.time_end;
-	if (start > r->now || same) { /* one span still: moved, or longer or shorter */
+	if (start > r->now || start > rec.time_start) { /* the span was moved before it began */
 		query_begin(&q, r->db, "DELETE FROM resv WHERE cl=");
 		query_int(&q, "", cl);
 		query_int(&q, " AND id=", rec.id);
 		query_int(&q, " AND time_start=", start);
 		query_run(&q);
 	} else if (start != rec.time_start) {
-		query_begin(&q, r->db, "UPDATE resv SET time_end=");
-		query_int(&q, "", rec.time_start);
-		query_int(&q, " WHERE cl=", cl);
+		query_begin(&q, r->db, "UPDATE resv SET time_end=min(time_end, ");
+		query_int(&q, "", rec.time_start < r->now ? rec.time_start : r->now);
+		query_int(&q, ") WHERE cl=", cl);
 		query_int(&q, " AND id=", rec.id);
 		query_int(&q, " AND time_start=", start);
 		query_run(&q);

@@ -30,6 +30,10 @@ void resv_settle(struct core *c);
 void resv_follow_nodes(struct core *c);
 /* Members of groups are looked up again: EFF_GROUPS each. */
 void resv_ask_groups(const struct core *c, struct effects *out);
+/* Tell the accounting service that the reservation is new or was changed. */
+void resv_record(struct core *c, struct resv *r);
+/* Tell the service that the reservation, or this time of a repeating one, is over. */
+void resv_record_end(struct core *c, struct resv *r);
 
 core_rpc rpc_create_resv, rpc_update_resv, rpc_delete_resv;
 

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/resv/resv_i.h"
-#include "slurmctld/core/state/record.h"
 
 #define YEAR_SEC (365 * 86400)
 #define LOOK_SEC 5              /* how often an idle or ended one is looked at */
@@ -117,7 +116,7 @@ void resv_remove(struct core *c, struct resv *r)
 		at = &(*at)->next;
 	*at = r->next;
 	core_row_gone(c, TAB_RESV, r->id);
-	record_resv(c, r, true);
+	resv_record_end(c, r);
 	resv_free(r);
 	c->last_resv_update = c->now;
 }
@@ -151,6 +150,7 @@ static void resv_script(const struct resv *r, const char *program, struct effect
 void resv_advance(struct core *c, struct resv *r)
 {
 	core_row_gone(c, TAB_RESV, r->id);
+	resv_record_end(c, r);
 	resv_next_times(r->flags, c->utc_offset, &r->start, &r->end);
 	r->id = c->next_resv_id++;
 	r->idle_since = 0;

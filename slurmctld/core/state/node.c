@@ -114,6 +114,14 @@ static uint32_t node_lasting(uint32_t state)
 			 NODE_STATE_MAINT | NODE_STATE_BLOCKED);
 }
 
+bool node_is_emptied(uint32_t state)
+{
+	uint32_t base = state & NODE_STATE_BASE;
+
+	return state & (NODE_STATE_DRAIN | NODE_STATE_FAIL) && !(state & NODE_STATE_COMPLETING) &&
+		base != NODE_STATE_ALLOCATED && base != NODE_STATE_MIXED;
+}
+
 void node_move(struct core *c, struct node *n, uint32_t new_state)
 {
 	uint32_t old = n->state;
@@ -125,7 +133,7 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 	assert(node_moves[old & NODE_STATE_BASE] & 1u << (new_state & NODE_STATE_BASE));
 	n->state = new_state;
 	trigger_node(c, n, old);
-	if (node_lasting(old) != node_lasting(new_state))
+	if (node_lasting(old) != node_lasting(new_state) || node_is_emptied(old) != node_is_emptied(new_state))
 		node_dirty(c, n);
 	else
 		node_touch(c, n);

@@ -67,7 +67,7 @@ static void record_add(struct core *c, uint8_t *bytes, size_t len)
 	c->record_last = r;
 }
 
-static void record_put(struct core *c, uint16_t type, const void *body)
+void record_put(struct core *c, uint16_t type, const void *body)
 {
 	if (!is_wanted(c, type))
 		return;
@@ -572,14 +572,12 @@ static const char *node_tres_text(struct core *c, const struct node *n)
 	uint64_t *v = arena_alloc(&c->record_mem, c->tres_count * sizeof(*v));
 
 	tres_of_node(c, n, false, v);
-	v[TRES_NODE] = 1;
 	return tres_numbers(c, v, false, &c->record_mem);
 }
 
 static bool node_is_lost(const struct node *n)
 {
-	return (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN ||
-	       n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_POWERED_DOWN);
+	return (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN || n->state & NODE_STATE_POWERED_DOWN || node_is_emptied(n->state);
 }
 
 void record_instance(struct core *c, const struct node *n)
@@ -623,33 +621,6 @@ void record_node(struct core *c, const struct node *n)
 		m.tres_str = node_tres_text(c, n);
 	}
 	record_put(c, DBD_NODE_STATE, &m);
-	arena_reset(&c->record_mem);
-}
-
-/* ---- reservations ------------------------------------------------------- */
-
-void record_resv(struct core *c, struct resv *r, bool gone)
-{
-	uint16_t type = gone ? DBD_REMOVE_RESV : r->recorded ? DBD_MODIFY_RESV : DBD_ADD_RESV;
-	uint32_t cores, cpus = 0;
-	struct dbd_resv m;
-
-	if (!c->records || !c->started || r->flags & RESV_TIME_FLOAT || (gone && !r->recorded))
-		return;
-	wire_init(&dbd_resv_desc, &m);
-	resv_count_cores(c, r, &cores, &cpus);
-	m.rec.cluster = c->conf->clustername;
-	m.rec.comment = r->comment;
-	m.rec.flags = r->flags;
-	m.rec.id = r->id;
-	m.rec.name = r->name;
-	m.rec.nodes = r->node_text;
-	m.rec.time_start = resv_start(c, r);
-	m.rec.time_end = gone && c->now > m.rec.time_start ? c->now : resv_end(c, r);
-	m.rec.time_start_prev = r->recorded ? r->recorded : m.rec.time_start;
-	m.rec.tres_str = cpus ? arena_printf(&c->record_mem, "1=%u", cpus) : NULL;
-	record_put(c, type, &m);
-	r->recorded = m.rec.time_start;
 	arena_reset(&c->record_mem);
 }
 

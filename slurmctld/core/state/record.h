@@ -52,9 +52,8 @@ void record_node(struct core *c, const struct node *n);
 /* Tell the accounts a node's InstanceId and InstanceType, if it has one of them. */
 void record_instance(struct core *c, const struct node *n);
 
-/* A reservation is new, was changed, or (gone) ends. */
-struct resv;
-void record_resv(struct core *c, struct resv *r, bool gone);
+/* Any message of the accounting protocol. */
+void record_put(struct core *c, uint16_t type, const void *body);
 
 /* The service knows nothing of this cluster yet: tell all that is running or waiting
  * (or only the nodes that cannot be used). */

@@ -5,8 +5,10 @@
  * core/resv/. */
 #include <stdlib.h>
 
+#include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/resv.h"
+#include "slurmctld/core/state/tres.h"
 
 #define YEAR_SEC (365 * 86400)
 #define OCCURRENCES_MAX 800     /* of repeating reservations compared with each other */
@@ -234,6 +236,28 @@ void resv_free_all(struct core *c)
 
 		c->resv_first = r->next;
 		resv_free(r);
+	}
+}
+
+void resv_tres(const struct core *c, const struct resv *r, uint64_t *v)
+{
+	struct license_text t;
+	uint32_t cores, cpus;
+
+	memset(v, 0, c->tres_count * sizeof *v);
+	resv_count_cores(c, r, &cores, &cpus);
+	v[TRES_CPU] = cpus;
+	for (uint32_t i = 0; r->gres && i < r->core_count; i++)
+		for (uint32_t g = 0; r->gres[i] && g < r->gres_types; g++)
+			tres_add_gres(c, g, r->gres[i][g], v);
+	for (const char *p = r->licenses; license_next(&p, &t);) {
+		char name[256];
+		uint32_t i;
+
+		(void)snprintf(name, sizeof name, "license/%.*s", (int)t.len, t.name);
+		i = tres_find(c, name, strlen(name));
+		if (i != NO_VAL)
+			v[i] += t.count;
 	}
 }
 

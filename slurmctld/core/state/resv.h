@@ -87,7 +87,8 @@ struct resv {
 	uint32_t *per_name;             /* how many of uids each name stands for */
 	uint32_t name_count;
 	bool user_not, account_not;     /* the lists are of those who may not */
-	int64_t recorded;               /* its start as the accounting service was told; 0 never */
+	int64_t recorded;               /* the start of the last span that the accounting service was told; 0 none */
+	uint64_t recorded_hash;         /* of what it held in that span; not kept over a restart */
 	int64_t idle_since;             /* no job of it runs or waits */
 	bool active;                    /* node flags are set for it */
 	bool dirty, gone;
@@ -117,6 +118,8 @@ const uint64_t *resv_devs_of(const struct resv *r, uint32_t node);
 /* All its cores and the CPUs they have. */
 void resv_count_cores(const struct core *c, const struct resv *r, uint32_t *cores,
 		      uint32_t *cpus);
+/* Its CPUs, gres and licenses, by core->tres. */
+void resv_tres(const struct core *c, const struct resv *r, uint64_t *v);
 /* From core_text and dev_text, for the nodes as they are now. */
 void resv_cores_settle(const struct core *c, struct resv *r);
 /* The sets of cores: freed, or copied from another record. */
