@@ -241,10 +241,10 @@ enum err life_resume(struct step *s)
 
 /* --- the end of tasks --- */
 
+/* A task that failed by itself counts before those that were told to end, and those before the ones that succeeded. */
 static uint32_t exit_code(const struct step *s)
 {
 	uint32_t rc = 0, all = 0;
-	bool any = false;
 
 	for (uint32_t i = 0; i < s->task_count; i++) {
 		const struct task *t = &s->tasks[i];
@@ -255,12 +255,11 @@ static uint32_t exit_code(const struct step *s)
 		all = all ? all : status;
 		if (t->killed_by_cmd)
 			continue;
-		any = true;
 		if (WIFSIGNALED(t->status))
 			return status;
 		rc = status > rc ? status : rc;
 	}
-	return any ? rc : all;
+	return rc ? rc : all;
 }
 
 static void task_epilog(const struct step *s, const struct envv *e, const char *what,
