@@ -25,12 +25,22 @@ struct source {
 	struct conf_gres gres;
 	char **names;           /* of the nodes, sorted; NULL: all nodes */
 	uint32_t name_count;
-	bool flags_given;
+	char **files;           /* one for each device; NULL: the record has none, or other files than that */
+	uint32_t file_count;
+	bool flags_given, twice_told;
+};
+
+/* A file that stands for a device of the node. */
+struct taken {
+	const char *file;
+	const struct source *by;
 };
 
 struct gres_list {
 	struct conf_gres *v;
 	uint32_t count, cap;
+	struct taken *taken;
+	uint32_t taken_count;
 };
 
 static struct conf_gres *list_add(struct gres_list *l)
@@ -194,16 +204,17 @@ static void source_count(struct parse *p, struct source *s)
 {
 	const struct record *r = s->r;
 	const char *count = record_word(r, GRES_Count);
-	struct arena mem = {0};
-	char **files;
+	char **files = NULL;
 	uint32_t file_count = 0;
 	uint64_t given;
 
-	if (s->gres.file && hostlist_expand(s->gres.file, &mem, &files,
+	if (s->gres.file && hostlist_expand(s->gres.file, &p->c->mem, &files,
 					    &file_count, NULL))
 		record_problem(p, r, true, "Name=%s: bad File=%s",
 			       s->gres.name, s->gres.file);
-	arena_fini(&mem);
+	else if (!(s->gres.flags & CONF_GRES_MULT) && !conf_gres_shared(s->gres.name))
+		s->files = files;
+	s->file_count = file_count;
 	if (record_word(r, GRES_MultipleFiles) && file_count)
 		file_count = 1;
 	s->gres.count = file_count ? file_count : 1;
@@ -296,6 +307,22 @@ static struct conf_check *check_parse(struct parse *p, const struct record *r)
 	return k;
 }
 
+/* "0-3,8", also in brackets as older manuals have it; NULL: near all cores. */
+static char *cores_parse(struct parse *p, const struct record *r)
+{
+	char *text = record_text(p, r, record_word(r, GRES_Cores) ? GRES_Cores : GRES_CPUs);
+	size_t len = text ? strlen(text) : 0;
+
+	if (len > 2 && *text == '[' && text[len - 1] == ']') {
+		text[len - 1] = '\0';
+		text++;
+	}
+	if (!text || !text[strspn(text, "0123456789,-")])
+		return text;
+	record_problem(p, r, false, "Cores=%s is no list of numbers: the devices are taken as near all cores", text);
+	return NULL;
+}
+
 /* False when the record describes no gres (AutoDetect only, or wrong). */
 static bool source_parse(struct parse *p, const struct record *r,
 			 struct source *s)
@@ -316,8 +343,7 @@ static bool source_parse(struct parse *p, const struct record *r,
 		return false;
 	}
 	s->gres.type = record_text(p, r, GRES_Type);
-	s->gres.cores = record_text(p, r, record_word(r, GRES_Cores) ?
-				    GRES_Cores : GRES_CPUs);
+	s->gres.cores = cores_parse(p, r);
 	for (int i = 0; i < 3 && !s->gres.file; i++)
 		s->gres.file = record_text(p, r, file_words[i]);
 	s->gres.links = record_text(p, r, record_word(r, GRES_Links) ?
@@ -370,23 +396,46 @@ static bool source_matches(const struct source *s, const char *node,
 
 /* ---- merge ---- */
 
-/* As many files as devices. */
-static void files_cut(struct arena *mem, struct conf_gres *g)
+static const struct taken *taken_find(const struct gres_list *l, const struct source *s, const char *file)
 {
-	char **names, *text;
-	uint32_t n;
+	for (const struct taken *t = l->taken; t < l->taken + l->taken_count; t++)
+		if (strcmp(t->file, file) == 0 && strcasecmp(t->by->gres.name, s->gres.name) == 0)
+			return t;
+	return NULL;
+}
 
-	if (!g->file || g->flags & (CONF_GRES_MULT | CONF_GRES_SHARED) ||
-	    hostlist_expand(g->file, mem, &names, &n, NULL) || g->count >= n)
-		return;
-	text = hostlist_compress((const char *const *)names, (uint32_t)g->count);
-	g->file = arena_strdup(mem, text);
-	free(text);
+/* Give g at most that many of the source's files, and none that is another device of the node already. */
+static void files_take(struct parse *p, struct gres_list *l, struct source *s, uint64_t most, struct conf_gres *g)
+{
+	const char **mine = mem_alloc((s->file_count + 1) * sizeof *mine);
+	uint32_t n = 0;
+
+	l->taken = mem_realloc(l->taken, (l->taken_count + s->file_count + 1) * sizeof *l->taken);
+	for (uint32_t i = 0; i < s->file_count && n < most; i++) {
+		const struct taken *t = taken_find(l, s, s->files[i]);
+
+		if (!t) {
+			l->taken[l->taken_count + n] = (struct taken){ s->files[i], s };
+			mine[n++] = s->files[i];
+		} else if (t->by != s && !s->twice_told) {
+			record_problem(p, s->r, false, "Name=%s: %s stands in an earlier line, and counts once", s->gres.name, t->file);
+			s->twice_told = true;
+		}
+	}
+	g->count = n;
+	if (n && n < s->file_count) {
+		char *text = hostlist_compress(mine, n);
+
+		g->file = arena_strdup(&p->c->mem, text);
+		free(text);
+	}
+	l->taken_count += n;
+	free(mine);
 }
 
 /* Entries for one item of Gres=: its sources up to its count, and the rest
  * without files. */
-static void item_merge(struct arena *mem, struct gres_list *l, const struct conf_node *n,
+static void item_merge(struct parse *p, struct gres_list *l, const struct conf_node *n,
 		       const struct conf_gres *want, struct source *sources,
 		       uint32_t source_count_)
 {
@@ -405,11 +454,12 @@ static void item_merge(struct arena *mem, struct gres_list *l, const struct conf
 		g->no_consume = want->no_consume;
 		if (!g->type)
 			g->flags &= ~CONF_GRES_TYPE;
-		if (g->count > left) {
+		if (sources[i].files)
+			files_take(p, l, &sources[i], left, g);
+		else if (g->count > left)
 			g->count = left;
-			files_cut(mem, g);
-		}
 		left -= g->count;
+		l->count -= sources[i].files && !g->count;
 	}
 	if (left || !want->count) {
 		struct conf_gres *g = list_add(l);
@@ -465,7 +515,7 @@ static void node_merge(struct parse *p, struct conf_node *n,
 				     "ignored");
 			continue;
 		}
-		item_merge(mem, &l, n, &want, sources, source_count_);
+		item_merge(p, &l, n, &want, sources, source_count_);
 	}
 	parts_typed(&l);
 	n->gres_list = arena_alloc(mem, (l.count + 1) * sizeof(*l.v));
@@ -473,6 +523,7 @@ static void node_merge(struct parse *p, struct conf_node *n,
 		memcpy(n->gres_list, l.v, l.count * sizeof(*l.v));
 	n->gres_count = l.count;
 	free(l.v);
+	free(l.taken);
 }
 
 /* Nodes of one line share the result when gres.conf does not tell them

@@ -205,6 +205,34 @@ static void test_gres(void)
 	conf_unref(c);
 }
 
+/* One file is one device, however the lines overlap. */
+static void test_gres_once(void)
+{
+	struct test_files files = {
+		.slurm = HEAD "GresTypes=gpu\nNodeName=a Gres=gpu:3\nNodeName=b Gres=gpu:x:1,gpu:x:1\nNodeName=c Gres=gpu:1\n",
+		.gres = "NodeName=a Name=gpu File=/dev/x[0-1] Cores=[0-3]\nNodeName=a Name=gpu File=/dev/x1\n"
+			"NodeName=b Name=gpu Type=x File=/dev/x[0-1]\nNodeName=c Name=gpu File=/dev/x0 Cores=first\n",
+	};
+	struct conf_problems ps = {0};
+	struct conf *c = NULL;
+	const struct conf_node *n;
+
+	if (!ok(test_parse(&files, &c, &ps) == E_OK, "a file may stand twice in gres.conf")) {
+		problems_show(&ps);
+		return;
+	}
+	n = conf_node_find(c, "a");
+	ok(n->gres_count == 2 && n->gres_list[0].count == 2 && !n->gres_list[1].file, "and counts once");
+	ok(streq(n->gres_list[0].cores, "0-3"), "cores in brackets");
+	n = conf_node_find(c, "b");
+	ok(n->gres_count == 2 && streq(n->gres_list[0].file, "/dev/x0") && streq(n->gres_list[1].file, "/dev/x1"),
+	   "two items of Gres= have different files of one line");
+	ok(!conf_node_find(c, "c")->gres_list[0].cores, "cores that are no numbers");
+	ok(ps.count == 2 && strstr(ps.v[0].text, "Cores=first") && strstr(ps.v[1].text, "/dev/x1 stands in an earlier line"), "both are told");
+	conf_problems_fini(&ps);
+	conf_unref(c);
+}
+
 /* gres.conf is the nodes' matter: what is wrong there ends slurmd alone. */
 static uint32_t nodes_only_errors(const struct conf_problems *ps)
 {
@@ -422,6 +450,7 @@ int main(void)
 	test_nodes();
 	test_parts();
 	test_gres();
+	test_gres_once();
 	test_own_words();
 	test_tutorial();
 	test_debian();
