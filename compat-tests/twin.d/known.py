@@ -324,6 +324,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
     Known(ANY, r"sbatch.* -G[5-9] -N1 ", "^command err$", ".*Requested nodes are busy", ".*configuration is not available",
           "no node has so many GPUs: stock hopes for one"),
+    Known(ANY, r" -a \S+%|(?i:throttle)", r"^job \S+ Ages$", "no", "from the first|later", "tasks that wait for their throttle age on ours"),
     Known(ANY, "srun .*-K1", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:15\|.*", r".*\|FAILED\|2:0\|.*",
           "ours notes the exit code for which srun ended the step, stock the signal that it sent to the other tasks"),
     Known(ANY, "srun .*/proc/nosuch", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:53\|.*", r".*\|FAILED\|1:0\|.*",

@@ -179,6 +179,9 @@ class Sight:
             wait = stamp(job.get("EligibleTime", ["Unknown"])[0]) - stamp(job["SubmitTime"][0])
             if wait > 90 and "," not in job["Partition"][0]:
                 seen[name, "Begin"] = f"+{round(wait / 60)}min"
+            since = stamp(job.get("AccrueTime", ["Unknown"])[0])
+            if job["BatchFlag"][0] == "1" and job["Reason"][0] != "BeginTime":
+                seen[name, "Ages"] = "no" if not since else "later" if since - stamp(job["SubmitTime"][0]) > 240 else "from the first"
         for (node, field), had in shares(job, self.cores).items():
             seen[name, f"on {node} {field}"] = had
         for key, value in job.items():

@@ -340,8 +340,20 @@ static uint32_t res_allowed(const struct core *c, const struct slurmdb_res_rec *
 	return 0;
 }
 
+/* The server has not seen the jobs that started or ended after it was looked at. */
+static uint64_t licenses_ours(const struct core *c, const struct license_part *p, const struct license_part *old, uint32_t olds)
+{
+	for (const struct license_part *o = old; olds--; o++)
+		if (streq(o->name, p->name) && o->consumed == p->consumed && o->consumed_at == p->consumed_at && o->ours != NO_VAL64)
+			return o->ours;
+	return c->started ? licenses_in_use(c, p->name, strlen(p->name)) : NO_VAL64;
+}
+
 static void licenses_build(struct core *c, struct accounts *a, const struct accounts_lists *l)
 {
+	const struct license_part *old = c->license_parts;
+	uint32_t olds = c->license_part_count;
+
 	a->license = arena_zalloc(&a->mem, l->resources * sizeof(*a->license) + 1);
 	c->license_parts = a->license;
 	c->license_part_count = 0;
@@ -358,6 +370,7 @@ static void licenses_build(struct core *c, struct accounts *a, const struct acco
 		p->everywhere = r->count;
 		p->consumed = r->last_consumed == NO_VAL ? 0 : r->last_consumed;
 		p->consumed_at = r->last_update;
+		p->ours = licenses_ours(c, p, old, olds);
 		c->license_part_count++;
 	}
 }

@@ -243,14 +243,22 @@ static void charge_new(struct core *c, struct job *j)
 	j->charge = k;
 }
 
+/* As in stock, a job's age begins anew only where limits are enforced. */
 void assoc_job_age(struct core *c, struct job *j)
 {
-	if (!job_is_pending(j) || c->conf->priorityflags & ACCRUE_ALWAYS)
+	bool limited = c->accounts && c->accounts->limits_aging;
+
+	if (!job_is_pending(j) || c->conf->priorityflags & ACCRUE_ALWAYS ||
+	    !(limited || c->conf->accountingstorageenforce & ENFORCE_LIMITS))
 		return;
-	if (!j->priority || j->bitflags & JOB_DEPENDENT || j->rare->begin_time > c->now ||
-	    assoc_room_to_age(c, j) < (j->array ? bitset_count(j->array->pending) : 1))
+	if (!j->priority || j->bitflags & JOB_DEPENDENT)
 		j->accrue_time = 0;
-	else if (!j->accrue_time)
+	else if (j->rare->begin_time > c->now)
+		j->accrue_time = limited ? 0 : j->rare->begin_time;
+	else if (limited && !(j->charge && j->charge->aging) &&
+		 assoc_room_to_age(c, j) < (j->array ? bitset_count(j->array->pending) : 1))
+		j->accrue_time = 0;
+	else if (!j->accrue_time || j->accrue_time > c->now)
 		j->accrue_time = c->now;
 }
 
@@ -258,8 +266,7 @@ void assoc_job_follow(struct core *c, struct job *j)
 {
 	int64_t counted = 0;
 
-	if (c->accounts && c->started && c->accounts->limits_aging &&
-	    !(j->charge && j->charge->aging))
+	if (c->started)
 		assoc_job_age(c, j);
 	if (!c->accounts || !c->started || (!j->charge && job_is_finished(j)) ||
 	    (!job_is_finished(j) && charge_is_right(c, j)))

@@ -11,6 +11,7 @@
 #include "slurmctld/core/sched/preempt.h"
 
 #define ROOM_SEC 300            /* beyond the time they were given to leave */
+#define IN_VAIN_SEC 600         /* a job for which others were suspended in vain leaves them alone */
 
 /* Kept for a job that had others go.  It is freed when a round begins: until then the
  * round's plan may point into it. */
@@ -53,6 +54,19 @@ static bool place_is_clear(struct core *c, const struct job *j, const struct pla
 	return true;
 }
 
+static uint32_t tasks_left(const struct job *j)
+{
+	return j->array ? bitset_count(j->array->pending) : 1;
+}
+
+/* Jobs were suspended for j a short while ago, and it did not start for all that. */
+static bool stopped_in_vain(const struct core *c, const struct job *j)
+{
+	const struct sched_entry *e = j->queued;
+
+	return e && e->stopped_left == tasks_left(j) && (uint32_t)c->now - e->stopped_at < IN_VAIN_SEC;
+}
+
 /* As preempt_choose(), but nobody is suspended while the job has to wait for others to leave: the suspended ones
  * would go on with the next pass, and be suspended again. */
 static enum preempt_answer victims_now(struct core *c, struct job *j, struct part *p, const struct plan *plan,
@@ -63,6 +77,8 @@ static enum preempt_answer victims_now(struct core *c, struct job *j, struct par
 
 	for (uint32_t i = 0; i < v->count; i++)
 		leave += preempt_mode_of(c, v->job[i]) != PREEMPT_MODE_SUSPEND;
+	if (v->count && !leave && stopped_in_vain(c, j))
+		return PREEMPT_NONE;
 	if (leave == v->count || (!leave && place_is_clear(c, j, v->place)))
 		return a;
 	leave = 0;
@@ -82,6 +98,10 @@ static bool victims_go(struct core *c, const struct sched_ops *ops, struct effec
 
 	for (uint32_t k = 0; k < v->count; k++)
 		free_now &= ops->preempt(c, v->job[k], by, preempt_mode_of(c, v->job[k]), out);
+	if (free_now && by->queued) {
+		by->queued->stopped_at = (uint32_t)c->now;
+		by->queued->stopped_left = tasks_left(by);
+	}
 	c->placer->holders_gen++;       /* they hold on, but not for as long */
 	sched_follow(c);
 	return free_now;

@@ -454,6 +454,7 @@ static void entry_in(struct core *c, struct sched_entry *e, enum sched_where whe
 		break;
 	case Q_RUNNING:
 		c->sched->starts++;
+		e->stopped_left = 0;
 		e->holder.job = e->job;
 		holder_add(c->placer, &e->holder);
 		break;

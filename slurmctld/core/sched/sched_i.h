@@ -68,6 +68,7 @@ struct sched_entry {
 	struct sched_entry *prev, *next;        /* fresh or aside list */
 	struct job_wait wait;
 	enum sched_where where;
+	uint32_t stopped_at, stopped_left;      /* when others were last suspended for it, and how many tasks of it waited then */
 	bool fresh;             /* no reason was noted since it came */
 	bool passed_over;       /* turns.c: not in this round, when it gives turns */
 };

@@ -113,7 +113,7 @@ uint64_t licenses_deficit(const struct core *c, const char *name, size_t len)
 
 	if (!p || !p->consumed)
 		return 0;
-	known = licenses_in_use(c, name, len);
+	known = p->ours != NO_VAL64 ? p->ours : licenses_in_use(c, name, len);
 	if (p->everywhere > p->total)
 		known += p->everywhere - p->total;
 	return p->consumed > known ? p->consumed - known : 0;

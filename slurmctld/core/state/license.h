@@ -13,6 +13,7 @@ struct license_part {
 	uint32_t total;                 /* this cluster's */
 	uint32_t everywhere, consumed;  /* all there are; taken at the server when it was looked at */
 	int64_t consumed_at;
+	uint64_t ours;                  /* what jobs of this cluster had then; NO_VAL64: not known */
 };
 
 /* All licenses of a request: its list, and those that it asks for with each

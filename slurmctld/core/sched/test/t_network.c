@@ -160,7 +160,7 @@ static void switches(void)
 	why = sched_why(W.c, j);
 	ok(why && strstr(why, "; these are too far apart in the network"), "it is told: %s",
 	   why ? why : "nothing");
-	ok(sched_next_time(W.c) == W.c->now + 60,
+	ok(W.c->placer->switches_at == W.c->now + 60 && sched_next_time(W.c) <= W.c->now + 60,
 	   "it is looked at again when it has waited enough");
 	drain("c1,c3");
 	got = place(j);
