@@ -350,7 +350,7 @@ static void step_take(struct import *im, struct job *j, const struct step_record
 	s->whole = (r->flags & SSF_WHOLE) != 0;
 	s->recorded = true;
 	if (s->time_limit_min && s->time_limit_min != INFINITE)
-		s->kill_time = s->start_time + (int64_t)s->time_limit_min * 60;
+		s->kill_time = s->start_time + s->tot_sus_sec + (int64_t)s->time_limit_min * 60;
 	step_texts(s, r);
 	step_nodes(c, s, &r->layout, mem);
 	step_gres(c, s, r);

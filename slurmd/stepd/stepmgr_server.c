@@ -307,9 +307,10 @@ void manage_suspended(bool suspended)
 
 	if (!manage.core)
 		return;
-	stepmgr_suspended(manage.core, suspended, &out);
+	stepmgr_suspended(manage.core, time(NULL), suspended, &out);
 	carry_out(&manage, &out, WIRE_VERSION_NEWEST, NULL, NULL, NULL);
 	effects_fini(&out);
+	tick_arm(&manage);
 }
 
 void manage_memory(uint64_t mb)

@@ -431,10 +431,7 @@ void job_orders_again(struct core *c, struct job *j, const struct node *n, struc
 
 void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *out)
 {
-	for (struct step *s = j->steps; s; s = s->next)
-		if (s->start_time)
-			s->pre_sus_sec += c->now - (j->run->suspend_time > s->start_time ?
-						    j->run->suspend_time : s->start_time);
+	steps_stop_clocks(c, j);
 	job_run(j)->pre_sus_sec += c->now - (j->run->suspend_time ? j->run->suspend_time : j->start_time);
 	job_run(j)->suspend_time = c->now;
 	if (for_good)
@@ -458,7 +455,7 @@ void job_resume(struct core *c, struct job *j, struct effects *out)
 	}
 	tell_suspend(c, j, RESUME_JOB, true, j->alloc->nodes, out);
 	job_move(c, j, JOB_RUNNING | (j->state & ~JOB_STATE_BASE));
-	steps_wake(j, out);
+	steps_go_on(c, j, out);
 	prep_check(c, j, out);
 }
 

@@ -41,20 +41,6 @@ static const char *index_text(const struct core *c, const struct step *s, struct
 	return s->node_list ? s->node_list : show_nodes(c, b, mem);
 }
 
-/* Its job's time of suspension is its own, of what came after its start. */
-static int64_t step_ran(const struct core *c, const struct job *j, const struct step *s)
-{
-	bool still = job_base(j) == JOB_SUSPENDED;
-	int64_t ran = s->pre_sus_sec;
-
-	if (!s->start_time)
-		return 0;
-	if (!still)
-		ran += c->now - (j->run->suspend_time > s->start_time ? j->run->suspend_time :
-				 s->start_time);
-	return ran > 0 ? ran : 0;
-}
-
 /* Where a srun waits for room: nothing but where and for whom. */
 static void show_waiting(const struct job *j, struct job_step_info_members *m)
 {

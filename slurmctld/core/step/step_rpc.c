@@ -380,6 +380,7 @@ static void interactive_create(struct core *c, const struct core_event *ev, stru
 		return;
 	}
 	interactive_copy(s, ev, l, m);
+	s->tres_alloc = tres_format(c, l->alloc->share->cpus, s->mem_mb[0], 1, l->alloc->share->gres, 0);
 	step_start(c, ev, l, s, out);
 }
 
@@ -549,8 +550,7 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 			return;
 		}
 		s->time_limit_min = m->time_limit;
-		s->kill_time = m->time_limit == INFINITE ? 0 :
-			s->start_time + (int64_t)m->time_limit * 60;
+		step_limit_follow(c, j, s);
 		if (s->recorded)
 			record_step_start(c, j, s);     /* once more, with this limit */
 		any = true;

@@ -282,11 +282,22 @@ static void stepmgr_forget(struct core *c)
 	c->dirty_meta = c->wants_sched = false;
 }
 
-void stepmgr_suspended(struct core *c, bool suspended, struct effects *out)
+static void stepmgr_at(struct core *c, int64_t now)
 {
-	job_move(c, the_job(c), suspended ? JOB_SUSPENDED : JOB_RUNNING);
+	c->now = now;
+	c->now_usec = now * 1000000;
+}
+
+void stepmgr_suspended(struct core *c, int64_t now, bool suspended, struct effects *out)
+{
+	struct job *j = the_job(c);
+
+	stepmgr_at(c, now);
+	steps_stop_clocks(c, j);
+	job_run(j)->suspend_time = now;
+	job_move(c, j, suspended ? JOB_SUSPENDED : JOB_RUNNING);
 	if (!suspended)
-		steps_wake(the_job(c), out);
+		steps_go_on(c, j, out);
 	stepmgr_forget(c);
 }
 
@@ -481,12 +492,6 @@ static core_rpc *handler_of(uint16_t type)
 	return NULL;
 }
 
-static void stepmgr_at(struct core *c, int64_t now)
-{
-	c->now = now;
-	c->now_usec = now * 1000000;
-}
-
 void stepmgr_serve(struct core *c, const struct stepmgr_request *q, struct effects *out)
 {
 	core_rpc *handler = handler_of(q->type);
@@ -520,7 +525,7 @@ int64_t stepmgr_next_time(const struct core *c)
 {
 	int64_t t = NEVER;
 
-	for (const struct step *s = the_job(c)->steps; s; s = s->next)
+	for (const struct step *s = job_is_running(the_job(c)) ? the_job(c)->steps : NULL; s; s = s->next)
 		if (s->kill_time && s->kill_time < t)
 			t = s->kill_time;
 	return t;

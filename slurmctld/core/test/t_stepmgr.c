@@ -212,7 +212,12 @@ static void ends(struct world *w, struct manager *m, uint32_t id)
 	up.time_limit = 1;
 	ask(m, w->uid, REQUEST_UPDATE_JOB_STEP, &up, RESPONSE_SLURM_RC);
 	ok(rc_of(m) == E_OK && stepmgr_next_time(m->c) == m->now + 60, "a time limit");
-	m->now += 61;
+	stepmgr_suspended(m->c, m->now += 20, true, &out);
+	ok(stepmgr_next_time(m->c) == INT64_MAX, "rests while the job is suspended");
+	stepmgr_suspended(m->c, m->now += 500, false, &out);
+	ok(stepmgr_next_time(m->c) == m->now + 40, "and goes on where it was");
+	effects_reset(&out);
+	m->now += 41;
 	stepmgr_tick(m->c, m->now, &out);
 	ok(out.count && stepmgr_next_time(m->c) == INT64_MAX, "is kept");
 	effects_fini(&out);
@@ -231,12 +236,12 @@ static void ends(struct world *w, struct manager *m, uint32_t id)
 	ask(m, w->uid, REQUEST_STEPS_DRAINED_SUBSCRIBE, &sub, RESPONSE_SLURM_RC);
 	ok(rc_of(m) == E_STEPS_DRAINED, "and answered at once now");
 	effects_reset(&m->out);
-	stepmgr_suspended(m->c, true, &m->out);
+	stepmgr_suspended(m->c, m->c->now, true, &m->out);
 	create_init(&c, w, id, 1, 1);
 	ask(m, w->uid, REQUEST_JOB_STEP_CREATE, &c, RESPONSE_JOB_STEP_CREATE);
 	ok(rc_of(m) == E_DISABLED, "no step in a suspended job");
 	effects_reset(&m->out);
-	stepmgr_suspended(m->c, false, &m->out);
+	stepmgr_suspended(m->c, m->c->now, false, &m->out);
 	ok(m->out.count == 1 && m->out.v[0].type == SRUN_STEP_SIGNAL, "until it goes on");
 	s = ask(m, w->uid, REQUEST_JOB_STEP_CREATE, &c, RESPONSE_JOB_STEP_CREATE);
 	ok(s && streq(s->step_layout.node_list, "c1"), "on the node that is left");
