@@ -243,6 +243,12 @@ static void charge_new(struct core *c, struct job *j)
 	j->charge = k;
 }
 
+/* Dependent or held.  A job for which no node will do has no priority either, but it ages. */
+static bool kept_back(const struct job *j)
+{
+	return j->bitflags & JOB_DEPENDENT || (!j->priority && j->reason != FAIL_BAD_CONSTRAINTS);
+}
+
 /* As in stock, a job's age begins anew only where limits are enforced. */
 void assoc_job_age(struct core *c, struct job *j)
 {
@@ -251,7 +257,7 @@ void assoc_job_age(struct core *c, struct job *j)
 	if (!job_is_pending(j) || c->conf->priorityflags & ACCRUE_ALWAYS ||
 	    !(limited || c->conf->accountingstorageenforce & ENFORCE_LIMITS))
 		return;
-	if (!j->priority || j->bitflags & JOB_DEPENDENT)
+	if (kept_back(j))
 		j->accrue_time = 0;
 	else if (j->rare->begin_time > c->now)
 		j->accrue_time = limited ? 0 : j->rare->begin_time;
