@@ -168,6 +168,7 @@ static void assoc_fill(const struct core *c, const struct assoc *a,
 	u->usage_raw = a->sum.raw;
 	u->used_jobs = a->used.jobs;
 	u->used_submit_jobs = a->used.submitted;
+	u->accrue_cnt = a->used.aging;
 	u->level_fs = a->level_fs;
 	LIMIT(o, grp_tres_mins_ctld, a->limit[LIMIT_GRP_MINS]);
 	LIMIT(o, grp_tres_run_mins_ctld, a->limit[LIMIT_GRP_RUN_MINS]);
@@ -197,6 +198,7 @@ static void by_fill(const struct core *c, const struct qos *q, struct slurmdb_qo
 		l->uid = b->uid;
 		l->jobs = b->used.jobs;
 		l->submit_jobs = b->used.submitted;
+		l->accrue_cnt = b->used.aging;
 		l->tres = vector_of(c, b->used.tres, 0, mem);
 		l->tres_run_secs = run_secs(c, &b->used, mem);
 		l->tres_run_mins = arena_alloc(mem, c->tres_count * sizeof *l->tres_run_mins);
@@ -229,6 +231,7 @@ static void qos_fill(const struct core *c, const struct qos *q,
 			o->min_tres_pj_ctld[i] = INFINITE64;
 	u->grp_used_jobs = q->used.jobs;
 	u->grp_used_submit_jobs = q->used.submitted;
+	u->accrue_cnt = q->used.aging;
 	u->grp_used_tres = vector_of(c, q->used.tres, 0, mem);
 	u->grp_used_tres_run_secs = run_secs(c, &q->used, mem);
 	u->usage_tres_raw = raw_of(c, &q->sum, mem);

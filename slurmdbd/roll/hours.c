@@ -393,6 +393,36 @@ static enum err jobs_count(struct roll *r)
 
 /* ---- results ----------------------------------------------------------- */
 
+/* The QOS in which the association's jobs run unless they name one. */
+static uint32_t default_qos(struct roll *r, uint32_t assoc)
+{
+	struct query q;
+
+	query_begin(&q, r->db,
+		    "SELECT coalesce((SELECT p.def_qos_id FROM cluster c JOIN assoc a ON a.cluster=c.name JOIN assoc p ON"
+		    " p.cluster=a.cluster WHERE c.id=?1 AND a.id=?2 AND p.def_qos_id>0 AND (p.id=a.id OR p.user='' AND"
+		    " substr(a.lineage, 1, length(p.lineage))=p.lineage) ORDER BY length(p.lineage) DESC LIMIT 1),"
+		    " (SELECT id FROM qos WHERE name='normal'), 0)");
+	query_int(&q, NULL, r->cl);
+	query_int(&q, NULL, assoc);
+	return (uint32_t)query_value(&q, 0);
+}
+
+static void idle_charge(struct roll *r, const struct resv *v, uint32_t assoc, int64_t parts)
+{
+	uint32_t h = (uint32_t)((v->start - r->start) / HOUR), qos = default_qos(r, assoc);
+
+	for (const struct tally *t = v->has.v; t < v->has.v + v->has.count; t++) {
+		struct share s = { .hour = h < r->hours ? h : 0, .kind = KIND_ASSOC, .id = assoc, .tres = t->tres,
+				   .secs = later(0, t->total - t->alloc) / parts };
+
+		share_add(&r->shares, s);
+		s.kind = KIND_QOS;
+		s.id_alt = qos;
+		share_add(&r->shares, s);
+	}
+}
+
 /* What nobody used of a reservation goes in equal parts to who may use it. */
 static enum err resvs_store(struct roll *r)
 {
@@ -411,20 +441,9 @@ static enum err resvs_store(struct roll *r)
 		e = query_run(&q);
 		for (const char *p = v->assocs; p && *p; p += strcspn(p, ","), p += *p == ',')
 			parts += *p != ',' && *p != '-';
-		for (const char *p = v->assocs; p && *p && parts;
-		     p += strcspn(p, ","), p += *p == ',')
-			for (uint32_t k = 0; k < v->has.count && *p != ',' && *p != '-'; k++) {
-				const struct tally *t = &v->has.v[k];
-				uint32_t h = (uint32_t)((v->start - r->start) / HOUR);
-
-				share_add(&r->shares,
-					  (struct share){ .hour = h < r->hours ? h : 0,
-							  .kind = KIND_ASSOC,
-							  .id = (uint32_t)strtoul(p, NULL, 10),
-							  .tres = t->tres,
-							  .secs = later(0, t->total - t->alloc) /
-								  parts });
-			}
+		for (const char *p = v->assocs; p && *p && parts; p += strcspn(p, ","), p += *p == ',')
+			if (*p != ',' && *p != '-')
+				idle_charge(r, v, (uint32_t)strtoul(p, NULL, 10), parts);
 	}
 	return e;
 }
