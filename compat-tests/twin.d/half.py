@@ -195,6 +195,8 @@ class Half(slcluster.Cluster):
             return self.tell(self.put(job), self.put(command), answer=True)
         if what in ("set", "edit"):
             return self.configure(rest, what == "edit")
+        if what == "pass" and " away" in rest:
+            return self.away(*rest.replace(" away", "").split())
         if what == "pass":
             self.jump(60 * int(rest))
             return Said()
@@ -213,6 +215,16 @@ class Half(slcluster.Cluster):
         """Set the cluster's clock forward."""
         self.clock.set(self.clock.ahead + seconds)
         self.run(self.clients, ["sbatch", "--test-only", "--wrap", "true"])     # ours looks at the clock when something happens
+
+    def away(self, minutes: str, job: str = "") -> Said:
+        """slurmctld is stopped while that time passes, and while that job's script ends."""
+        if not self.kill("slurmctld", wait=20):
+            return Said(1, "", "slurmctld does not end")
+        if job:
+            self.tell(self.put(job), "exit 0")
+            time.sleep(1)
+        self.clock.set(self.clock.ahead + 60 * int(minutes))
+        return self.restart("slurmctld")
 
     def tell(self, job_id: str, text: str, answer: bool = False) -> Said:
         """Give a running job.sh a line."""

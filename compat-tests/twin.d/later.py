@@ -5,6 +5,7 @@ Clocks jump by tens of minutes, and all times are fives: nothing is due within t
 from rarer import rows
 
 PASS = rows("pass 10\npass 10\npass 10\npass 10\npass 20\npass 30\npass 60")
+AWAY = rows("pass 10 away\npass 10 away {J}\npass 30 away\npass 60 away")
 OPTIONS = rows("""
 -t 5\n-t 15\n-t 15\n-t 25\n-t 25 --signal=B:USR1@400\n-t 25 --signal=B:CONT@400\n-t 45 --time-min=15\n--begin=now+15minutes\n--begin=now+5minutes -t 15
 --deadline=now+35minutes -t 15\n--deadline=now+25minutes -t 15 -H\n-d after:{J}+15\n-d afterany:{J}\n-d afternotok:{J}\n-d afterok:{J}\n-t 15 -a 1-3%1

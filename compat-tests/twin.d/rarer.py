@@ -205,6 +205,9 @@ PartitionName=main MaxMemPerNode=3000\nPartitionName=gpu MaxMemPerCPU=2000\nPart
 PartitionName=main TRESBillingWeights=CPU=1.5,Mem=0.25G\nPartitionName=gpu TRESBillingWeights=CPU=1,GRES/gpu=8; PriorityFlags=MAX_TRES
 PartitionName=main SelectTypeParameters=CR_Socket_Memory\nPartitionName=gpu Hidden=YES\nPartitionName=main MaxCPUsPerNode=4""")
 
+# Those of them that a running cluster may get
+EDITS = ["set " + line for line in SITES if "; " not in line and not line.startswith(("Select", "Scheduler", "PriorityType", "JobSubmit"))]
+
 
 def machines(nodes: str, hardware: str) -> str:
     """A line as those of SITES: these nodes have that."""

@@ -159,8 +159,8 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "change": CHANGE, "limit": LIMIT, "ask": ASK, "preempt": PREEMPT, "rareupdate": rarer.UPDATE, "rarelimit": rarer.LIMIT,
          "ofsteps": rarer.OF_STEPS, "people": rarer.PEOPLE, "ofbob": rarer.OF_BOB, "rarereserve": rarer.RESERVE,
          "task": around.TASKS, "book": around.BOOKS, "shown": around.SHOWN, "filter": around.FILTERS, "tool": around.TOOLS,
-         "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE,
-         "pass": later.PASS, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
+         "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE, "edit": rarer.EDITS,
+         "pass": later.PASS, "away": later.AWAY, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
          "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
@@ -169,7 +169,7 @@ TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps":
           "ofbob": "bob$ ", "rarereserve": TYPED["reserve"], "task": "in {R}: ", "book": "root# sacctmgr -i ",
           "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
           "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# ",
-          "intime": "root# ", **dict.fromkeys(("pass", "power", "client", "failure", "trigger", "minutes"), "")}
+          "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes"), "")}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
           "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh")}
@@ -214,6 +214,7 @@ AREAS = {
     "administration": area("sbatch=40 end=10 partition=30 node=6 limit=3 update=5 order=3 cancel=3 ask=5",
                            "cpu=.6 mem=.2 time=.3 who=.3"),
     "restarts": area("sbatch=44 end=12 change=20 update=6 order=6 cancel=4 ask=4", "cpu=.6 mem=.3 array=.2 depend=.15 when=.2 license=.1"),
+    "edits": area("sbatch=50 end=18 edit=20 step=4 order=4 update=4", "cpu=.8 mem=.4 time=.3 who=.2 when=.2 array=.1", .2),
     "options": area("sbatch=50 end=22 rarestep=14 rareupdate=14", "rare=1 rarer=.4 cpu=.3 mem=.1", .15),
     "allocations": area("srun=45 salloc=20 sbatch=8 end=5 cancel=14 update=4 join=10", "cpu=.7 mem=.3 time=.2 place=.3 who=.2 rare=.2", .25),
     "questions": area("sbatch=35 end=12 question=45 order=4 cancel=4 update=4", "cpu=.5 mem=.3 time=.2 rare=.5 array=.1 license=.1", .2),
@@ -241,6 +242,7 @@ AREAS = {
     "prologs": area("sbatch=24 end=14 meanwhile=62", "fragile=.6 delayed=.85 depend=.1", 0, **rarer.SLOW)._replace(
         sites=1, lines=rarer.SLOW_SITES),
     "hours": area("sbatch=44 end=8 pass=22 intime=26", "cpu=.5 timed=.9 license=.1", 0)._replace(sites=1, lines=later.SITES),
+    "outages": area("sbatch=44 end=6 pass=8 away=16 intime=26", "cpu=.5 timed=.9 license=.1", 0)._replace(sites=1, lines=later.SITES),
     "power": area("sbatch=22 end=10 pass=20 power=44 cancel=4", "waking=1", 0, **later.POWER)._replace(sites=1, lines=later.POWER_SITES),
     "clients": area("srunning=20 sallocing=20 end=8 pass=8 client=44", "waiting=.9", 0),
     "failures": area("sbatch=24 end=6 pass=26 failure=40 cancel=4", "waking=1", 0)._replace(sites=1, lines=later.FAILURE_SITES),
@@ -262,7 +264,7 @@ def area_of(name: str) -> Area:
                     [line for a in some if a.sites for line in a.lines])
     if name != MIXED:
         return AREAS[name]
-    plain = [a for a in AREAS.values() if not a.conf and not a.sites and "pass" not in a.kinds]
+    plain = [a for a in AREAS.values() if not a.conf and not a.sites and not {"pass", "edit"} & set(a.kinds)]
     kinds = {k: sum(a.kinds.get(k, 0) for a in plain) for a in plain for k in a.kinds}
     options = {o: sum(a.options.get(o, 0) for a in plain) / len(plain) for a in plain for o in a.options}
     return Area(kinds, options, .25)
