@@ -35,6 +35,7 @@ enum wire_version {
 	VS19,           /* jobs: runs after the first, what the last one used */
 	VS20,           /* what nodes of a job have reported, in rows of its own */
 	VS21,           /* steps: who has cancelled them */
+	VS22,           /* reservations: whether their prolog and epilog have run */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

@@ -4,6 +4,7 @@
 # own
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
@@ -144,6 +145,18 @@ def reservations():
     ok(wait_for(lambda: "ResvEpilog r1" in slurp(seen), 40), "ResvEpilog: when it ends", slurp(seen))
     check("scontrol create reservationname=r2 starttime=now duration=10 nodes=c1 users=alice", out=rx("created"), c=C)
     check("scontrol delete reservationname=r2", "user_resv_delete: a user of it may end it", out="", c=C, user="alice")
+    check("scontrol create reservationname=r3 starttime=now duration=10 nodes=c1 users=alice", out=rx("created"), c=C)
+    ok(wait_for(lambda: "ResvProlog r3" in slurp(seen), 20), "one has begun", slurp(seen))
+    check("scontrol create reservationname=r4 starttime=now+3 duration=10 nodes=c2 users=alice", out=rx("created"), c=C)
+    check("scontrol update reservationname=r3 endtime=now+3", out=None, c=C)
+    check("scontrol shutdown slurmctld", out=None, c=C)
+    wait_for(lambda: not C.pid("slurmctld"), 20)
+    time.sleep(4)
+    C.start_ctld()
+    wait_for(lambda: "ResvEpilog r3" in slurp(seen) and "ResvProlog r4" in slurp(seen), 70)
+    same(sorted(line for line in slurp(seen).splitlines() if line.endswith(("r3", "r4"))), ["ResvEpilog r3", "ResvProlog r3", "ResvProlog r4"],
+         "each runs once, also when its time came while slurmctld was down")
+    check("scontrol delete reservationname=r4", out="", c=C)
 
 
 def slow_programs():

@@ -76,7 +76,7 @@ static void resvs_copy(struct ctld *c, struct request *r, struct script_call *k)
 		wire_copy(&reserve_info_members_desc, &k->resv[k->resvs++], &m, &r->mem);
 		w->word = arena_zalloc(&r->mem, 3 * sizeof *w->word);
 		words_add(w, (struct script_word){ "duration", WORD_NUMBER, v->duration_min, NULL, NULL });
-		words_add(w, (struct script_word){ "flags_set_node", WORD_YES_NO, v->active, NULL, NULL });
+		words_add(w, (struct script_word){ "flags_set_node", WORD_YES_NO, v->phase == PHASE_BEGUN, NULL, NULL });
 		words_add(w, (struct script_word){ "full_nodes", WORD_YES_NO, !v->core_text, NULL, NULL });
 	}
 }

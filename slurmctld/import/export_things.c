@@ -67,10 +67,6 @@ enum err export_parts(struct export *x, struct err_text *why)
 
 /* ---- reservations ------------------------------------------------------------------ */
 
-#define RESV_ACCOUNT_NOT 0x01u
-#define RESV_USER_NOT 0x02u
-#define RESV_FULL_NODES 0x04u
-
 /* Its cores, as if it were a job. */
 static void cores_fill(const struct core *c, const struct resv *r, struct arena *mem,
 		       struct job_resources *res)
@@ -138,6 +134,7 @@ static void resv_fill(const struct core *c, const struct resv *r, struct arena *
 		.idle_start_time = r->idle_since,
 		.ctld_flags = (r->account_not ? RESV_ACCOUNT_NOT : 0) |
 			      (r->user_not ? RESV_USER_NOT : 0) |
+			      (r->phase != PHASE_AHEAD ? RESV_PROLOG_RAN : 0) | (r->phase == PHASE_OVER ? RESV_EPILOG_RAN : 0) |
 			      (r->core_text ? 0 : RESV_FULL_NODES),
 	};
 	bitset_foreach(i, r->nodes) {

@@ -180,10 +180,6 @@ enum err import_parts(struct import *im, struct err_text *why)
 
 /* ---- reservations ------------------------------------------------------------------ */
 
-#define RESV_ACCOUNT_NOT 0x01u          /* in ctld_flags: all but those that are named */
-#define RESV_USER_NOT 0x02u
-#define RESV_FULL_NODES 0x04u
-
 /* "c1:0-1;c2:3": the cores that it has of each node; NULL: whole nodes. */
 static char *cores_text(const struct core *c, const struct saved_resv *r)
 {
@@ -261,6 +257,7 @@ static void resv_take(struct import *im, const struct saved_resv *s)
 	r->watts = s->watts;
 	r->user_not = (s->ctld_flags & RESV_USER_NOT) != 0;
 	r->account_not = (s->ctld_flags & RESV_ACCOUNT_NOT) != 0;
+	r->phase = s->ctld_flags & RESV_EPILOG_RAN ? PHASE_OVER : s->ctld_flags & RESV_PROLOG_RAN ? PHASE_BEGUN : PHASE_AHEAD;
 	r->idle_since = s->idle_start_time;
 	r->recorded = s->start_time;
 	r->core_text = cores_text(c, s);

@@ -10,4 +10,11 @@
 #include "wire/proto/saved.def"
 #include "wire/rows_undef.h"
 
+/* A reservation's ctld_flags */
+#define RESV_ACCOUNT_NOT 0x01u          /* all but those that are named */
+#define RESV_USER_NOT 0x02u
+#define RESV_FULL_NODES 0x04u
+#define RESV_EPILOG_RAN 0x10u
+#define RESV_PROLOG_RAN 0x20u
+
 #endif

@@ -165,6 +165,25 @@ static void waiters_follow(struct core *c, const struct resv *r, bool begins)
 			(begins ? job_dirty : job_touch)(c, j);
 }
 
+static enum resv_phase phase_now(const struct core *c, const struct resv *r)
+{
+	return resv_is_active(c, r) ? PHASE_BEGUN : resv_start(c, r) > c->now ? PHASE_AHEAD : PHASE_OVER;
+}
+
+/* Run the programs that lie between a reservation's phase and this one: both, when all of its time went by unseen. */
+static void phase_enter(struct core *c, struct resv *r, enum resv_phase phase, struct effects *out)
+{
+	if (phase == r->phase)
+		return;
+	if (r->phase != PHASE_BEGUN && phase != PHASE_AHEAD)
+		resv_script(r, c->conf->resvprolog, out);
+	if (r->phase == PHASE_BEGUN || phase == PHASE_OVER)
+		resv_script(r, c->conf->resvepilog, out);
+	r->phase = phase;
+	waiters_follow(c, r, phase == PHASE_BEGUN);
+	resv_dirty(c, r);
+}
+
 /* Nobody used it for a while.  True: removed. */
 static bool resv_purged(struct core *c, struct resv *r, struct effects *out)
 {
@@ -181,10 +200,10 @@ static bool resv_purged(struct core *c, struct resv *r, struct effects *out)
 		return false;
 	effect_log(out, 3, "Reservation %s has no more jobs for %u seconds, ending it", r->name,
 		   r->purge_comp_time);
-	resv_script(r, c->conf->resvepilog, out);
-	r->active = false;
+	phase_enter(c, r, PHASE_OVER, out);
 	if (r->flags & RESV_REPEATS) {
 		resv_advance(c, r);
+		r->phase = PHASE_AHEAD;
 		return false;
 	}
 	resv_remove(c, r);
@@ -193,20 +212,15 @@ static bool resv_purged(struct core *c, struct resv *r, struct effects *out)
 
 static void look_at(struct core *c, struct resv *r, struct effects *out)
 {
-	bool now = resv_is_active(c, r);
 	uint32_t run, wait;
 
-	if (now != r->active) {
-		resv_script(r, now ? c->conf->resvprolog : c->conf->resvepilog, out);
-		waiters_follow(c, r, now);
-		c->last_resv_update = c->now;
-	}
-	r->active = now;
+	phase_enter(c, r, phase_now(c, r), out);
 	if (resv_purged(c, r, out) || resv_end(c, r) > c->now)
 		return;
 	if (r->flags & RESV_REPEATS) {
 		for (int i = 0; i < SAFETY && r->end <= c->now; i++)
 			resv_advance(c, r);
+		phase_enter(c, r, phase_now(c, r), out);
 		return;
 	}
 	resv_count_jobs(c, r, &run, &wait);
@@ -325,7 +339,8 @@ void resv_settle(struct core *c)
 		resv_cores_settle(c, r);
 		if (r->id >= c->next_resv_id)
 			c->next_resv_id = r->id + 1;
-		r->active = resv_is_active(c, r);
+		if (r->phase > PHASE_OVER)
+			r->phase = phase_now(c, r);
 		if (is_lost(c, r))
 			resv_remove(c, r);
 		else

@@ -61,6 +61,8 @@ struct part;
 
 #define RESV_NAMES_MAX 4096     /* in one list of users, groups or accounts */
 
+enum resv_phase { PHASE_AHEAD, PHASE_BEGUN, PHASE_OVER };
+
 struct resv {
 	uint32_t id;
 	char *name, *users, *groups, *accounts, *features, *licenses, *partition, *comment,
@@ -90,7 +92,7 @@ struct resv {
 	int64_t recorded;               /* the start of the last span that the accounting service was told; 0 none */
 	uint64_t recorded_hash;         /* of what it held in that span; not kept over a restart */
 	int64_t idle_since;             /* no job of it runs or waits */
-	bool active;                    /* node flags are set for it */
+	uint32_t phase;                 /* enum resv_phase, as of its last prolog or epilog; NO_VAL: not known */
 	bool dirty, gone;
 	struct resv *next;              /* by id */
 };
