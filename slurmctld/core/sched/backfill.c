@@ -93,7 +93,7 @@ static void bf_options(const struct core *c, struct backfill *b)
 {
 	plan_options(c, &b->plan);
 	b->plan.busy_first = true;
-	b->interval_sec = NUMBER(bf_interval);
+	b->interval_sec = sched_backfill_interval(c);
 	/* as in stock: 0, when it is written, is every job that is looked at */
 	b->part_promises = (uint32_t)NUMBER(bf_job_part_count_reserve);
 	b->depth_max = (uint32_t)NUMBER(bf_max_job_test);

@@ -744,7 +744,7 @@ static void tell_blocked(struct core *c, const struct sched_ops *ops)
 static int64_t pass_period(const struct core *c)
 {
 	int64_t main = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, sched_interval));
-	int64_t fill = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, bf_interval));
+	int64_t fill = sched_backfill_interval(c);
 
 	return main > 0 && (main < fill || !sched_has_backfill(c)) ? main : fill;
 }

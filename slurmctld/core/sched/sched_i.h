@@ -6,13 +6,23 @@
 
 #include <stddef.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/sched.h"
 
 static inline bool sched_has_backfill(const struct core *c)
 {
-	return c->conf->schedulertype && strstr(c->conf->schedulertype, "backfill");
+	return c->conf->schedulertype && strstr(c->conf->schedulertype, "backfill") &&
+		conf_sub_number(c->conf, CONF_SUB(schedulerparameters, bf_interval)) != -1;
+}
+
+/* Seconds; the default for bf_interval=0, and for -1, which turns backfill off. */
+static inline int64_t sched_backfill_interval(const struct core *c)
+{
+	int64_t written = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, bf_interval));
+
+	return written > 0 ? written : 30;
 }
 
 /* ---- queue ------------------------------------------------------------- */

@@ -144,6 +144,20 @@ static void in_time(const char *words)
 	world_end(&W);
 }
 
+static void passing(const char *words, bool passes)
+{
+	char line[200];
+	uint32_t small;
+
+	snprintf(line, sizeof line, "SchedulerParameters=%s\n", words);
+	begin(line);
+	first_waits(0);
+	small = job(1, 5, 0);
+	seconds_pass(200);
+	ok((state_of(&W, small) == JOB_RUNNING) == passes, "%s: backfill is %s", words, passes ? "on" : "off");
+	world_end(&W);
+}
+
 int main(void)
 {
 	after_epilog();
@@ -151,5 +165,8 @@ int main(void)
 	with_age();
 	in_time("bf_interval=10");
 	in_time("sched_interval=10");
+	passing("bf_interval=-1", false);
+	passing("bf_interval=-1,sched_interval=0", false);
+	passing("bf_interval=0,sched_interval=0", true);
 	return tap_done();
 }
