@@ -233,12 +233,16 @@ static void change_members(struct core *c, struct node *n, const struct update_n
 	node_dirty(c, n);
 }
 
+/* An order for the state that the node has, with another reason for instance, leaves ResumeAfter as it is. */
 static void change_resume(struct core *c, struct node *n, const struct update_node_msg *m)
 {
+	bool same = m->node_state == NODE_STATE_DOWN ? base_of(n) == NODE_STATE_DOWN :
+		(m->node_state == NODE_STATE_DRAIN || m->node_state == NODE_STATE_FAIL) && (n->state & m->node_state);
+
 	if (m->resume_after != NO_VAL && (m->node_state == NODE_STATE_DOWN ||
 					  m->node_state == NODE_STATE_DRAIN))
 		n->resume_after = m->resume_after == INFINITE ? 0 : c->now + m->resume_after;
-	else if (m->node_state != NO_VAL)
+	else if (m->node_state != NO_VAL && !same)
 		n->resume_after = 0;
 	if (n->resume_after && c->ping_at > n->resume_after)
 		c->ping_at = n->resume_after;
