@@ -14,6 +14,7 @@
 #include "wire/proto/dbd_cond.h"
 
 #define CLUSTERS_MAX 1024
+#define LOOK_MS 5000
 
 /* In pieces of a day, so that controllers need not wait for long.  Microseconds. */
 static uint64_t cluster_roll(struct service *s, struct session *me, int64_t cl, int64_t now)
@@ -116,18 +117,28 @@ static void clock_work(struct service *s, struct session *me, struct archive *a)
 		clock_purge(s, me, now);
 }
 
+/* Waits until the wall clock, which may be set meanwhile, has left that hour; false when the service ends. */
+static bool clock_wait(const struct service *s, int64_t hour)
+{
+	struct pollfd p = { .fd = s->end_fd, .events = POLLIN };
+
+	while (poll(&p, 1, LOOK_MS) == 0)
+		if (roll_floor(time(NULL), ROLL_HOUR) != hour)
+			return true;
+	return false;
+}
+
 void *clock_main(void *arg)
 {
 	struct service *s = arg;
 	struct session me = { .svc = s, .wake_fd = -1 };
-	struct pollfd p = { .fd = s->end_fd, .events = POLLIN };
 	struct archive a = { .s = s };
+	int64_t hour;
 
-	do
+	do {
+		hour = roll_floor(time(NULL), ROLL_HOUR);
 		clock_work(s, &me, &a);
-	while (poll(&p, 1,
-		    (int)(3600 - (time(NULL) - roll_floor(time(NULL), ROLL_HOUR)) + 1) * 1000) ==
-	       0);
+	} while (clock_wait(s, hour));
 	archive_end(&a);
 	return NULL;
 }
