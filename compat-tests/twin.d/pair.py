@@ -160,7 +160,7 @@ class Pair:
             self.settle(0, SOON)
             self.both(lambda half: half.jump(16))
         seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
-        if known.scans(found):
+        if known.scans(found) or found and line.split()[2:3] == ["away"]:       # stock purges a minute after its start
             self.both(lambda half: half.jump(61))
             seen, found = self.settle(quiet, SURE)
         if known.parted(self.told(), found):
