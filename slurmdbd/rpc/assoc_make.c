@@ -114,7 +114,8 @@ static enum err made_tell(struct request *r, const struct slurmdb_assoc_rec *rec
 
 	if (!assoc_whole(r, rec, &whole))
 		return E_FAIL;
-	if (whole.user)
+	/* root comes with a new cluster, whose QOS are often given next */
+	if (whole.user && r->type != DBD_ADD_CLUSTERS)
 		assoc_default_qos_check(r, &whole, &lost);
 	if (lost.text)
 		return E_NO_REMOVE_DEFAULT_QOS;
@@ -143,6 +144,7 @@ enum err assoc_make(struct request *r, struct slurmdb_assoc_rec *rec)
 		lineage_set(r, rec, above.lineage);
 	}
 	limits_none(assoc_limits, rec);
+	limits_amend(assoc_limits, rec, NULL, r->version, r->mem);
 	/* a coordinator does not draw another account's user over to his own */
 	if (rec->user && (rec->is_def != 1 || !who_is_operator(r)))
 		rec->is_def = default_lacks(r, rec);

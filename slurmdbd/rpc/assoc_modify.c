@@ -226,11 +226,13 @@ static void heirs_name(struct request *r, const struct slurmdb_assoc_rec *a,
 static enum err target_store(struct request *r, struct target *t, const struct slurmdb_assoc_rec *m,
 			     struct words *info)
 {
+	struct slurmdb_assoc_rec plain = *m;
 	struct query q;
 
+	limits_amend(assoc_limits, &plain, &t->rec, r->version, r->mem);
 	query_begin(&q, r->db, "UPDATE assoc SET mod_time=");
 	query_int(&q, "", r->now);
-	limits_change(&q, assoc_limits, m, &t->rec, info, r->mem);
+	limits_change(&q, assoc_limits, &plain, &t->rec, info, r->mem);
 	if (m->comment) {
 		query_str(&q, ", comment=", m->comment);
 		words_add(info, "%scomment='%s'", info->len ? ", " : "", m->comment);
@@ -282,6 +284,7 @@ static enum err target_tell(struct request *r, const struct target *t, bool move
 			rec.qos_list[k] = arena_printf(r->mem, "=%s", rec.qos_list[k]);
 		if (!moved || rec.id != t->rec.id)
 			rec.parent_acct = NULL;
+		limits_spell_out(assoc_limits, &rec);
 		change_add(r->changes, CHANGE_MODIFY_ASSOC, &rec);
 	}
 	return e;

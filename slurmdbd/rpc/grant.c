@@ -38,7 +38,7 @@ enum err grant_new(struct request *r, const struct slurmdb_assoc_rec *rec, const
 enum err grant_change(struct request *r, const struct slurmdb_assoc_rec *a,
 		      const struct slurmdb_assoc_rec *m)
 {
-	struct slurmdb_assoc_rec above, now;
+	struct slurmdb_assoc_rec above, now, plain = *m;
 
 	if (who_is_operator(r))
 		return E_OK;
@@ -47,7 +47,8 @@ enum err grant_change(struct request *r, const struct slurmdb_assoc_rec *a,
 	if (!within(r, a->cluster, a->user ? a->acct : a->parent_acct, m, &above) ||
 	    (m->parent_acct && !who_coordinates(r, m->parent_acct)) || !assoc_whole(r, a, &now))
 		return E_ACCESS_DENIED;
-	return limits_raised(m, &now, &above) ? E_COORD_NO_INCREASE_JOB_LIMIT : E_OK;
+	limits_amend(assoc_limits, &plain, &now, r->version, r->mem);
+	return limits_raised(&plain, &now, &above) ? E_COORD_NO_INCREASE_JOB_LIMIT : E_OK;
 }
 
 enum err grant_person(struct request *r, const struct slurmdb_user_rec *u, bool wckeys)

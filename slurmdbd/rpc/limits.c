@@ -9,6 +9,8 @@
 #include <stdlib.h>
 
 #define TRES_MAX 512
+#define COUNT_MAX (UINT64_MAX - 15)     /* numbers above are codes on the wire */
+#define AMENDS SINCE(25_11)             /* a sign before a count means more, or less */
 
 #define NUM(s, m, inh) { #m, offsetof(struct s, m), LIMIT_NUM, inh },
 #define TRES(s, m, inh) { #m, offsetof(struct s, m), LIMIT_TRES, inh },
@@ -99,11 +101,19 @@ void limits_none(const struct limit *t, void *rec)
 	}
 }
 
+void limits_spell_out(const struct limit *t, void *rec)
+{
+	for (; t->column; t++)
+		if (t->kind == LIMIT_TRES && !*tres_of(t, rec))
+			*tres_of(t, rec) = "";
+}
+
 /* ---- texts of TRES ----------------------------------------------------- */
 
 struct entry {
 	uint32_t id;
-	uint64_t count;
+	char sign;              /* the first letter of its count */
+	uint64_t count;         /* modulo 2^64: -1 is INFINITE64 */
 };
 
 static int entry_cmp(const void *a, const void *b)
@@ -125,19 +135,27 @@ static unsigned entries_add(struct entry *v, unsigned n, const char *text)
 			break;
 		while (k < n && v[k].id != id)
 			k++;
-		if (k == n)
-			v[n++] = (struct entry){ id, strtoull(end + 1, &end, 10) };
-		else
-			strtoull(end + 1, &end, 10);
+		v[n].id = id;
+		v[n].sign = end[1];
+		v[n].count = strtoull(end + 1, &end, 10);
+		n += k == n && id;      /* 0: slurmrestd did not know the name, and dies of reading that back */
 		p = *end == ',' ? end + 1 : "";
 	}
 	return n;
 }
 
-const char *tres_merge(const char *change, const char *now, bool keep, struct arena *mem)
+/* The count of a resource among entries; INFINITE64: they do not name it. */
+static uint64_t entries_count(const struct entry *v, unsigned n, uint32_t id)
 {
-	struct entry v[TRES_MAX];
-	unsigned n = entries_add(v, entries_add(v, 0, change), now);
+	while (n--)
+		if (v[n].id == id)
+			return v[n].count;
+	return INFINITE64;
+}
+
+/* Sorted by number; NULL for none.  keep: also those without a limit. */
+static const char *entries_text(struct entry *v, unsigned n, bool keep, struct arena *mem)
+{
 	char *out = arena_alloc(mem, n * 33 + 1), *p = out;
 
 	qsort(v, n, sizeof v[0], entry_cmp);
@@ -149,6 +167,39 @@ const char *tres_merge(const char *change, const char *now, bool keep, struct ar
 					      : sprintf(p, "%" PRIu64, v[k].count);
 	}
 	return p == out ? NULL : out;
+}
+
+const char *tres_merge(const char *change, const char *now, bool keep, struct arena *mem)
+{
+	struct entry v[TRES_MAX];
+
+	return entries_text(v, entries_add(v, entries_add(v, 0, change), now), keep, mem);
+}
+
+/* "1=+2,2=-9" of "1=3,2=7": "1=5,2=0".  What has no limit counts as 0. */
+static const char *tres_amended(const char *change, const char *now, struct arena *mem)
+{
+	struct entry said[TRES_MAX], own[TRES_MAX];
+	unsigned n = entries_add(said, 0, change), owns = entries_add(own, 0, now);
+
+	for (struct entry *e = said; e < said + n; e++) {
+		uint64_t has = entries_count(own, owns, e->id);
+
+		has = has == INFINITE64 ? 0 : has < COUNT_MAX ? has : COUNT_MAX;
+		if (e->sign == '+')
+			e->count = e->count < COUNT_MAX - has ? has + e->count : COUNT_MAX;
+		else if (e->sign == '-')
+			e->count = -e->count < has ? has + e->count : 0;
+	}
+	return n ? entries_text(said, n, true, mem) : change;
+}
+
+void limits_amend(const struct limit *t, void *rec, const void *now, enum wire_version client,
+		  struct arena *mem)
+{
+	for (; t->column && wire_version_in(client, AMENDS); t++)
+		if (t->kind == LIMIT_TRES)
+			*tres_of(t, rec) = tres_amended(*tres_of(t, rec), now ? *tres_of(t, now) : NULL, mem);
 }
 
 /* ---- changes and parents ----------------------------------------------- */
@@ -230,15 +281,6 @@ bool limits_change(struct query *q, const struct limit *t, const void *rec, cons
 		}
 	}
 	return any;
-}
-
-/* The count of a resource among entries; INFINITE64: they do not name it. */
-static uint64_t entries_count(const struct entry *v, unsigned n, uint32_t id)
-{
-	while (n--)
-		if (v[n].id == id)
-			return v[n].count;
-	return INFINITE64;
 }
 
 static bool tres_raised(const char *change, const char *now, const char *above)

@@ -26,6 +26,12 @@ bool limit_said(const struct limit *l, const void *rec);
 void limits_unset(const struct limit *t, void *rec);
 /* What a new record has where nothing was said: no limit. */
 void limits_none(const struct limit *t, void *rec);
+/* For a controller, to which NULL means "as before": "" where no resource is limited. */
+void limits_spell_out(const struct limit *t, void *rec);
+/* What a client has said as "cpu+=4" or "cpu-=4" becomes a plain number, given the record as it is
+ * now (NULL: a new one). */
+void limits_amend(const struct limit *t, void *rec, const void *now, enum wire_version client,
+		  struct arena *mem);
 /* Append ",column=?" for what rec changes, given the record as it is now; *info gets
  * "column=value, ..." for the list of transactions.  True: something changes. */
 bool limits_change(struct query *q, const struct limit *t, const void *rec, const void *now,

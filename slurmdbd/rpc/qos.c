@@ -148,8 +148,10 @@ static enum err qos_update(struct request *r, uint32_t id, const struct slurmdb_
 			   struct words *info)
 {
 	uint32_t bits = qos_bits(r);
+	struct slurmdb_qos_rec plain = *m;
 	struct query q;
 
+	limits_amend(qos_limits, &plain, now, r->version, r->mem);
 	query_begin(&q, r->db, "UPDATE qos SET deleted=0");
 	query_int(&q, ", mod_time=", r->now);
 	if (m->description) {
@@ -157,7 +159,7 @@ static enum err qos_update(struct request *r, uint32_t id, const struct slurmdb_
 		words_add(info, "%sdescription='%s'", info->len ? ", " : "", m->description);
 	}
 	flags_change(&q, m->flags, info);
-	limits_change(&q, qos_limits, m, now, info, r->mem);
+	limits_change(&q, qos_limits, &plain, now, info, r->mem);
 	if (m->preempt_mode != NO_VAL16) {
 		query_int(&q, ", preempt_mode=", m->preempt_mode);
 		words_add(info, "%spreempt_mode=%u", info->len ? ", " : "", m->preempt_mode);
@@ -186,6 +188,8 @@ static void qos_tell(struct request *r, enum change_type type, uint32_t id)
 	query_int(&q, "", id);
 	if (query_next(&q)) {
 		qos_load(r, &q, bits, &rec);
+		if (type == CHANGE_MODIFY_QOS)
+			limits_spell_out(qos_limits, &rec);
 		change_add(r->changes, type, &rec);
 	}
 	query_end(&q);

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #define RES_ABSOLUTE 0x1u
+#define RES_SHARED_POOL 0x2u            /* each cluster may take all of it, or nothing */
 #define RES_FLAGS 0x0fffffffu
 #define RES_NOTSET 0x10000000u
 #define RES_ADD 0x20000000u             /* these flags and those it has; not these */
@@ -152,25 +153,36 @@ static void res_tell(struct request *r, enum change_type type, const struct slur
 	change_add(r->changes, type, &rec);
 }
 
-/* Parts of all clusters together must not be more than there is. */
-static enum err part_set(struct request *r, struct slurmdb_res_rec *res, const char *cluster,
-			 uint32_t allowed, bool *made)
+static bool is_pool(const struct slurmdb_res_rec *res)
 {
-	uint32_t most = res->flags & RES_ABSOLUTE || r->set->all_resources_absolute ? res->count
-										    : 100;
-	struct query q;
-	int64_t others;
+	return res->flags & RES_SHARED_POOL;
+}
 
-	query_begin(&q, r->db, "SELECT ifnull(sum(allowed), 0) FROM cluster_res WHERE res=");
-	query_int(&q, "", res->id);
-	query_str(&q, " AND cluster<>", cluster);
-	others = query_value(&q, 0);
-	if (others + allowed > most)
-		return E_OVER_ALLOCATE;
-	query_begin(&q, r->db, "SELECT count(*) FROM cluster_res WHERE res=");
-	query_int(&q, "", res->id);
-	query_str(&q, " AND cluster=", cluster);
-	*made = !query_value(&q, 0);
+/* The part that is all of it. */
+static uint32_t whole_of(const struct request *r, const struct slurmdb_res_rec *res)
+{
+	return res->flags & RES_ABSOLUTE || r->set->all_resources_absolute ? res->count : 100;
+}
+
+/* Parts of all clusters together must not be more than there is; of a shared pool each is all, or nothing. */
+static enum err parts_check(struct request *r, const struct slurmdb_res_rec *res)
+{
+	bool pool = is_pool(res);
+	struct query q;
+
+	query_begin(&q, r->db, pool ? "SELECT total(allowed AND allowed<>" : "SELECT (total(allowed)>");
+	query_int(&q, "", whole_of(r, res));
+	query_int(&q, ") FROM cluster_res WHERE res=", res->id);
+	return !query_value(&q, 0) ? E_OK : pool ? E_INVALID_SHARED_POOL_ALLOWED : E_OVER_ALLOCATE;
+}
+
+static enum err part_set(struct request *r, struct slurmdb_res_rec *res, const char *cluster,
+			 uint32_t allowed)
+{
+	struct query q;
+
+	if (is_pool(res) && allowed && allowed != whole_of(r, res))
+		return E_INVALID_SHARED_POOL_ALLOWED;
 	query_begin(&q, r->db,
 		    "INSERT OR REPLACE INTO cluster_res (res, cluster, allowed) VALUES (");
 	query_int(&q, "", res->id);
@@ -232,14 +244,12 @@ enum err res_add(struct request *r)
 
 	for (uint32_t i = 0; i < m->count && !e; i++) {
 		struct slurmdb_res_rec rec = m->list[i];
-		bool made;
 
 		e = res_row(r, &rec);
 		for (uint32_t k = 0; k < m->list[i].clus_res_list_count && !e; k++) {
 			const struct slurmdb_clus_res_rec *p = &m->list[i].clus_res_list[k];
 
-			e = part_set(r, &rec, p->cluster, p->allowed == NO_VAL ? 0 : p->allowed,
-				     &made);
+			e = part_set(r, &rec, p->cluster, p->allowed == NO_VAL ? 0 : p->allowed);
 			if (e)
 				break;
 			res_tell(r, CHANGE_ADD_RES, &rec, p->cluster, p->allowed);
@@ -248,8 +258,10 @@ enum err res_add(struct request *r)
 				 arena_printf(r->mem, "mod_time=%lld, allowed=%u",
 					      (long long)r->now, p->allowed));
 		}
+		if (!e && !is_pool(&rec))
+			e = parts_check(r, &rec);
 	}
-	if (e && e != E_OVER_ALLOCATE)
+	if (e && e != E_OVER_ALLOCATE && e != E_INVALID_SHARED_POOL_ALLOWED)
 		r->comment = "Failed to add system resource.";
 	return e;
 }
@@ -295,8 +307,8 @@ static enum err res_row_change(struct request *r, struct slurmdb_res_rec *v,
 	if (m->type && m->type != NO_VAL)
 		query_int(&q, ", type=", m->type);
 	if (m->last_consumed != NO_VAL) {
-		query_int(&q, ", last_consumed=", m->last_consumed);
-		query_int(&q, ", last_update=", r->now);
+		query_int(&q, ", last_consumed=", v->last_consumed = m->last_consumed);
+		query_int(&q, ", last_update=", v->last_update = r->now);
 	}
 	if (!(m->flags & RES_NOTSET)) {
 		v->flags = m->flags & RES_REMOVE ? v->flags & ~m->flags :
@@ -324,8 +336,8 @@ enum err res_modify(struct request *r)
 	answer_begin(r, DBD_GOT_LIST);
 	for (uint32_t i = 0; i < f.count && !e; i++) {
 		struct slurmdb_res_rec *v = &f.v[i];
-		uint32_t allowed = allowed_of(&m->rec);
-		bool made;
+		uint32_t allowed = about_parts(&m->cond) ? allowed_of(&m->rec) : NO_VAL;
+		bool was_pool = is_pool(v);
 
 		e = res_row_change(r, v, &m->rec);
 		if (!about_parts(&m->cond))
@@ -333,16 +345,14 @@ enum err res_modify(struct request *r)
 		for (uint32_t k = 0; k < v->clus_res_list_count && !e; k++) {
 			const struct slurmdb_clus_res_rec *p = &v->clus_res_list[k];
 
-			if (about_parts(&m->cond) && allowed != NO_VAL) {
-				e = part_set(r, v, p->cluster, allowed, &made);
+			if (allowed != NO_VAL)
+				e = part_set(r, v, p->cluster, allowed);
+			if (allowed != NO_VAL || !about_parts(&m->cond))
 				answer_name(r, res_text(v, p->cluster, r->mem));
-			}
-			if (!about_parts(&m->cond))
-				answer_name(r, res_text(v, p->cluster, r->mem));
-			res_tell(r, CHANGE_MODIFY_RES, v, p->cluster,
-				 about_parts(&m->cond) && allowed != NO_VAL ? allowed
-										 : p->allowed);
+			res_tell(r, CHANGE_MODIFY_RES, v, p->cluster, allowed != NO_VAL ? allowed : p->allowed);
 		}
+		if (!e && (is_pool(v) != was_pool || (allowed != NO_VAL && !was_pool)))
+			e = parts_check(r, v);
 		txn_note(r, DBD_MODIFY_RES, NULL, arena_printf(r->mem, "id='%u'", v->id),
 			 res_info(&m->rec, r->mem));
 	}

@@ -332,9 +332,9 @@ enum rpc_after rpc_serve(struct session *k, const uint8_t *bytes, size_t len, st
 	k->wide = r.type == DBD_GET_JOBS_COND &&
 		  !((const struct slurmdb_job_cond *)body)->step_list_count;
 	r.db = session_db(k);
-	if (r.type == DBD_FINI)
-		return rpc_finish(&r);
-	if (!r.db) {
+	if (r.type == DBD_FINI) {
+		after = rpc_finish(&r);
+	} else if (!r.db) {
 		r.comment = err_str(E_DB_CONNECTION);
 		answer_rc(&r, E_DB_CONNECTION);
 	} else if (r.type == DBD_SEND_MULT_MSG && who_is_slurm(&r) && !again) {

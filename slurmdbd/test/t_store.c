@@ -187,6 +187,7 @@ static void merged(void)
 	struct arena mem = { 0 };
 
 	is_str(tres_merge("1=5,2=-1", "1=3,2=7,4=1", false, &mem), "1=5,4=1", "entry by entry");
+	is_str(tres_merge("0=9,1=5", NULL, false, &mem), "1=5", "0 is no resource");
 	is_str(tres_merge("4=2", NULL, false, &mem), "4=2", "the first one");
 	ok(!tres_merge("4=-1", "4=2", false, &mem), "the last one goes");
 	is_str(tres_merge("4=-1", "4=2", true, &mem), "4=-1", "controllers are told of it");
