@@ -93,4 +93,15 @@ def end():
     ok(cancel_all(), "nothing is left behind")
 
 
-main(jobs, signals, end)
+def killed_scripts():
+    """timeout puts its command into a process group of its own."""
+    if not OURS:
+        return
+    p = popen(["srun", "-p", "normal", "-N1", "-n40", "-O", "bash", "-c",
+               "timeout 60 sh -c 'echo $SLURM_JOB_ID; exec sleep 60'; echo went on"])
+    jid = [p.stdout.readline().strip() for _ in range(40)][0]
+    check(f"scancel -s KILL {jid}.0")
+    same(p.communicate(timeout=30)[0], "", "no script goes on behind the command that was killed with it")
+
+
+main(jobs, signals, killed_scripts, end)

@@ -308,10 +308,22 @@ static int signal_with_group(struct groups *g, pid_t pid, int sig)
 	return kill(-group, sig);
 }
 
+/* Numbers are given in turn and begin anew: in a sorted list those below our own came last. */
+static uint32_t oldest_of(const struct pid_list *l)
+{
+	pid_t me = getpid();
+	uint32_t i = 0;
+
+	while (i < l->n && l->v[i] < me)
+		i++;
+	return i;
+}
+
 int proc_signal(int sig, bool children)
 {
 	struct groups g = {0};
 	struct pid_list l;
+	uint32_t oldest;
 	int rc = ESRCH;
 
 	if (!proc_any())
@@ -322,12 +334,15 @@ int proc_signal(int sig, bool children)
 		(void)cgroup_freeze(false);     /* they could not take it */
 	proc_list(&l);
 	g.l = &l;
-	/* The youngest first: a shell sees its command end before it ends. */
-	for (uint32_t i = l.n; i-- > 0;) {
-		if (!reaches(l.v[i], sig, children))
+	oldest = oldest_of(&l);
+	for (uint32_t i = 0; i < l.n; i++) {
+		/* The youngest first: a shell sees its command end before it ends.  Not with KILL, which
+		 * no shell waits for: the script would go on behind the command that was killed. */
+		pid_t pid = l.v[(oldest + (sig == SIGKILL ? i : l.n - 1 - i)) % l.n];
+
+		if (!reaches(pid, sig, children))
 			continue;
-		if ((cgroup_tracks() && !children ? kill(l.v[i], sig) :
-		     signal_with_group(&g, l.v[i], sig)) == 0)
+		if ((cgroup_tracks() && !children ? kill(pid, sig) : signal_with_group(&g, pid, sig)) == 0)
 			rc = rc == ESRCH ? 0 : rc;
 		else if (errno != ESRCH)
 			rc = errno;
