@@ -162,6 +162,9 @@ def pmix():
                  "SLURM_PMIXP_ABORT_AGENT_PORT=", "SLURM_PMIX_MAPPING_SERV=(vector,",
                  "SLURM_MPI_TYPE=pmix"):
         ok(re.search("^" + re.escape(name), r.out, re.M), f"a task has {name}", r)
+    if not STOCK:
+        check(f"{base} -n4 ./pmix", "where the directory for temporary files is root's alone", cwd=shared(""), user="alice",
+              env={"SLURM_PMIX_TMPDIR": cluster().path("spool")}, out=rx("rc 0 of 4"), err=None)
     spool = cluster().path("spool", "c1")
     ok(wait_for(lambda: not [f for f in os.listdir(spool) if "pmix" in f]),
        "nothing is left in the spool directory", os.listdir(spool))
@@ -196,12 +199,13 @@ def users():
 
 def ends():
     """One rank gives up, or is gone: the others do not wait for ever."""
+    ended = 143 if REL >= "26.05" else 137
     r = run(f"srun -p normal -N{WIDE} -O -n4 --mpi=pmix ./mpi abort", env=ENV, cwd=shared(""), timeout=60)
     same(r.rc, 7, "MPI_Abort's code is srun's", r)
     r = run(f"srun -p normal -N{WIDE} -O -n4 --mpi=pmix ./mpi exit", env=ENV, cwd=shared(""), timeout=60)
-    same(r.rc, 137, "a rank that leaves without a word", r)
+    same(r.rc, ended, "a rank that leaves without a word", r)
     r = run("srun -p normal -N4 -n4 --mpi=pmi2 ./mpich abort", cwd=shared(""), timeout=60)
-    same(r.rc, 137, "MPI_Abort with PMI", r)
+    same(r.rc, ended, "MPI_Abort with PMI", r)
 
 
 def refused():

@@ -629,6 +629,7 @@ static bool scratch_make(const char *base)
 {
 	const struct world *w = &px.v->world;
 
+	free(px.scratch);
 	px.scratch = mem_printf("%s/spmix_appdir_%u_%u.%u", base, px.v->step->uid, w->job_id,
 				w->step_id);
 	if (mkdir(px.scratch, 0700) == 0)
@@ -654,7 +655,8 @@ static enum err pmix_start(struct server *v, struct mpi_ready *r, struct err_tex
 	px.v = v;
 	px.nspace = world_name(w, "slurm.pmix");
 	px.begun = mem_zalloc((w->tasks[w->here] + 1) * sizeof *px.begun);
-	if (!scratch_make(scratch_base(v->step)))
+	/* TmpFS may be closed to the user, as whom we run */
+	if (!scratch_make(scratch_base(v->step)) && (errno != EACCES || !scratch_make(v->dir)))
 		return err_set(why, E_FAIL, "%s: %s", px.scratch, strerror(errno));
 	if (pipe2(px.calls, O_CLOEXEC) < 0)
 		return err_set(why, E_FAIL, "pipe: %s", strerror(errno));

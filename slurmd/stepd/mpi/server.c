@@ -113,7 +113,8 @@ static void *abort_main(void *arg)
 	wire_init(&job_step_kill_msg_desc, &m);
 	m.step_id = v->step->id;
 	m.step_id.step_het_comp = NO_VAL;
-	m.signal = SIGKILL;
+	/* since 26.05 the other ranks have KillWait to save their work */
+	m.signal = wire_version_in(v->step->release, SINCE(26_05)) ? WSIG_TERM_KILL : SIGKILL;
 	m.flags = o->tell && !o->status ? KILL_NO_SIG_FAIL : 0;
 	e = step_kill(v->step, &m);
 	free(o);
