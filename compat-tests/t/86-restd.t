@@ -108,6 +108,7 @@ def tokens(c):
                    token=slrest.token(key, sun="alice"), name="alice"), "submitted with alice's token")
     jid = j.get("job_id", 0)
     like(job(jid, c).get("UserId", ""), r"alice\(", "alice's job")
+    like(run(f"squeue -h -j {jid} -O AllocNodes", c=c).out, r"^slurmctld\b", "from a host that AllocNodes= can name")
     bob = dict(token=slrest.token(key, sun="bob"), name="bob")
     if OURS and VER > (23, 2):      # 22.05 asks nobody, a stock slurmctld ends here
         r.ask("DELETE", f"job/{jid}", **bob)

@@ -153,9 +153,9 @@ static void request_host(struct request *r)
 	}
 	if (r->id.host[0])
 		(void)snprintf(r->caller.host, sizeof r->caller.host, "%.*s", (int)strcspn(r->id.host, "."), r->id.host);
-	else    /* munge notes 127.0.1.1 on every host whose /etc/hosts is Debian's */
-		origin_name(r->id.addr[0] == 127 && peer->family == AF_INET ? peer->ip : r->id.addr, r->caller.host,
-			    sizeof r->caller.host);
+	else    /* munge notes 127.0.1.1 on every host whose /etc/hosts is Debian's, and a token has no address */
+		origin_name((r->id.addr[0] == 127 || !r->id.addr[0]) && peer->family == AF_INET ? peer->ip : r->id.addr,
+			    r->caller.host, sizeof r->caller.host);
 }
 
 /* Who submits is looked up here: it may take its time. */
