@@ -40,6 +40,9 @@ const char *wire_type_name(uint16_t number);
  * others. */
 const struct wire_type *wire_dbd_type_find(uint16_t number, enum wire_version v);
 
+/* The member of a request that names a job by its SLUID and not by its id; NULL: none does. */
+struct step_id_members *wire_sluid_alone(uint16_t type, void *body, enum wire_version v);
+
 /* The newest release whose state files on disk wire/proto/saved.def describes; is v such a one? */
 #define WIRE_SAVED_NEWEST V26_05
 static inline bool wire_saved_known(enum wire_version v)

@@ -8,6 +8,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/core_i.h"
 #include "slurmctld/core/state/trigger.h"
+#include "wire/base/sluid.h"
 #include "wire/proto/misc.h"
 
 
@@ -249,6 +250,14 @@ static bool trigger_duplicate(const struct core *c, const struct trigger_item *m
 	return false;
 }
 
+/* strigger --jobid: a number or a SLUID.  0: neither. */
+static uint32_t job_id_of(const struct core *c, const char *text)
+{
+	const struct job *j = job_find_sluid(c, sluid_parse(text));
+
+	return j ? j->id : text ? (uint32_t)strtoul(text, NULL, 10) : 0;
+}
+
 static enum err set_one(struct core *c, const struct core_event *ev, const struct trigger_item *m,
 			bool runnable, struct effects *out)
 {
@@ -258,7 +267,7 @@ static enum err set_one(struct core *c, const struct core_event *ev, const struc
 	if (m->res_type == TRIGGER_RES_JOB) {
 		const struct job *j;
 
-		job_id = m->res_id ? (uint32_t)strtoul(m->res_id, NULL, 10) : 0;
+		job_id = job_id_of(c, m->res_id);
 		j = job_find(c, job_id);
 		if (!j)
 			return E_INVALID_JOB_ID;
@@ -328,7 +337,7 @@ void rpc_trigger_clear(struct core *c, const struct core_event *ev, struct effec
 	uint32_t job_id = 0;
 
 	if (q && q->res_type == TRIGGER_RES_JOB) {
-		job_id = q->res_id ? (uint32_t)strtoul(q->res_id, NULL, 10) : 0;
+		job_id = job_id_of(c, q->res_id);
 		if (!job_id) {
 			rc = E_INVALID_JOB_ID;
 			q = NULL;

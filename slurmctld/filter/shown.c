@@ -131,7 +131,7 @@ const struct job *shown_job(struct core *c, const struct job_desc_msg *m)
 	struct arena mem = { 0 };
 	struct job_targets t;
 
-	if (job_targets_find(c, m->job_id_str, m->step_id.job_id, &mem, &t) == E_OK)
+	if (job_targets_of(c, m->job_id_str, &m->step_id, &mem, &t) == E_OK)
 		for (uint32_t i = 0; i < t.count && (!j || job_is_finished(j)); i++)
 			j = t.v[i].j;
 	arena_fini(&mem);

@@ -70,6 +70,17 @@ static const char *submit_account(const struct request *r)
 	return ((const struct job_desc_msg *)r->body)->account;
 }
 
+/* Any request may name its job by the SLUID alone: handlers find the id beside it.  False: no job has it. */
+static bool job_id_added(const struct ctld *c, struct request *r)
+{
+	struct step_id_members *id = wire_sluid_alone(r->frame.header.type, r->body, r->version);
+	const struct job *j = id ? job_find_sluid(c->core, id->sluid) : NULL;
+
+	if (j)
+		id->job_id = j->id;
+	return j || !id;
+}
+
 void rpc_handle(struct ctld *c, struct request *r)
 {
 	log_debug2("Processing RPC: %s from uid=%u", wire_type_name(r->frame.header.type),
@@ -86,6 +97,10 @@ void rpc_handle(struct ctld *c, struct request *r)
 	if (!r->rpc) {
 		log_error("invalid RPC msg_type=%s", wire_type_name(r->frame.header.type));
 		rpc_answer_rc(c, r, (enum err)EINVAL);
+		return;
+	}
+	if (!job_id_added(c, r)) {
+		rpc_answer_rc(c, r, E_INVALID_JOB_ID);
 		return;
 	}
 	if (c->dbd && submits(r->frame.header.type) &&

@@ -211,6 +211,12 @@ static uint32_t records_of(const struct core *c, uint32_t id, struct job **v, ui
 	return n;
 }
 
+/* The last task of an array has the id of all, but a SLUID of its own. */
+static bool other_task(const struct job *j, const struct step_id_members *id)
+{
+	return id->sluid && j->array_job_id && j->id != id->job_id;
+}
+
 void rpc_q_job(struct ctld *c, struct request *r)
 {
 	const struct job_ready_msg *q = r->body;
@@ -223,7 +229,7 @@ void rpc_q_job(struct ctld *c, struct request *r)
 	w.hide_parts = false;
 	n = records_of(c->core, q->step_id.job_id, v, most);
 	for (uint32_t i = 0; i < n; i++)
-		if (choose(c->core, v[i], &w) == VIEW_SHOW)
+		if (!other_task(v[i], &q->step_id) && choose(c->core, v[i], &w) == VIEW_SHOW)
 			v[shown++] = v[i];
 	if (!shown) {
 		rpc_answer_rc(c, r, E_INVALID_JOB_ID);
@@ -340,7 +346,7 @@ static void fill_own_step(const struct core *c, const struct job *j, uint32_t id
 static bool job_matches(const struct job *j, const struct step_id_members *id)
 {
 	return id->job_id == NO_VAL || !id->job_id || j->id == id->job_id ||
-	       (j->array_job_id && j->array_job_id == id->job_id) ||
+	       (j->array_job_id && j->array_job_id == id->job_id && !other_task(j, id)) ||
 	       (j->rare->het_job_id && j->rare->het_job_id == id->job_id);
 }
 

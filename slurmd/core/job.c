@@ -362,7 +362,9 @@ static void on_launch(struct run *r, const struct node_job_event *ev)
 		return;
 	}
 	wait_add(b, ev->ref, ev->batch);
-	if (b->prolog == PRO_NONE)
+	if (b->prolog == PRO_NONE && ev->unallocated)
+		prolog_begin(r, ev->ref);
+	else if (b->prolog == PRO_NONE)
 		first_launch(r, ev->ref);
 }
 

@@ -299,5 +299,7 @@ void launch_start(struct req *q, bool extern_step)
 	if (!l->step)
 		l->step = steps_reserve(d, q->job_id, step_id, q->het_comp,
 					q->cred ? q->cred->id.uid : NO_VAL);
+	if (q->cred)
+		l->step->sluid = q->cred->step_id.sluid;
 	launch_try(l);
 }

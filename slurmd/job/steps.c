@@ -18,9 +18,11 @@
 #include "slurmd/core/step_name.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/orphan.h"
+#include "slurmd/net/req.h"
 #include "slurmd/site/spool.h"
 #include "slurmd/job/stock_stepd.h"
 #include "wire/base/log.h"
+#include "wire/proto/base.h"
 
 struct steps {
 	struct step *first;
@@ -52,6 +54,15 @@ const struct step *steps_of_job(const struct daemon *d, uint32_t job_id)
 		if (s->job_id == job_id)
 			return s;
 	return NULL;
+}
+
+void steps_name_job(struct req *q)
+{
+	struct step_id_members *id = wire_sluid_alone(q->frame.header.type, q->body, q->frame.header.version);
+
+	for (const struct step *s = id ? steps_first(q->d) : NULL; s; s = s->next)
+		if (s->sluid == id->sluid)
+			id->job_id = s->job_id;
 }
 
 struct step *steps_reserve(struct daemon *d, uint32_t job_id, uint32_t step_id,

@@ -9,10 +9,13 @@
 #include "slurmd/job/stepd_api.h"
 #include "wire/proto/local.h"
 
+struct req;
+
 struct step {
 	struct step *next;
 	struct daemon *d;
 	uint32_t job_id, step_id, het_comp;
+	uint64_t sluid;                 /* of its job; 0 not known, as of one that was found running */
 	uint32_t uid;
 	uint32_t node_rank;             /* this node's in the step; NO_VAL not known */
 	pid_t pid;                      /* of slurmstepd; 0 while it starts */
@@ -34,6 +37,8 @@ void steps_reaped(void *daemon, int status);
 struct step *steps_first(const struct daemon *d);
 struct step *steps_find(const struct daemon *d, uint32_t job_id, uint32_t step_id,
 			uint32_t het_comp);
+/* Where the request names a job of this node by its SLUID alone, the id is put beside it. */
+void steps_name_job(struct req *q);
 /* Any step of the job; its owner is the job's. */
 const struct step *steps_of_job(const struct daemon *d, uint32_t job_id);
 

@@ -11,6 +11,7 @@
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
+#include "wire/launch_flags.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/cred.h"
 #include "wire/proto/step.h"
@@ -159,13 +160,22 @@ static bool rpc_launch_admitted(struct req *q)
 	return false;
 }
 
+/* srun --no-allocate, which is for root and SlurmUser. */
+static bool is_unallocated(const struct req *q)
+{
+	const struct launch_tasks_request_msg *m = q->body;
+
+	return q->frame.header.type == REQUEST_LAUNCH_TASKS && m->flags & LAUNCH_NO_ALLOC &&
+		site_trusts(q->site, q->who.uid);
+}
+
 void node_rpc_launch(struct req *q)
 {
 	struct daemon *d = q->d;
 	struct node_job_event ev = {
 		.type = NODE_JOB_LAUNCH, .job_id = q->job_id, .ref = q->ref,
 		.batch = q->frame.header.type == REQUEST_BATCH_JOB_LAUNCH,
-		.restarts = q->cred->job_restart_cnt,
+		.restarts = q->cred->job_restart_cnt, .unallocated = is_unallocated(q),
 	};
 
 	if (steps_find(d, q->job_id, q->step_id, q->het_comp) && !node_job_leaves(d->jobs, q->job_id)) {

@@ -20,8 +20,10 @@
 /* The step if the sender may see it; otherwise q is answered. */
 static struct step *step_for(struct req *q, const struct step_id_members *id)
 {
-	struct step *s = steps_find(q->d, id->job_id, id->step_id, id->step_het_comp);
+	struct step *s;
 
+	steps_name_job(q);
+	s = steps_find(q->d, id->job_id, id->step_id, id->step_het_comp);
 	if (!s || !s->up) {
 		log_debug("%s: no step %u.%u here", q->type->name, id->job_id, id->step_id);
 		req_answer_rc(q, E_INVALID_JOB_ID);
@@ -98,9 +100,10 @@ static void reattach_failed(struct req *q, enum err e)
 void node_rpc_reattach(struct req *q)
 {
 	const struct reattach_tasks_request_msg *m = q->body;
-	struct step *s = steps_find(q->d, m->step_id.job_id, m->step_id.step_id,
-				    m->step_id.step_het_comp);
+	struct step *s;
 
+	steps_name_job(q);
+	s = steps_find(q->d, m->step_id.job_id, m->step_id.step_id, m->step_id.step_het_comp);
 	if (!s || !s->up) {
 		reattach_failed(q, E_INVALID_JOB_ID);
 	} else if (q->who.uid != s->uid && !site_trusts(q->site, q->who.uid)) {

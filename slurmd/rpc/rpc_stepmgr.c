@@ -179,6 +179,7 @@ void node_rpc_manage(struct req *q)
 	for (size_t i = 0; i < sizeof manages / sizeof *manages; i++)
 		if (manages[i].type == q->frame.header.type)
 			m = &manages[i];
+	steps_name_job(q);
 	s = m ? manager_of(q, m->id(q->body)->job_id) : NULL;
 	if (!s)
 		return;

@@ -18,6 +18,7 @@
 #include "slurmd/stepd/report/tree.h"
 #include "slurmd/site/namespace.h"
 #include "slurmd/job/stepd_api.h"
+#include "wire/launch_flags.h"
 #include "wire/proto/base.h"
 #include "wire/proto/local.h"
 
@@ -30,22 +31,6 @@ struct event;
 struct event_base;
 struct io;
 struct reporter;
-
-/* Flags of REQUEST_LAUNCH_TASKS. */
-enum launch_flag {
-	LAUNCH_DEBUG = 1 << 0,          /* tasks stop when they have started their program */
-	LAUNCH_MULTI_PROG = 1 << 1,
-	LAUNCH_PTY = 1 << 2,
-	LAUNCH_BUFFERED_IO = 1 << 3,
-	LAUNCH_LABEL_IO = 1 << 4,
-	LAUNCH_EXT_LAUNCHER = 1 << 5,
-	LAUNCH_NO_ALLOC = 1 << 6,
-	LAUNCH_OVERCOMMIT = 1 << 7,
-	LAUNCH_NO_SIG_FAIL = 1 << 8,
-	LAUNCH_TASK_SHARING = 1 << 9,   /* tasks are bound to GPUs and not fenced in */
-	LAUNCH_KILL_ON_BAD_EXIT = 1 << 11,
-	LAUNCH_LOCAL_IO = 1 << 12
-};
 
 /* Signal numbers of the protocol that no kernel knows. */
 enum wire_signal {

@@ -227,13 +227,19 @@ static const void *body_of(const struct stepd_request *q, enum wire_version v,
 {
 	const struct wire_type *t = wire_type_find(q->type, v);
 	struct wire_in in = { .p = q->body.p, .end = q->body.p + q->body.len, .mem = mem };
+	struct step_id_members *id;
 	void *body;
 
 	if (!t || !t->body)
 		return NULL;
 	body = arena_alloc(mem, t->body->size);
 	wire_unpack(&in, t->body, body, v);
-	return in.failed || in.p != in.end ? NULL : body;
+	if (in.failed || in.p != in.end)
+		return NULL;
+	id = wire_sluid_alone(q->type, body, v);
+	if (id && manage.core->job_first)       /* slurmd has found us by it */
+		id->job_id = manage.core->job_first->id;
+	return body;
 }
 
 static void tick_arm(struct manage *m)

@@ -30,8 +30,7 @@ static enum err job_rpc_allocated(const struct core *c, uint32_t id, struct job 
 	return E_OK;
 }
 
-/* PrivateData=jobs: what is another's is not told. */
-static bool job_is_hidden(const struct core *c, const struct core_event *ev, const struct job *j)
+bool job_is_hidden(const struct core *c, const struct core_event *ev, const struct job *j)
 {
 	if (!(c->conf->privatedata & PRIVATE_JOBS))
 		return false;

@@ -6,6 +6,8 @@
 
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
+#include "wire/base/sluid.h"
+#include "wire/proto/base.h"
 #include "wire/proto/job.h"
 
 static void add(struct job_targets *t, struct arena *mem, struct job *j, uint32_t task)
@@ -136,41 +138,31 @@ static enum err add_component(struct core *c, uint32_t id, const char *text, str
 	return E_OK;
 }
 
-/* The digits are Crockford's: no I, L, O, U; case and look-alikes are forgiven. */
-static uint64_t sluid_read(const char *text)
-{
-	static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-	uint64_t v = 0;
-
-	if (strlen(text) != 14)
-		return 0;
-	for (text++; *text; text++) {
-		char c = *text >= 'a' && *text <= 'z' ? (char)(*text - 32) : *text;
-		const char *at;
-
-		c = c == 'O' ? '0' : c == 'I' || c == 'L' ? '1' : c;
-		at = strchr(digits, c);
-		if (!at)
-			return 0;
-		v = v << 5 | (uint64_t)(at - digits);
-	}
-	return v;
-}
-
 static enum err add_sluid(struct core *c, const char *text, struct arena *mem,
 			  struct job_targets *t)
 {
-	uint64_t sluid = sluid_read(text);
+	uint64_t sluid = sluid_parse(text);
+	struct job *j = job_find_sluid(c, sluid);
 
 	if (!sluid)
 		return E_INVALID_SLUID;
 	t->walked = c->job_count;
-	for (struct job *j = c->job_first; j; j = j->next)
-		if (j->sluid == sluid) {
-			add(t, mem, j, NO_VAL);
-			return E_OK;
-		}
-	return E_INVALID_JOB_ID;
+	if (!j)
+		return E_INVALID_JOB_ID;
+	add(t, mem, j, NO_VAL);
+	return E_OK;
+}
+
+enum err job_targets_of(struct core *c, const char *text, const struct step_id_members *id,
+			struct arena *mem, struct job_targets *t)
+{
+	struct job *j = text && *text ? NULL : job_find(c, id->job_id);
+
+	if (!j || !j->array_job_id || j->sluid != id->sluid)
+		return job_targets_find(c, text, id->job_id, mem, t);
+	memset(t, 0, sizeof(*t));
+	add(t, mem, j, NO_VAL);
+	return E_OK;
 }
 
 enum err job_targets_find(struct core *c, const char *text, uint32_t id, struct arena *mem,

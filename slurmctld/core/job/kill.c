@@ -190,7 +190,7 @@ void rpc_kill_job(struct core *c, const struct core_event *ev, struct effects *o
 	const struct job_step_kill_msg *m = ev->body;
 	struct arena mem = { 0 };
 	struct job_targets t;
-	enum err rc = job_targets_find(c, m->sjob_id, m->step_id.job_id, &mem, &t);
+	enum err rc = job_targets_of(c, m->sjob_id, &m->step_id, &mem, &t);
 
 	if (rc == E_OK && m->flags & KILL_ARRAY_TASK && !m->sjob_id && !t.v[0].j->rare->het_job_id) {
 		/* The number is meant as a job id, not as an array's. */
@@ -301,13 +301,13 @@ typedef enum err target_fn(struct core *c, const struct core_event *ev, struct j
 			   uint32_t arg, struct effects *out);
 
 /* by_offset, part: codes for a component that is named alone. */
-static void each_target(struct core *c, const struct core_event *ev, const char *text, uint32_t id,
-			target_fn *one, uint32_t arg, enum err by_offset, enum err part,
-			struct effects *out)
+static void each_target(struct core *c, const struct core_event *ev, const char *text,
+			const struct step_id_members *id, target_fn *one, uint32_t arg,
+			enum err by_offset, enum err part, struct effects *out)
 {
 	struct arena mem = { 0 };
 	struct job_targets t;
-	enum err rc = job_targets_find(c, text, id, &mem, &t), *each;
+	enum err rc = job_targets_of(c, text, id, &mem, &t), *each;
 
 	if (rc == E_OK && (t.by_offset || t.part))
 		rc = t.by_offset ? by_offset : part;
@@ -370,14 +370,14 @@ static enum err requeue_one(struct core *c, const struct core_event *ev, struct 
 void rpc_requeue(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_requeue_msg *m = ev->body;
-	uint32_t id = m->step_id.job_id;
-	const struct job *j = m->job_id_str ? NULL : job_find(c, id), *leader;
+	struct step_id_members id = m->step_id;
+	const struct job *j = m->job_id_str ? NULL : job_find(c, id.job_id), *leader;
 
 	/* a node daemon may know the component alone that it could not start */
 	leader = j && m->flags & JOB_LAUNCH_FAILED ? het_leader(c, j) : NULL;
 	if (leader && ev->caller.root_or_slurm)
-		id = leader->id;
-	each_target(c, ev, m->job_id_str, id, requeue_one, m->flags,
+		id.job_id = leader->id;
+	each_target(c, ev, m->job_id_str, &id, requeue_one, m->flags,
 		    E_INVALID_JOB_ID, E_NOT_HET_JOB_LEADER, out);
 }
 
@@ -504,7 +504,7 @@ void rpc_suspend(struct core *c, const struct core_event *ev, struct effects *ou
 			   m->job_id_str ? m->job_id_str : "?", err_str(E_INVALID_JOB_ID));
 		return;
 	}
-	each_target(c, ev, m->job_id_str, m->step_id.job_id, suspend_one, m->op,
+	each_target(c, ev, m->job_id_str, &m->step_id, suspend_one, m->op,
 		    E_NOT_WHOLE_HET_JOB, E_NOT_WHOLE_HET_JOB, out);
 }
 

@@ -26,6 +26,11 @@ struct job_targets {
  * array's named tasks exists; t tells which those are then. */
 enum err job_targets_find(struct core *c, const char *text, uint32_t id, struct arena *mem,
 			  struct job_targets *t);
+/* The same of a request, whose SLUID means one task alone also where that has the id of its array. */
+enum err job_targets_of(struct core *c, const char *text, const struct step_id_members *id,
+			struct arena *mem, struct job_targets *t);
+/* PrivateData=jobs: what is another's is not told. */
+bool job_is_hidden(const struct core *c, const struct core_event *ev, const struct job *j);
 /* One component was named, all are meant. */
 void job_targets_whole(struct core *c, struct arena *mem, struct job_targets *t);
 /* The answer to an order to several: a code, or of an array each code with the

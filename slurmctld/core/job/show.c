@@ -84,6 +84,7 @@ void show_step(const struct core *c, const struct job *j, const struct step *s,
 {
 	m->array_job_id = j->array_job_id;
 	m->array_task_id = j->array_task_id;
+	m->step_id.sluid = j->sluid;
 	m->step_id.job_id = j->id;
 	m->step_id.step_id = s->id;
 	m->step_id.step_het_comp = s->het_comp;

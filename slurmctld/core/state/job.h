@@ -241,6 +241,8 @@ static inline uint32_t job_state_shown(const struct job *j)
 }
 
 struct job *job_find(const struct core *c, uint32_t id);
+/* It looks at every job: few ask in this way, and a table would cost each job memory. */
+struct job *job_find_sluid(const struct core *c, uint64_t sluid);
 
 /* Heterogeneous jobs (het.c): a record for each component; the leader is the
  * first and holds the others (het_next). */

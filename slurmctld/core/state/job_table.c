@@ -33,6 +33,15 @@ struct job *job_find(const struct core *c, uint32_t id)
 	return j;
 }
 
+struct job *job_find_sluid(const struct core *c, uint64_t sluid)
+{
+	struct job *j = sluid ? c->job_last : NULL;
+
+	while (j && j->sluid != sluid)
+		j = j->prev;
+	return j;
+}
+
 struct job *job_array_first(const struct core *c, uint32_t array_job_id)
 {
 	struct job *j = c->job_hash_size && array_job_id ? *array_bucket(c, array_job_id) : NULL;

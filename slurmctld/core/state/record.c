@@ -231,7 +231,8 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	m->uid = j->uid;
 	m->gid = j->gid;
 	m->db_flags = j->run->db_flags;
-	m->db_index = m->sluid = record_index(j);
+	m->db_index = record_index(j);
+	m->sluid = j->sluid;
 	m->eligible_time = j->run->resize_time ? j->run->resize_time : j->eligible_time;
 	/* these do not wait for room */
 	if (j->reason == WAIT_ARRAY_TASK_LIMIT || (job_is_pending(j) && resv_is_to_come(c, j)))

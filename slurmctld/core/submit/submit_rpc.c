@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/submit/advice.h"
 #include "slurmctld/core/submit/submit_i.h"
@@ -217,7 +218,7 @@ void rpc_submit_batch(struct core *c, const struct core_event *ev, struct effect
 	submit_batch_enter(c, d, j, out);
 	m = effect_reply(out, ev, RESPONSE_SUBMIT_BATCH_JOB);
 	step_id_fill(j, STEP_BATCH, &m->step_id);
-	m->error_code = (uint32_t)later;
+	m->error_code = (uint32_t)(!j->priority && !later ? E_JOB_HELD : later);
 	m->job_submit_user_msg = memory_remark(c, j, out);
 	effect_log(out, 3, "sched: submitted JobId=%u InitPrio=%u usec=0", j->id, j->priority);
 	if (job_str(j, JS_DEPENDENCY))
@@ -341,44 +342,72 @@ static void will_preempt(struct core *c, struct job *j, struct effects *out, int
 	m->preemptee_count = v.count;
 }
 
+/* Answer when and where the job would start, if it ever does. */
+static enum err will_start(struct core *c, const struct core_event *ev, struct job *j, uint32_t id,
+			   struct effects *out)
+{
+	struct placement p = { 0 };
+	int64_t start = 0;
+	enum err rc = sched_estimate(c, j, true, &c->scratch, &start, &p);
+
+	if (rc == E_OK) {
+		struct will_run_response_msg *m = effect_reply(out, ev, RESPONSE_JOB_WILL_RUN);
+		struct bitset *set = effects_bitset(out, c->node_count);
+
+		will_preempt(c, j, out, &start, &p, m);
+		m->step_id.job_id = id;
+		m->step_id.step_id = NO_VAL;
+		m->start_time = start;
+		m->proc_cnt = p.total_cpus;
+		m->part_name = arena_strdup(&out->mem, p.part ? p.part->name : j->part->name);
+		for (uint32_t i = 0; i < p.node_count; i++)
+			bitset_set(set, p.share[i].node);
+		m->node_list = effects_hostlist(c, out, set);
+	}
+	arena_reset(&c->scratch);
+	return rc;
+}
+
+/* srun --test-only --jobid: about one that waits already. */
+static enum err will_start_queued(struct core *c, const struct core_event *ev, uint32_t id,
+				  struct effects *out)
+{
+	struct job *j = job_find(c, id);
+
+	if (!j)
+		return E_INVALID_JOB_ID;
+	if (job_is_hidden(c, ev, j))
+		return E_ACCESS_DENIED;
+	if (!job_is_pending(j) || job_is_completing(j) || !j->part)
+		return E_DISABLED;
+	return will_start(c, ev, j, id, out);
+}
+
 void rpc_will_run(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_desc_msg *d = ev->body;
-	struct will_run_response_msg *m;
-	struct placement p = { 0 };
 	struct err_text why = { "" };
 	enum err later, rc;
-	struct bitset *set;
 	struct job *j;
-	int64_t start = 0;
 
+	if (d->step_id.job_id != NO_VAL) {
+		rc = will_start_queued(c, ev, d->step_id.job_id, out);
+		if (rc != E_OK)
+			effect_reply_rc(out, ev, rc);
+		return;
+	}
 	rc = submit_prepare(c, ev, d, d->script != NULL, &j, &later, &why);
 	if (rc == E_OK) {
-		rc = sched_estimate(c, j, true, &c->scratch, &start, &p);
+		rc = will_start(c, ev, j, c->next_job_id, out);
 		if (rc != E_OK && later == E_REQUESTED_PART_CONFIG_UNAVAILABLE) {
 			rc = E_REQUESTED_NODE_CONFIG_UNAVAILABLE;       /* never, as it is */
 			unfit_words(c, j, &why);
 		}
-		if (rc != E_OK)
-			job_free(j);
+		job_free(j);
 	}
 	if (rc != E_OK) {
 		arena_reset(&c->scratch);
 		advice_add(c, ev, d, rc, &why);
 		effect_reply_rc_msg(out, ev, rc, why.text);
-		return;
 	}
-	m = effect_reply(out, ev, RESPONSE_JOB_WILL_RUN);
-	will_preempt(c, j, out, &start, &p, m);
-	m->step_id.job_id = c->next_job_id;
-	m->step_id.step_id = NO_VAL;
-	m->start_time = start;
-	m->proc_cnt = p.total_cpus;
-	m->part_name = arena_strdup(&out->mem, p.part ? p.part->name : j->part->name);
-	set = effects_bitset(out, c->node_count);
-	for (uint32_t i = 0; i < p.node_count; i++)
-		bitset_set(set, p.share[i].node);
-	m->node_list = effects_hostlist(c, out, set);
-	job_free(j);
-	arena_reset(&c->scratch);
 }
