@@ -396,6 +396,10 @@ static void times_check(struct parse *p)
 		PROBLEM(p, unkillablesteptimeout, false, "UnkillableStepTimeout "
 			"should be 5 times MessageTimeout");
 	}
+	if (c->healthchecktimeout == 0) {
+		PROBLEM(p, healthchecktimeout, false, "HealthCheckTimeout=0 is invalid, taken as 60");
+		c->healthchecktimeout = 60;
+	}
 	if (c->treewidth == 0) {
 		PROBLEM(p, treewidth, false, "TreeWidth=0 is invalid");
 		c->treewidth = 16;

@@ -137,6 +137,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	if (auth_reload(c->auth, &keys))
 		log_error("the key is not taken up: %s", keys.text);
 	sackds_tell(c);
+	dbd_follow_conf(c->dbd);
 	http_configure(c);
 	log_info("reconfigured from %s", conf->path);
 	return E_OK;

@@ -800,22 +800,27 @@ static void look_at_nodes(struct dbd *d)
 	arena_fini(&mem);
 }
 
+void dbd_follow_conf(struct dbd *d)
+{
+	if (!d || d->conf == d->ctld->conf)     /* only this thread changes it */
+		return;
+	pthread_mutex_lock(&d->lock);
+	conf_unref(d->conf);
+	d->conf = conf_ref(d->ctld->conf);
+	pthread_mutex_unlock(&d->lock);
+	dbd_home_follow(d->ctld->dbd_home, d->conf);
+	look_at_nodes(d);
+}
+
 static void on_look(void *arg, short what)
 {
 	struct dbd *d = arg;
-	bool other = d->conf != d->ctld->conf;
 
 	(void)what;
-	if (other) {            /* only this thread changes it */
-		pthread_mutex_lock(&d->lock);
-		conf_unref(d->conf);
-		d->conf = conf_ref(d->ctld->conf);
-		pthread_mutex_unlock(&d->lock);
-		dbd_home_follow(d->ctld->dbd_home, d->conf);
-	}
+	dbd_follow_conf(d);
 	if (d->changes)         /* the service waits, but does not tell us what: no longer */
 		changes_done(d, 0, false);
-	if (other || (d->ctld->core->last_node_update >= d->looked && !nodes_are_same(d)))
+	if (d->ctld->core->last_node_update >= d->looked && !nodes_are_same(d))
 		look_at_nodes(d);
 	d->looked = clock_wall_usec() / 1000000;
 	watch_wait(&d->look, 0, LOOK_SEC * INT64_C(1000000));

@@ -15,6 +15,8 @@ struct dbd *dbd_new(struct ctld *c);
 void dbd_free(struct dbd *d);           /* NULL is a no-op */
 /* The service asks for it: tell again where we are and what the cluster has. */
 void dbd_register(struct dbd *d);
+/* slurm.conf may be another: the service is told of new nodes and resources.  NULL is a no-op. */
+void dbd_follow_conf(struct dbd *d);
 
 /* The service says that its accounts changed: done(arg) is called when we know them, or soon.  wckeys:
  * there are some more and nothing else, as when it hears of a job that has a new one. */

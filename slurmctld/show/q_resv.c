@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
 #include "daemon/pool.h"
@@ -99,7 +100,7 @@ void rpc_q_resv(struct ctld *c, struct request *r)
 		n++;
 	m.reservation_array = arena_zalloc(&r->mem, (n + 1) * sizeof *m.reservation_array);
 	for (const struct resv *v = c->core->resv_first; v; v = v->next)
-		if (!hidden || resv_allows_user(c->core, v, r->caller.uid))
+		if (!hidden || assoc_opens_resv(c->core, v, r->caller.uid))
 			fill_resv(c, r, v, &m.reservation_array[m.record_count++]);
 	rpc_answer(c, r, RESPONSE_RESERVATION_INFO, &m);
 }

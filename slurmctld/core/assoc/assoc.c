@@ -243,6 +243,17 @@ static int user_by_uid(const void *a, const void *b)
 	return x->uid < y->uid ? -1 : x->uid > y->uid;
 }
 
+static void links_build(struct core *c, struct accounts *a)
+{
+	struct account_link *v = arena_alloc(&a->mem, (a->assoc_count - a->by_user_count + 1) * sizeof(*v));
+	uint32_t n = 0;
+
+	for (const struct assoc *s = a->assoc; s < a->assoc + a->assoc_count; s++)
+		if (s->rec->acct && (!s->rec->user || !*s->rec->user))
+			v[n++] = (struct account_link){ s->rec->acct, s->parent ? s->parent->rec->acct : NULL };
+	account_links_set(c, v, n);
+}
+
 static void assocs_build(struct core *c, struct accounts *a, const struct slurmdb_assoc_rec *list,
 			 uint32_t count)
 {
@@ -281,6 +292,7 @@ static void assocs_build(struct core *c, struct accounts *a, const struct slurmd
 		s->parent->child = s;
 	}
 	qsort(a->by_user, a->by_user_count, sizeof(*a->by_user), by_uid);
+	links_build(c, a);
 }
 
 static void qos_build(struct core *c, struct accounts *a, const struct slurmdb_qos_rec *list,
@@ -329,7 +341,7 @@ static void wckeys_build(struct accounts *a, const struct slurmdb_wckey_rec *lis
 	}
 }
 
-/* The part of this cluster is the record's one or in a list of all clusters'. */
+/* The part of this cluster is the record's one or in a list of all clusters'; NO_VAL: it has none. */
 static uint32_t res_allowed(const struct core *c, const struct slurmdb_res_rec *r)
 {
 	if (r->has_clus_res != NO_VAL)
@@ -337,7 +349,7 @@ static uint32_t res_allowed(const struct core *c, const struct slurmdb_res_rec *
 	for (uint32_t i = 0; r->clus_res_list_count != NO_VAL && i < r->clus_res_list_count; i++)
 		if (assoc_same_name(r->clus_res_list[i].cluster, c->conf->clustername))
 			return r->clus_res_list[i].allowed;
-	return 0;
+	return NO_VAL;
 }
 
 /* The server has not seen the jobs that started or ended after it was looked at. */
@@ -362,7 +374,7 @@ static void licenses_build(struct core *c, struct accounts *a, const struct acco
 		struct license_part *p = &a->license[c->license_part_count];
 		uint32_t allowed = res_allowed(c, r);
 
-		if (!r->name || !r->server || !allowed || allowed == NO_VAL)
+		if (!r->name || !r->server || allowed == NO_VAL)
 			continue;
 		p->name = arena_printf(&a->mem, "%s@%s", r->name, r->server);
 		p->total = r->flags & RES_ABSOLUTE ? allowed :
@@ -421,6 +433,7 @@ void accounts_free(struct core *c)
 {
 	set_free(c->accounts);
 	c->accounts = NULL;
+	c->account_link_count = 0;
 	c->license_part_count = 0;
 }
 

@@ -18,13 +18,6 @@ struct slurmdb_wckey_rec;
 
 #define NO_LIMIT UINT64_MAX
 
-/* AccountingStorageEnforce */
-#define ENFORCE_ASSOCS 0x01u
-#define ENFORCE_LIMITS 0x02u
-#define ENFORCE_WCKEYS 0x04u
-#define ENFORCE_QOS 0x08u
-#define ENFORCE_SAFE 0x10u
-
 /* Flags of a QOS */
 #define QOS_PART_MIN_NODES BIT(0)       /* the partition's MinNodes, MaxNodes, MaxTime do not count */
 #define QOS_PART_MAX_NODES BIT(1)
@@ -180,6 +173,8 @@ bool assoc_is_known(const struct core *c, uint32_t uid, const char *acct, const 
 /* Could the user, who may have these labels (struct caller), have the job's MCS label?  With
  * MCSPlugin=mcs/account the label is an account. */
 bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, const char *labels);
+/* Could the user run a job in the reservation, with any account of his? */
+bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid);
 /* Are there these QOS ("high,normal"; NULL: the usual one), or does the site not care? */
 bool assoc_knows_qos(const struct core *c, const char *names);
 /* Has the user this wckey, or does the site not care? */

@@ -8,6 +8,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/part_access.h"
 #include "slurmctld/core/state/records.h"
+#include "slurmctld/core/state/resv.h"
 #include "wire/proto/assoc.h"
 
 static bool enforces(const struct core *c, uint32_t what)
@@ -320,4 +321,17 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 			       assoc_reason_name(hit.reason), (unsigned long long)hit.bound, hit.unit);
 	}
 	return E_OK;
+}
+
+bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid)
+{
+	uint32_t count;
+	struct assoc *const *own = assoc_all_of_user(c, uid, &count);
+
+	if (!r->accounts || !enforces(c, ENFORCE_ASSOCS))
+		return resv_allows_user(c, r, uid);
+	for (uint32_t i = 0; i < count; i++)
+		if (resv_allows(c, r, uid, own[i]->rec->acct))
+			return true;
+	return uid == 0 || uid == c->conf->slurm_uid;
 }

@@ -413,6 +413,23 @@ static int64_t begin_again(const struct core *c, const struct job *j, int64_t de
 	return due ? due : j->rare->begin_time > soon ? j->rare->begin_time : soon;
 }
 
+/* A waiting job whose licenses the cluster has no more would wait for ever, and not say why. */
+static void hold_unlicensed(struct core *c, struct job *j, struct effects *out)
+{
+	unsigned allowed = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, allow_zero_lic)) ? LICENSES_BEYOND : 0;
+	const char *want = job_str(j, JS_LICENSES);
+
+	/* licenses of a server come with the accounts, which may not be there yet */
+	if (!want || !job_is_pending(j) || !j->priority || strchr(want, '@') || licenses_valid(c, want, allowed))
+		return;
+	j->priority = 0;
+	effect_log(out, 2, "JobId=%u is held: the cluster no longer has the licenses %s", j->id, want);
+	job_reason(c, j, WAIT_HELD, arena_printf(&out->mem, "License request '%s' is no longer valid, holding job", want));
+	job_dirty(c, j);
+	if (j->listed)
+		sched_job_changed(c, j);
+}
+
 int64_t job_requeue_delay(const struct core *c)
 {
 	const enum conf_sub own = CONF_SUB(schedulerparameters, requeue_delay);
@@ -493,6 +510,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_dirty(c, j);
 	if (j->listed)
 		sched_job_changed(c, j);
+	hold_unlicensed(c, j, out);
 	depend_refresh(c, j, out);
 	if (keep)                       /* afternotok does not wait for its nodes */
 		depend_wake(c, j, out);
@@ -500,21 +518,8 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 
 void jobs_hold_unlicensed(struct core *c, struct effects *out)
 {
-	unsigned allowed = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, allow_zero_lic)) ? LICENSES_BEYOND : 0;
-
-	for (struct job *j = c->job_first; j; j = j->next) {
-		const char *want = job_str(j, JS_LICENSES);
-
-		/* licenses of a server come with the accounts, which may not be there yet */
-		if (!want || !job_is_pending(j) || !j->priority || strchr(want, '@') || licenses_valid(c, want, allowed))
-			continue;
-		j->priority = 0;
-		job_reason(c, j, WAIT_HELD, arena_printf(&out->mem, "License request '%s' is no longer valid, holding job", want));
-		effect_log(out, 2, "JobId=%u is held: the cluster no longer has the licenses %s", j->id, want);
-		job_dirty(c, j);
-		if (j->listed)
-			sched_job_changed(c, j);
-	}
+	for (struct job *j = c->job_first; j; j = j->next)
+		hold_unlicensed(c, j, out);
 }
 
 void job_purge(struct core *c, struct job *j, struct effects *out)

@@ -168,6 +168,8 @@ struct placer {
 	int64_t switches_at;            /* when a job has waited long enough for them */
 	bool keep_apart;                /* sharers and others are not put on one node */
 	bool kept_apart;                /* ... and that has closed one */
+	bool met_other_part;            /* cores were taken by sharers of another partition */
+	bool across_parts;              /* those do not count */
 	const struct bitset *taken;     /* chosen for other components of the same job */
 	struct bitset *usable;          /* node_usable() of all nodes */
 	struct bitset *open;            /* of those, with CPUs that nobody has */
@@ -327,6 +329,8 @@ bool window_gres_maintained(struct core *c, struct requirements *r, struct err_t
 
 /* May --tres-bind have this text?  NULL may. */
 bool tres_bind_valid(const char *text);
+/* --tres-per-task=cpu:3: CPUs have a number and no type. */
+bool cpus_are_counted(const char *per_task);
 /* Cores for a reservation: of these nodes, of all of must when it is set, but not
  * those taken (per node, NULL: none), and not those units of gres; whatever runs there. */
 enum err sched_place_cores(struct core *c, const struct job *like, const struct part *p,

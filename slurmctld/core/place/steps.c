@@ -105,7 +105,7 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 			return E_BAD_TASK_COUNT;
 		if (dist && !(dist & DIST_UNKNOWN) && !dist_known(dist))
 			return E_BAD_DIST;
-		if (!tres_bind_valid(m->tres_bind))
+		if (!tres_bind_valid(m->tres_bind) || !cpus_are_counted(m->tres_per_task))
 			return E_INVALID_TRES;
 		q->cpt = cpus_per_task(q);
 		if (step_gres_parse(q, why))

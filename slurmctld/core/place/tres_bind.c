@@ -75,3 +75,17 @@ bool tres_bind_valid(const char *text)
 	}
 	return true;
 }
+
+bool cpus_are_counted(const char *per_task)
+{
+	for (const char *p = per_task; p && *p; p += strcspn(p, ","), p += *p == ',') {
+		size_t n;
+
+		if (strncmp(p, "cpu", 3) != 0 || (p[3] != ':' && p[3] != '='))
+			continue;
+		n = strspn(p + 4, "0123456789");
+		if (!n || (p[4 + n] && p[4 + n] != ','))
+			return false;
+	}
+	return true;
+}

@@ -25,11 +25,20 @@ static bool jobs_there(struct change *k, const struct bitset *nodes, int64_t sta
 	return false;
 }
 
+/* A maintenance that is more than a week away keeps no repeating reservation from its nodes. */
+static bool is_far_maintenance(const struct core *c, const struct resv *o, const struct resv *r)
+{
+	int64_t from = resv_start(c, r) > c->now ? resv_start(c, r) : c->now;
+
+	return r->flags & RESV_REPEATS && (o->flags & (RESV_MAINT | RESV_REPEATS)) == RESV_MAINT &&
+		resv_start(c, o) >= resv_end(c, r) && resv_start(c, o) - from > 7 * 24 * 3600;
+}
+
 bool resv_meets(const struct change *k, const struct resv *o)
 {
 	const struct resv *r = k->r;
 
-	return o != k->old && o->nodes &&
+	return o != k->old && o->nodes && !is_far_maintenance(k->c, o, r) &&
 		resv_times_meet(k->c, resv_start(k->c, r), resv_end(k->c, r), r->flags,
 				resv_start(k->c, o), resv_end(k->c, o), o->flags);
 }
@@ -248,24 +257,31 @@ static enum err take_of(struct change *k, const struct bitset *from, uint32_t *w
 	return *want ? E_NODES_BUSY : E_OK;
 }
 
-/* "a*2&b*3": of each so many. */
+/* "a*2&b*3": of each so many, with those that stay. */
 static enum err take_needs(struct change *k, const struct feat_expr *f,
-			   const struct bitset *from, uint32_t *want)
+			   const struct bitset *from, const struct bitset *stay, uint32_t *want)
 {
 	enum err rc = E_OK;
 
-	for (uint32_t i = 0; i < f->need_count && rc == E_OK; i++) {
-		struct bitset *some = mem_set(k, from);
-		uint32_t n = f->need[i].count, asked = n;
+	for (uint32_t i = 0; i < f->need_count; i++) {
+		struct bitset *some = mem_set(k, stay);
+		uint32_t n = f->need[i].count, has;
 
 		bitset_and(some, f->need[i].nodes);
-		rc = take_of(k, some, &n);
-		*want -= asked < *want ? asked : *want;
+		has = bitset_count(some);
+		n -= has < n ? has : n;
+		if (stay && n > *want)
+			n = *want;
+		*want -= n < *want ? n : *want;
+		bitset_copy(some, from);
+		bitset_and(some, f->need[i].nodes);
+		if (take_of(k, some, &n) != E_OK)
+			rc = E_NODES_BUSY;
 	}
 	return rc;
 }
 
-enum err resv_pick_more(struct change *k, uint32_t want)
+enum err resv_pick_more(struct change *k, const struct bitset *stay, uint32_t want)
 {
 	struct resv *r = k->r;
 	const struct part *p = NULL;
@@ -283,7 +299,7 @@ enum err resv_pick_more(struct change *k, uint32_t want)
 	if (rc != E_OK)
 		return rc;
 	if (f.need_count) {
-		rc = take_needs(k, &f, set, &want);
+		rc = take_needs(k, &f, set, stay, &want);
 	} else {
 		only_with_features(k, &f, set);
 		if (bitset_next(set, 0) == UINT32_MAX && r->features)
@@ -317,7 +333,7 @@ static enum err resv_nodes_resize(struct change *k)
 		return E_RESERVATION_INVALID;
 	k->r->flags &= ~(RESV_PART_NODES | RESV_ALL_NODES);
 	if (k->node_cnt > have)
-		return resv_pick_more(k, k->node_cnt - have);
+		return resv_pick_more(k, have ? mem_set(k, k->r->nodes) : NULL, k->node_cnt - have);
 	if (k->node_cnt < have)
 		drop_some(k, k->node_cnt);
 	return E_OK;
@@ -434,7 +450,7 @@ enum err resv_first_nodes(struct change *k)
 		else if (k->node_cnt == NO_VAL || !k->node_cnt)
 			rc = E_INVALID_NODE_NAME;
 		else
-			rc = resv_pick_more(k, k->node_cnt);
+			rc = resv_pick_more(k, NULL, k->node_cnt);
 	} else if (k->core_cnt != NO_VAL || k->gres) {
 		rc = E_INVALID_CPU_COUNT;
 	}

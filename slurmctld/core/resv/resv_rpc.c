@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "conf/suboptions.h"
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/resv/resv_i.h"
 #include "slurmctld/core/state/license.h"
 #include "wire/base/strbuf.h"
@@ -172,16 +173,16 @@ static bool licenses_suffice(const struct change *k, const char *text)
 
 static enum err change_licenses(struct change *k)
 {
-	const char *text = k->m->licenses ? k->m->licenses : k->r->licenses;
+	char *text = licenses_in_full(k->c, k->m->licenses ? k->m->licenses : k->r->licenses);
+	bool good = !text || licenses_suffice(k, text);
 
-	if (text && !licenses_suffice(k, text))
-		return E_INVALID_LICENSES;
 	if (k->old && k->m->licenses && !*k->m->licenses &&
 	    (!k->node_cnt || (k->node_cnt == NO_VAL && !k->r->node_text)))
-		return E_INVALID_LICENSES;
-	if (k->m->licenses)
-		node_set_str(&k->r->licenses, k->m->licenses);
-	return E_OK;
+		good = false;
+	if (good)
+		node_set_str(&k->r->licenses, text);
+	free(text);
+	return good ? E_OK : E_INVALID_LICENSES;
 }
 
 static enum err change_partition(struct change *k)
@@ -516,7 +517,7 @@ static bool by_user(const struct core *c, const struct core_event *ev, const str
 {
 	return r && (r->flags & RESV_USER_DEL ||
 		     conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, user_resv_delete))) &&
-		resv_allows_user(c, r, ev->caller.uid);
+		assoc_opens_resv(c, r, ev->caller.uid);
 }
 
 static bool resv_rpc_admin(const struct core_event *ev, struct effects *out, const char *what)

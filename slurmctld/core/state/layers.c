@@ -72,7 +72,7 @@ char *layers_words(const struct core *c, const char *text)
 	struct strbuf b = { 0 };
 	struct license_text t;
 
-	if (!text || !c->layer_count)
+	if (!text || !*text || !c->layer_count)
 		return text ? mem_strdup(text) : NULL;
 	while (license_next(&text, &t)) {
 		const struct layer *l = layer_of(c, &t);
@@ -88,7 +88,7 @@ char *layers_words(const struct core *c, const char *text)
 			strbuf_printf(&b, "(%.*s)", (int)t.nodes_len, t.nodes);
 		if (t.word)             /* a number, or a word that licenses_valid() refuses */
 			strbuf_printf(&b, ":%.*s", (int)len, t.word);
-		else
+		else if (l)
 			strbuf_printf(&b, ":%llu", (unsigned long long)t.count);
 		strbuf_add(&b, !*text ? "" : text[-1] == '|' ? "|" : text[-1] == ';' ? ";" : ",");
 	}

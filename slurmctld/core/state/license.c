@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/state/license.h"
+#include "conf/suboptions.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/base/strbuf.h"
@@ -127,6 +128,7 @@ char *licenses_total(const char *list, const char *per_task, uint32_t tasks)
 		strbuf_printf(&b, "%s", list);
 	for (const char *p = per_task; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		const char *name;
+		char *end = NULL;
 		uint64_t each;
 		size_t len;
 
@@ -134,9 +136,12 @@ char *licenses_total(const char *list, const char *per_task, uint32_t tasks)
 			continue;
 		name = p + 8;
 		len = strcspn(name, ":=,");
-		each = name[len] == ':' || name[len] == '=' ? strtoull(name + len + 1, NULL,
-								       10) : 1;
+		each = name[len] == ':' || name[len] == '=' ? strtoull(name + len + 1, &end, 10) : 1;
 		strbuf_sep(&b, ",");
+		if (each > UINT32_MAX || (end && (end == name + len + 1 || (*end && *end != ',')))) {
+			strbuf_addn(&b, name, strcspn(name, ","));      /* for licenses_valid() to refuse */
+			continue;
+		}
 		strbuf_printf(&b, "%.*s=%llu", (int)len, name,
 			      (unsigned long long)each * (tasks && tasks != NO_VAL ? tasks : 1));
 	}
@@ -178,6 +183,45 @@ static bool license_known(const struct core *c, const struct license_text *t)
 		if (of.len == t->len && !strncmp(of.name, t->name, t->len))
 			return true;
 	return part_named(c, t->name, t->len);
+}
+
+/* The one license of a server that has this name before its "@"; NULL: none, or several. */
+static const struct license_part *part_meant(const struct core *c, const struct license_text *t)
+{
+	const struct license_part *found = NULL;
+
+	for (uint32_t i = 0; i < c->license_part_count; i++) {
+		const char *name = c->license_parts[i].name;
+
+		if (strncmp(name, t->name, t->len) || name + t->len != strrchr(name, '@'))
+			continue;
+		if (found)
+			return NULL;
+		found = &c->license_parts[i];
+	}
+	return found;
+}
+
+char *licenses_in_full(const struct core *c, const char *text)
+{
+	bool fuzzy = conf_sub_set(c->conf, CONF_SUB(licenseparameters, RemoteFuzzyMatch));
+	struct strbuf b = { 0 };
+	struct license_text t;
+	char *full;
+
+	for (const char *p = text; fuzzy && license_next(&p, &t);) {
+		const struct license_part *meant = license_known(c, &t) || layer_of(c, &t) ? NULL : part_meant(c, &t);
+
+		if (!meant)
+			continue;
+		strbuf_printf(&b, "%.*s%s%s", (int)(t.name - text), text, meant->name, t.word || t.nodes ? "" : ":1");
+		text = t.name + t.len;
+	}
+	if (b.len)
+		strbuf_add(&b, text);
+	full = layers_words(c, b.len ? b.s : text);
+	strbuf_fini(&b);
+	return full;
 }
 
 /* A choice is one of single licenses; numbers are whole. */

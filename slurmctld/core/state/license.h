@@ -57,6 +57,9 @@ struct license_text {
 /* *p goes to the next; false at the end. */
 bool license_next(const char **p, struct license_text *out);
 bool license_is(const struct license_text *t, const char *name);
+/* A list as it is kept: with the servers that RemoteFuzzyMatch lets users leave out, and with numbers
+ * for the names of amounts.  To be freed; NULL for NULL. */
+char *licenses_in_full(const struct core *c, const char *text);
 /* Does the cluster have the licenses, in that number? */
 bool licenses_valid(const struct core *c, const char *text, unsigned allowed);
 enum {

@@ -350,6 +350,13 @@ void groups_apply(struct core *c, const struct core_event *ev);
 enum err part_list_of(struct core *c, const char *text, struct part **first,
 		      struct err_text *why);
 
+/* ---- accounts ---------------------------------------------------------- */
+
+/* These are all accounts; v is sorted, and borrowed until the next call. */
+void account_links_set(struct core *c, struct account_link *v, uint32_t count);
+/* NULL for the root, and for one that is not known. */
+const char *account_above(const struct core *c, const char *name);
+
 /* ---- the network ------------------------------------------------------- */
 
 /* From the configuration and what nodes say: when either changed as a whole. */

@@ -20,13 +20,24 @@ bool resv_allows_user(const struct core *c, const struct resv *r, uint32_t uid)
 		uid_listed(r, uid) != r->user_not;
 }
 
+/* Where associations are enforced an account stands for those below it. */
+static bool account_listed(const struct core *c, const struct resv *r, const char *account)
+{
+	uint32_t most = c->conf->accountingstorageenforce & ENFORCE_ASSOCS ? c->account_link_count : 0;
+
+	for (uint32_t up = 0; account && up <= most; up++, account = account_above(c, account))
+		if (resv_listed(r->accounts, account))
+			return true;
+	return false;
+}
+
 /* Of users and accounts both must be right. */
 bool resv_allows(const struct core *c, const struct resv *r, uint32_t uid, const char *account)
 {
 	if (uid == 0 || uid == c->conf->slurm_uid)
 		return true;
 	return resv_allows_user(c, r, uid) &&
-		(!r->accounts || resv_listed(r->accounts, account) != r->account_not);
+		(!r->accounts || account_listed(c, r, account) != r->account_not);
 }
 
 /* A list that begins with '-' names who is kept out. */

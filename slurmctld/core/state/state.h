@@ -83,6 +83,18 @@ struct license_use {
 	} v[LICENSES_NOTED];
 };
 
+/* AccountingStorageEnforce */
+#define ENFORCE_ASSOCS 0x01u
+#define ENFORCE_LIMITS 0x02u
+#define ENFORCE_WCKEYS 0x04u
+#define ENFORCE_QOS 0x08u
+#define ENFORCE_SAFE 0x10u
+
+/* An account of the database, and the one above it (NULL: none). */
+struct account_link {
+	const char *name, *above;
+};
+
 #define JOBS_KNOWN 128                  /* kinds of requests whose data jobs share */
 
 struct core {
@@ -172,6 +184,8 @@ struct core {
 	struct arena record_mem;        /* within one record */
 	const struct license_part *license_parts;       /* see job.h; of accounts */
 	uint32_t license_part_count;
+	const struct account_link *account_links;       /* by name; of accounts */
+	uint32_t account_link_count;
 	struct accounts *accounts;      /* of the accounting database; assoc/assoc.h; NULL: never seen */
 	struct accounts_rows *accounts_rows;    /* while loading */
 	int64_t used_base;              /* limits count running time from here */

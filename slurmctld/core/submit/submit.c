@@ -311,21 +311,6 @@ static bool names_license(const struct core *c, const char *text)
 	return !known || !strstr(known, word);
 }
 
-/* "cpu:3": CPUs have a number and no type. */
-static bool cpus_are_counted(const char *per_task)
-{
-	for (const char *p = per_task; p && *p; p += strcspn(p, ","), p += *p == ',') {
-		size_t n;
-
-		if (strncmp(p, "cpu", 3) != 0 || (p[3] != ':' && p[3] != '='))
-			continue;
-		n = strspn(p + 4, "0123456789");
-		if (!n || (p[4 + n] && p[4 + n] != ','))
-			return false;
-	}
-	return true;
-}
-
 static enum err check_gres(struct core *c, struct draft *t)
 {
 	struct job_desc_msg *d = t->d;
@@ -404,7 +389,7 @@ static enum err check_all(struct core *c, struct draft *t)
 		unsigned allowed = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, allow_zero_lic)) ?
 				   LICENSES_BEYOND : 0;
 
-		t->licenses = layers_words(c, all);
+		t->licenses = licenses_in_full(c, all);
 		free(all);
 		if (t->licenses && !licenses_valid(c, t->licenses, allowed))
 			rc = E_INVALID_LICENSES;

@@ -87,9 +87,9 @@ static enum err reservation_allowed(struct core *c, const struct job *j, const c
 		resv_job_valid(c, j, names, job_str(j, JS_QOS));
 }
 
-static enum err change_licenses(struct core *c, struct job *j, const struct change *k)
+static enum err set_licenses(struct core *c, struct job *j, const struct change *k, const char *text)
 {
-	const char *text = k->d->licenses, *old = job_str(j, JS_LICENSES);
+	const char *old = job_str(j, JS_LICENSES);
 
 	if (!text || strcmp(text, old ? old : "") == 0)
 		return E_OK;
@@ -104,6 +104,15 @@ static enum err change_licenses(struct core *c, struct job *j, const struct chan
 	if (job_is_running(j))
 		licenses_take(c, j);
 	return E_OK;
+}
+
+static enum err change_licenses(struct core *c, struct job *j, const struct change *k)
+{
+	char *text = licenses_in_full(c, k->d->licenses);
+	enum err rc = set_licenses(c, j, k, text);
+
+	free(text);
+	return rc;
 }
 
 /* ---- partition and nodes ----------------------------------------------- */
@@ -548,7 +557,7 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 	struct job_targets t;
 	const char *why = NULL;
 	bool refused = false;
-	enum err rc = job_targets_find(c, d->job_id_str, d->step_id.job_id, &mem, &t), *each;
+	enum err rc = job_targets_of(c, d->job_id_str, &d->step_id, &mem, &t), *each;
 
 	if (rc != E_OK && !t.missing) {
 		effect_reply_rc(out, ev, rc);

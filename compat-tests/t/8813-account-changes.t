@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""What is changed in the accounts reaches jobs, reservations and licenses, under our slurmctld and under a stock one."""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sldbd  # noqa: E402
+from sltest import DAEMONS, OURS, REL, check, job, main, new_cluster, ok, run, rx, same, sbatch, wait_for  # noqa: E402
+
+# own
+# limit 300
+c = None
+FUZZY = {"LicenseParameters": "RemoteFuzzyMatch"} if REL >= "26.05" else {}
+
+
+def order(text, **how):
+    check("sacctmgr -i " + text, c=c, **how)
+
+
+def start(daemons=DAEMONS):
+    global c
+    c = new_cluster(daemons, start=False, part_lines="PartitionName=all Default=YES Nodes=c[1,3] DefMemPerCPU=10\n",
+                    conf={**sldbd.ACCT, "AccountingStorageEnforce": "associations,limits", "PrivateData": "reservations"})
+    sldbd.accounted(c, "ours" if OURS else REL)
+    ok(sldbd.registered(c, REL), "the cluster is registered")
+    for text in ("account science,arts", "account phys parent=science", "user alice account=phys", "user bob account=arts"):
+        order("add " + text)
+
+
+def takes(options, user="alice"):
+    return run(f"sbatch -H -o /dev/null {options} --wrap true", c=c, user=user).rc == 0
+
+
+def more_and_less():
+    if REL < "25.11":
+        return
+    order("add qos sums")
+    for what, shown in (("qos sums", "qos sums"), ("user bob", "assoc user=bob")):
+        for change, want in (("cpu=10", "cpu=10"), ("cpu+=5", "cpu=15"), ("cpu-=1,node+=2", "cpu=14,node=2"),
+                             ("node-=3", "cpu=14,node=0"), ("cpu=-1,node=-1", "")):
+            order(f"modify {what} set GrpTRES={change}")
+            check(f"sacctmgr -nP show {shown} format=GrpTRES", f"{what}: {change}", c=c, out=want + "\n")
+
+
+def coordinator_adds():
+    if REL < "25.11" or not OURS:
+        return
+    order("modify user bob set MaxTRES=cpu=4")
+    order("add coordinator account=arts names=alice")
+    run("sacctmgr -i modify user bob set MaxTRES=cpu+=1", c=c, user="alice")
+    order("modify user bob set MaxTRES=cpu-=1", user="alice")
+    check("sacctmgr -nP show assoc user=bob format=MaxTRES", "a coordinator lowers a limit, and raises none", c=c, out="cpu=3\n")
+
+
+def new_cluster_has_default_qos():
+    order("add qos later")
+    order("add cluster other defaultqos=later")
+
+
+def reservation_of_account():
+    for name, accounts, node in (("ours", "science", "c1"), ("theirs", "-science", "c3")):
+        check(f"scontrol create reservationname={name} starttime=now duration=60 nodes={node} accounts={accounts}"
+              + " flags=user_delete" * (REL >= "24.05"), c=c)
+    same([takes("--reservation=ours"), takes("--reservation=ours", "bob"), takes("--reservation=theirs")], [True, False, False],
+         "an account of a reservation stands for those below it")
+    check("scancel -u alice", c=c)
+    if OURS or REL >= "26.05":
+        same([run("sinfo -hT", c=c, user=user).out.split()[::6] for user in ("alice", "bob")], [["ours"], ["theirs"]],
+             "with PrivateData each sees the one that he may use")
+    check("scontrol delete reservationname=ours", "nobody of another account deletes it", c=c, user="bob", rc=1, err=None)
+    check("scontrol delete reservationname=ours", c=c, user="alice" if REL >= "24.05" else None)
+
+
+def shared_pool():
+    if REL < "26.05":
+        return
+    order("add resource cad count=20 flags=sharedpool cluster=linux,other allowed=100")
+    order("modify resource cad cluster=linux set allowed=50", rc=1, err=rx("SharedPool"))
+    order("modify resource cad set flags-=sharedpool", rc=1, err=None)
+    order("modify resource cad cluster=linux set allowed=0")
+    ok(wait_for(lambda: "Total=0" in run("scontrol show lic cad@slurmdb", c=c).out), "a part of nothing is shown")
+
+
+def without_server():
+    if not FUZZY:
+        return
+    for name, server in (("solo", "a"), ("twin", "a"), ("twin", "b")):
+        order(f"add resource {name} server={server} count=10 cluster=linux allowed=100")
+    wait_for(lambda: takes("-L twin@b"))
+    ok(not takes("-L solo"), "a license needs its server")
+    c.write_conf(**FUZZY)
+    check("scontrol reconfigure", c=c)
+    same(job(sbatch("-H -L solo:2", wrap="true", c=c, user="alice"), c)["Licenses"], "solo@a:2", "but with RemoteFuzzyMatch")
+    ok(not takes("-L twin"), "unless two servers have it")
+
+
+def license_per_task():
+    if REL < "24.05":
+        return
+    c.write_conf(Licenses="own:5", AccountingStorageTRES="license/own")
+    check("scontrol reconfigure", c=c)
+    same([takes(f"-n1 --tres-per-task=license/own:{count}") for count in ("2", "2license/own:2")], [True, False],
+         "a number of licenses for each task has nothing behind it")
+
+
+def last_limit_goes():
+    """A stock controller is told of each change, where ours reads all anew."""
+    if OURS:
+        c.stop()
+        start(REL)
+    order("modify qos normal set flags=DenyOnLimit")
+    for what in ("qos normal", "user alice"):
+        order(f"modify {what} set MaxTRES=cpu=1")
+        ok(wait_for(lambda: not takes("-n2")), f"the limit of {what} holds")
+        order(f"modify {what} set MaxTRES=cpu=-1")
+        ok(wait_for(lambda: takes("-n2")), "and no longer when it is taken away")
+
+
+main(start, more_and_less, coordinator_adds, new_cluster_has_default_qos, reservation_of_account, shared_pool, without_server,
+     license_per_task, last_limit_goes)
