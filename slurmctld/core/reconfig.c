@@ -139,12 +139,14 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 		const struct conf_node *cn = conf_node_find(c->conf, n->name);
+		bool back;
 
 		if (!cn) {
 			node_retire(c, n, old);
 			continue;
 		}
-		if (n->keep)
+		back = n->keep;
+		if (back)
 			node_forget(n);
 		node_follow(c, n, cn, quiet);
 		conf_unref(n->keep);
@@ -153,6 +155,8 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 		    (cn->state & NODE_STATE_BASE) != NODE_STATE_FUTURE) {
 			node_move(c, n, cn->state);
 			bitset_set(fresh, i);
+		} else if (back) {
+			node_move(c, n, n->state | (cn->state & ~NODE_STATE_BASE));
 		}
 		node_dirty(c, n);
 	}

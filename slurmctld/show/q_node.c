@@ -42,7 +42,7 @@ static struct bitset *hidden_nodes(struct ctld *c, struct request *r, uint16_t f
 	for (uint32_t i = 0; i < k->node_count; i++) {
 		const struct node *n = k->node[i];
 
-		if (!n)
+		if (!n || n->keep)      /* deleted */
 			bitset_set(b, i);
 		else if ((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
 			 !(flags & SHOW_FUTURE))

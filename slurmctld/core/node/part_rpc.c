@@ -15,6 +15,13 @@
 
 #define FLAG_CLEAR(f) ((uint32_t)(f) << PART_FLAG_CLEAR_SHIFT)
 
+/* Exclusive=NO and Exclusive=USER take the place of Exclusive=NODE, which is no flag. */
+static bool ends_whole_nodes(uint32_t f)
+{
+	return f & PART_FLAG_EXC_TOPO_CLR &&
+		f & (PART_FLAG_EXCLUSIVE_USER | FLAG_CLEAR(PART_FLAG_EXCLUSIVE_USER));
+}
+
 static void change_flags(struct core *c, struct part *p, uint32_t f)
 {
 	static const uint32_t all[] = {
@@ -260,6 +267,8 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 	job_memory_follow(c, p, memory);
 	if (m->flags & PART_FLAG_EXCLUSIVE_TOPO)
 		p->max_share = 0;       /* who has the block has its nodes too */
+	else if (!p->max_share && m->max_share == NO_VAL16 && ends_whole_nodes(m->flags))
+		p->max_share = 1;
 	change_strings(p, m);
 	if (m->topology_name)
 		node_set_str(&p->topology, m->topology_name);
@@ -330,7 +339,7 @@ void rpc_update_part(struct core *c, const struct core_event *ev, struct effects
 static bool in_use(const struct core *c, const struct part *p)
 {
 	for (const struct job *j = c->job_first; j; j = j->next)
-		if ((!job_is_finished(j) || job_is_completing(j)) &&
+		if ((!job_is_finished(j) || (job_is_completing(j) && j->bitflags & CRON_JOB)) &&
 		    (j->part == p || words_have(job_str(j, JS_PARTITION), p->name)))
 			return true;
 	return false;

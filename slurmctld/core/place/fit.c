@@ -317,11 +317,18 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 	struct placer *s = c->placer;
 	enum err e;
 
-	s->kept_apart = false;
+	s->kept_apart = s->met_other_part = false;
 	s->keep_apart = view == FIT_NOW;
 	e = fit_shared(c, r, view, mem, out);
 	s->keep_apart = false;
-	return e && s->kept_apart ? fit_shared(c, r, view, mem, out) : e;
+	if (e && s->kept_apart)
+		e = fit_shared(c, r, view, mem, out);
+	/* Each partition counts its own sharers.  Where jobs give way to each other, that decides instead. */
+	s->across_parts = e && s->met_other_part && r->share && r->rows > 1 && !c->conf->preemptmode && !c->conf->preempttype;
+	if (s->across_parts)
+		e = fit_shared(c, r, view, mem, out);
+	s->across_parts = false;
+	return e;
 }
 
 /* "--nodes=1,3,8": the largest of these that can be had. */

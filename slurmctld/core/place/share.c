@@ -3,8 +3,8 @@
  * Nodes whose cores several jobs use at once (OverSubscribe).  A node's
  * cores_used holds the cores of jobs that do not share; this adds the others:
  * to a job that does not share all of them are taken, to one that shares those
- * that are used by as many jobs as its partition allows, or by jobs of
- * another partition. */
+ * that are used by as many jobs as its partition allows, and at first those
+ * of sharing jobs in other partitions. */
 #include <stdlib.h>
 
 #include "slurmctld/core/place/place.h"
@@ -86,9 +86,12 @@ static void add_job(struct placer *s, const struct requirements *r, const struct
 {
 	bool same = j->part == r->part && r->share;
 
+	if (!same && s->across_parts)
+		return;
 	for (uint32_t k = 0; k < sh->cores && k < CORES_MAX; k++) {
 		if (!bitset_test(j->alloc->cores, sh->core_off + k))
 			continue;
+		s->met_other_part |= !same;
 		if (!same || ++s->share_count[k] >= r->rows)
 			bitset_set(s->share_used, k);
 	}

@@ -26,6 +26,8 @@ void core_spec_of_job(const struct node *n, uint16_t core_spec, struct bitset *s
 	have = bitset_count(set);
 	if (want > have && n->conf)
 		spec_cores_more(n->conf, want - have, set);
+	for (; have > want; have--)     /* the job's number takes the place of the node's */
+		bitset_clear(set, bitset_last(set));
 }
 
 uint16_t core_spec_cpus_left(const struct node *n)

@@ -18,6 +18,22 @@ static bool retry_later(enum err rc)
 	return rc == E_NODES_BUSY || rc == E_PORTS_BUSY || rc == E_DISABLED;
 }
 
+/* CpuBind of the job's nodes if those that have one agree, else that of its partition, else of the site. */
+static uint32_t usual_binding(const struct core *c, const struct job *j)
+{
+	uint32_t wider = j->part && j->part->cpu_bind ? j->part->cpu_bind : c->conf->taskpluginparam;
+	uint32_t agreed = 0;
+
+	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
+		uint32_t own = node_cpu_bind(c->node[j->alloc->share[i].node]);
+
+		if (own && agreed && own != agreed)
+			return wider;
+		agreed = own ? own : agreed;
+	}
+	return agreed ? agreed : wider;
+}
+
 static enum err step_allowed(struct core *c, const struct core_event *ev,
 			     const struct job_step_create_request_msg *m, struct job **out)
 {
@@ -288,11 +304,7 @@ static void step_rpc_created(struct core *c, const struct core_event *ev, struct
 	step_id_fill(j, s->id, &r->step_id);
 	r->step_id.step_het_comp = s->het_comp;
 	r->resv_ports = arena_strdup(&out->mem, s->resv_ports);
-	r->def_cpu_bind_type = j->part && j->part->cpu_bind ? j->part->cpu_bind :
-		c->conf->taskpluginparam;
-	for (uint32_t i = 0; i < s->node_count; i++)
-		if (node_cpu_bind(c->node[s->node[i]]))
-			r->def_cpu_bind_type = node_cpu_bind(c->node[s->node[i]]);
+	r->def_cpu_bind_type = usual_binding(c, j);
 	layout_fill(out, s, s->start_protocol, &r->step_layout);
 	if (c->stepmgr)
 		r->stepmgr = arena_strdup(&out->mem, job_str(j, JS_BATCH_HOST));
