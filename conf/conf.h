@@ -262,6 +262,7 @@ struct conf {
 	uint64_t def_mem_mb, max_mem_mb;        /* CONF_MEM_PER_CPU bit; 0 unset */
 	uint32_t conf_flags;            /* wire CONF_FLAG_* bits, see names.h */
 	bool config_overrides;          /* SlurmdParameters=config_overrides */
+	bool nodes_suspend;             /* a line of nodes has a SuspendTime that comes */
 	uid_t slurm_uid, slurmd_uid;
 	char **control_hosts, **control_addrs;  /* SlurmctldHost list */
 	uint32_t control_count;
@@ -339,6 +340,10 @@ const char *conf_path(const char *explicit_path);
 const struct conf_node *conf_node_find(const struct conf *c, const char *name);
 /* Node whose NodeName or NodeHostname equals the (short) host name. */
 const struct conf_node *conf_node_find_host(const struct conf *c, const char *host);
+/* NULL: there is none of that name, or no name. */
+const struct conf_power_action *conf_power_action(const struct conf *c, const char *name);
+/* The words of its Program=, and up to two arguments behind them; ends with NULL. */
+char **conf_power_argv(const char *program, const char *first, const char *second, struct arena *mem);
 const struct conf_part *conf_part_find(const struct conf *c, const char *name);
 
 /* How long a launch credential is good for: cred_expire of AuthInfo, or 120. */

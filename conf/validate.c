@@ -120,6 +120,7 @@ static void control_build(struct parse *p)
 
 static void power_actions_build(struct parse *p)
 {
+	const struct conf_power_action *resume;
 	struct conf *c = p->c;
 
 	c->power_actions = arena_alloc(&c->mem, (p->record_count + 1) *
@@ -145,8 +146,11 @@ static void power_actions_build(struct parse *p)
 				       "Program= with a full path", r->name);
 		else
 			c->power_action_count++;
-		record_problem(p, r, false, "PowerAction=%s is not run by these daemons", r->name);
 	}
+	resume = conf_power_action(c, c->resumeprogram);
+	if (resume && !resume->on_slurmctld)
+		PROBLEM(p, resumeprogram, false, "ResumeProgram=%s needs Location=slurmctld: "
+			"there is no power saving", resume->name);
 }
 
 /* ---- users and names ---- */

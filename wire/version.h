@@ -36,6 +36,7 @@ enum wire_version {
 	VS20,           /* what nodes of a job have reported, in rows of its own */
 	VS21,           /* steps: who has cancelled them */
 	VS22,           /* reservations: whether their prolog and epilog have run */
+	VS23,           /* nodes: the PowerAction of an order that waits */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

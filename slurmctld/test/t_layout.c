@@ -44,6 +44,7 @@ static const uint64_t sums[] = {
 	0x5a8774b72b591e83,
 	0xfec6e0eb386d65a0,
 	0xe98817706cf7650d,
+	0xd37449993e7fbe53,
 };
 
 static const struct { const struct wire_desc *row; enum wire_version since; } rows[] = {

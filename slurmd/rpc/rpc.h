@@ -21,6 +21,7 @@ void health_check_run(struct daemon *d, const char *verdict);
 void node_rpc_node_health_check(struct req *q);
 void node_rpc_health_check(struct req *q);
 void node_rpc_reboot(struct req *q);
+void node_rpc_power_action(struct req *q);
 void node_rpc_energy_update(struct req *q);
 void node_rpc_energy(struct req *q);
 void node_rpc_daemon_status(struct req *q);

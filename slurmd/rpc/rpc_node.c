@@ -16,6 +16,7 @@
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
+#include "wire/base/words.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
 
@@ -146,36 +147,81 @@ static void reboot_done(void *arg, const struct script_result *r)
 
 	if (r->status)
 		log_error("RebootProgram returned %d: %s", r->status, r->output);
-	if (conf_sub_set(d->site->conf, CONF_SUB(slurmdparameters, shutdown_on_reboot)))
+	if (conf_sub_set(d->site->conf, CONF_SUB(slurmdparameters, shutdown_on_reboot)) ||
+	    words_value(d->site->parameters, "shutdown_on_reboot"))
 		d->above->stop(d);
 }
+
+/* Of a PowerAction that is for nodes to run; NULL, and the log says so: there is none. */
+static const char *action_program(const struct req *q, const char *name)
+{
+	const struct conf_power_action *a = conf_power_action(q->site->conf, name);
+
+	if (a && !a->on_slurmctld)
+		return a->program;
+	log_error("slurm.conf of this node has no PowerAction=%s with Location=slurmd", name ? name : "");
+	return NULL;
+}
+
+static void power_program_run(struct req *q, char *const *argv, void (*done)(void *, const struct script_result *))
+{
+	size_t n = 0;
+	char **env;
+
+	while (environ[n])
+		n++;
+	env = arena_alloc(&q->mem, (n + 2) * sizeof(*env));
+	env[0] = arena_printf(&q->mem, "SLURM_NODE_NAME=%s", q->site->name);
+	memcpy(env + 1, environ, (n + 1) * sizeof(*env));
+	script_run_args(q->d, argv, env, 0, done, q->d);
+}
+
+#define USUAL_REBOOT "__rebootprog__"   /* a stock controller's name for RebootProgram */
 
 void node_rpc_reboot(struct req *q)
 {
 	const struct reboot_msg *m = q->body;
-	const char *program = q->site->conf->rebootprogram;
-	char *words, *save, *argv[32];
-	int n = 0;
+	const char *program = q->site->conf->rebootprogram, *name = m->power_action_name;
+	const char *features = m->features && *m->features ? m->features : NULL;
+	char **argv;
 
-	if (!program) {
+	if (!name || streq(name, USUAL_REBOOT))
+		name = conf_power_action(q->site->conf, program) ? program : NULL;
+	if (name)
+		program = action_program(q, name);
+	else if (!program)
 		log_error("RebootProgram isn't defined in config");
+	else if (features)      /* they take the place of its own arguments */
+		program = arena_strndup(&q->mem, program, strcspn(program, " "));
+	if (!program)
 		return;
-	}
-	words = arena_strdup(&q->mem, program);
-	for (char *w = strtok_r(words, " ", &save); w && n < 30; w = strtok_r(NULL, " ", &save))
-		argv[n++] = w;
-	if (n && m->features && *m->features) {
-		log_info("Node reboot request with features %s being processed", m->features);
-		n = 1;
-		argv[n++] = (char *)m->features;
-	} else {
+	if (features)
+		log_info("Node reboot request with features %s being processed", features);
+	else
 		log_info("Node reboot request being processed");
-	}
-	argv[n] = NULL;
-	if (!n || access(argv[0], R_OK | X_OK))
+	argv = conf_power_argv(program, features, NULL, &q->mem);
+	if (!argv[0] || access(argv[0], R_OK | X_OK))
 		log_error("Cannot run RebootProgram [%s]: %m", program);
 	else
-		script_run_args(q->d, argv, environ, 0, reboot_done, q->d);
+		power_program_run(q, argv, reboot_done);
+}
+
+static void power_action_done(void *arg, const struct script_result *r)
+{
+	(void)arg;
+	if (r->status)
+		log_error("PowerAction returned %d: %s", r->status, r->output);
+}
+
+void node_rpc_power_action(struct req *q)
+{
+	const struct run_power_action_msg *m = q->body;
+	const char *program = action_program(q, m->action_name);
+
+	if (!program)
+		return;
+	log_info("running PowerAction=%s", m->action_name);
+	power_program_run(q, conf_power_argv(program, q->site->name, NULL, &q->mem), power_action_done);
 }
 
 static void energy_answer(struct req *q)

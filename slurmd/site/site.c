@@ -176,13 +176,20 @@ bool site_sockets_rename(struct hw *h, const char *parameters)
 			   words_value(parameters, "numa_node_as_socket"));
 }
 
+static const char *parameters_of(struct site *s, const struct options *o)
+{
+	const char *line = s->node ? s->node->parameters : NULL;
+
+	return line && o->parameters ? arena_printf(&s->mem, "%s,%s", o->parameters, line) : line ? line : o->parameters;
+}
+
 static void processors_choose(struct site *s, const struct options *o)
 {
 	const struct conf_node *n = s->node;
 	struct hw *h = &s->hw;
-	bool keep = s->conf->config_overrides || words_value(o->parameters, "config_overrides");
+	bool keep = s->conf->config_overrides || words_value(s->parameters, "config_overrides");
 
-	if (!site_sockets_rename(h, o->parameters))
+	if (!site_sockets_rename(h, s->parameters))
 		sockets_are(h, conf_sub_set(s->conf, CONF_SUB(slurmdparameters, l3cache_as_socket)),
 			    conf_sub_set(s->conf, CONF_SUB(slurmdparameters, numa_node_as_socket)));
 	if (!n || o->dynamic == 1) {
@@ -328,6 +335,9 @@ enum err site_load(const struct options *o, const struct hw *hw, const char *con
 		site_unref(s);
 		return E_FAIL;
 	}
+	s->parameters = parameters_of(s, o);
+	if (s->hw.left_out && words_value(s->parameters, "allow_ecores"))
+		hw_read_all(&s->hw);
 	processors_choose(s, o);
 	s->port = s->node && s->node->port ? s->node->port : s->conf->slurmdport;
 	s->spool_dir = site_expand(&s->mem, s->conf->slurmdspooldir, s->name, s->hostname);

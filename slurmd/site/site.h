@@ -32,6 +32,7 @@ struct site {
 	const char *dynamic_conf;       /* -Z: our whole node line */
 	uint16_t port;
 	bool sack;                      /* AuthInfo does not forbid to serve tokens */
+	const char *parameters;         /* beside SlurmdParameters: of --parameters and of its line */
 	struct hw hw;                   /* found */
 	uint16_t cpus, boards, sockets, cores, threads; /* as registered */
 	uint32_t tmp_disk_mb;

@@ -85,6 +85,9 @@ static void processors(void)
 	ok(registers("SlurmdParameters=l3cache_as_socket\n"
 		     "NodeName=n1 Sockets=2 CoresPerSocket=2 ThreadsPerCore=2", 8, 1, 4, 2),
 	   "level 3 caches as sockets");
+	ok(registers("NodeName=n1 Sockets=4 CoresPerSocket=1 ThreadsPerCore=2 Parameters=numa_node_as_socket", 8, 4, 1, 2),
+	   "a node's own Parameters");
+	ok(registers("NodeName=n1 CPUs=16 Parameters=config_overrides", 16, 16, 1, 1), "also config_overrides");
 }
 
 static void naming(void)

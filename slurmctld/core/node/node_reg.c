@@ -11,6 +11,7 @@
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
+#include "wire/base/words.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
 #include "wire/proto/node.h"
@@ -50,7 +51,7 @@ static void find_faults(const struct core *c, const struct node *n, const regist
 	*why = '\0';
 	node_gres_faults(c, n, why, size);
 	gpu_cores_faults(c, n, why, size);
-	if (c->conf->config_overrides)
+	if (c->conf->config_overrides || words_value(cn->parameters, "config_overrides"))
 		return;
 	if (found < wanted)
 		add_reason(why, size, "Low socket*core*thread count");

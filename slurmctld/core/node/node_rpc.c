@@ -333,6 +333,22 @@ static void drop_reason(struct core *c, struct node *n, const struct update_node
 		node_reason(c, n, NULL, NO_VAL, 0);
 }
 
+static enum power_deed deed_of(const struct update_node_msg *m)
+{
+	return m->node_state & NODE_STATE_POWER_DOWN ? DEED_DOWN : DEED_UP;
+}
+
+/* The node waits to be switched: by the PowerAction of this order, or by the usual one. */
+static void note_action(struct core *c, struct node *n, const struct update_node_msg *m)
+{
+	bool down = deed_of(m) == DEED_DOWN;
+
+	if (!power_change_known(m->node_state) || !(n->state & (down ? NODE_STATE_POWER_DOWN : NODE_STATE_POWER_UP)))
+		return;
+	node_set_str(down ? &n->down_action : &n->up_action, m->power_action_name);
+	node_dirty(c, n);
+}
+
 static enum err update_nodes(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct update_node_msg *m = ev->body;
@@ -349,6 +365,8 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 		return E_INVALID_NODE_NAME;
 	if (!count || each_node_read(m, count, mem, &each) != E_OK)
 		return E_INVALID_NODE_NAME;
+	if (m->power_action_name && !power_action_valid(c, deed_of(m), m->power_action_name))
+		return E_INVALID_POWER_ACTION;
 	if (m->node_state == NODE_STATE_POWER_UP && too_many_powered(c, names, count))
 		return E_MAX_POWERED_NODES;
 	rc = change_gres(c, names, count, m->gres);
@@ -362,6 +380,8 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 		if (m->extra && c->devices_away)
 			sched_nodes_changed(c);         /* jobs tell why devices are away */
 		one = change_node(c, ev, n, ask, out);
+		if (one == E_OK)
+			note_action(c, n, m);
 		drop_reason(c, n, m);
 		rc = one != E_OK ? one : rc;
 	}
@@ -414,38 +434,19 @@ static void reboot_mark(struct core *c, struct node *n, const struct reboot_msg 
 		n->next_state = n->next_state == NO_VAL ? NODE_STATE_UNDRAIN :
 				n->next_state | NODE_STATE_UNDRAIN;
 	node_move(c, n, n->state | NODE_STATE_REBOOT_REQUESTED | (asap ? NODE_STATE_DRAIN : 0));
-}
-
-/* RebootProgram runs on each node, or once here with their names. */
-static void reboot_order(struct core *c, const struct bitset *set, const struct reboot_msg *m, struct effects *out)
-{
-	const char *features = m ? arena_strdup(&out->mem, m->features) : NULL;
-	struct reboot_msg *copy;
-	struct effect *e;
-
-	if (c->conf->rebootprogram && conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, reboot_from_controller))) {
-		const char **argv = arena_zalloc(&out->mem, 4 * sizeof(*argv));
-
-		argv[0] = arena_strdup(&out->mem, c->conf->rebootprogram);
-		argv[1] = effects_hostlist(c, out, set);
-		argv[2] = features;
-		effect_run(out, RUN_POWER, argv)->timeout_sec = c->conf->resumetimeout;
-		return;
-	}
-	copy = effects_body(out, REQUEST_REBOOT_NODES);
-	copy->features = features;
-	copy->next_state = m ? m->next_state : NO_VAL;
-	copy->node_list = effects_hostlist(c, out, set);
-	e = effect_nodes(c, out, REQUEST_REBOOT_NODES, copy);
-	bitset_foreach(i, set)
-		effect_node_add(e, c->node[i]);
+	node_set_str(&n->reboot_action, m->power_action_name);
 }
 
 /* m: the request, NULL when it was made earlier. */
 void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_msg *m,
 		  struct effects *out)
 {
-	reboot_order(c, set, m, out);
+	const struct power_order o = {
+		.deed = DEED_REBOOT, .timeout_sec = c->conf->resumetimeout,
+		.features = m ? m->features : NULL, .next_state = m ? m->next_state : NO_VAL,
+	};
+
+	power_action_run(c, &o, set, out);
 	bitset_foreach(i, set) {
 		struct node *n = c->node[i];
 
@@ -466,8 +467,11 @@ void rpc_reboot_nodes(struct core *c, const struct core_event *ev, struct effect
 		effect_reply_rc(out, ev, E_ACCESS_DENIED);
 		return;
 	}
-	if (!c->conf->rebootprogram || !*c->conf->rebootprogram) {
-		effect_reply_rc_msg(out, ev, E_DISABLED, "RebootProgram isn't defined");
+	if (!power_action_valid(c, DEED_REBOOT, m->power_action_name)) {
+		if (m->power_action_name)
+			effect_reply_rc(out, ev, E_INVALID_POWER_ACTION);
+		else
+			effect_reply_rc_msg(out, ev, E_DISABLED, "RebootProgram isn't defined");
 		return;
 	}
 	if (node_names_parse(c, m->node_list, set, NULL, NULL) != E_OK) {

@@ -72,4 +72,19 @@ void power_change(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 core_rpc rpc_node_register, rpc_update_node, rpc_reboot_nodes, rpc_suspend_exc;
 core_rpc rpc_create_part, rpc_update_part, rpc_delete_part;
 
+/* ---- power_action.c ---------------------------------------------------- */
+
+enum power_deed { DEED_UP, DEED_DOWN, DEED_REBOOT, DEED_FAILED };
+struct power_order {
+	enum power_deed deed;
+	uint32_t timeout_sec;           /* of a program beside slurmctld */
+	const char *resume_file;        /* DEED_UP; in the effects' arena */
+	const char *features;           /* DEED_REBOOT */
+	uint32_t next_state;            /* likewise */
+};
+/* Can the PowerAction of that name do it?  NULL: what slurm.conf names for it. */
+bool power_action_valid(const struct core *c, enum power_deed deed, const char *name);
+/* Each program runs once for its nodes, or on each of them. */
+void power_action_run(struct core *c, const struct power_order *o, const struct bitset *nodes, struct effects *out);
+
 #endif

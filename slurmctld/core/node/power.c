@@ -24,17 +24,11 @@
 #define POWER_STATES (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN | \
 		      NODE_STATE_POWERING_UP | NODE_STATE_POWER_DOWN | NODE_STATE_POWER_UP)
 
-/* Not the name of a PowerAction, which are not run. */
-static bool is_path(const char *program)
-{
-	return program && program[0] == '/';
-}
-
 bool power_enabled(const struct core *c)
 {
-	bool any = c->conf->suspendtime != INFINITE && c->conf->suspendtime != NO_VAL;
+	bool any = c->conf->nodes_suspend || (c->conf->suspendtime != INFINITE && c->conf->suspendtime != NO_VAL);
 
-	if (!is_path(c->conf->suspendprogram) || !is_path(c->conf->resumeprogram))
+	if (!power_action_valid(c, DEED_DOWN, NULL) || !power_action_valid(c, DEED_UP, NULL))
 		return false;
 	for (uint32_t i = 0; i < c->part_count && !any; i++) {
 		const struct part *p = c->part[i];
@@ -45,12 +39,14 @@ bool power_enabled(const struct core *c)
 	return any;
 }
 
-/* ---- times: the longest of a node's partitions, or those of all ----------- */
+/* ---- times: a node's own, the longest of its partitions, or those of all --- */
 
 int64_t power_idle_limit(const struct core *c, const struct node *n)
 {
-	uint32_t t = NO_VAL;
+	uint32_t t = n->conf->suspend_time_sec;
 
+	if (t != NO_VAL)
+		return t;
 	for (uint32_t i = 0; n->parts && i < c->part_count; i++) {
 		const struct part *p = c->part[i];
 
@@ -243,18 +239,6 @@ static void keep_parts(struct core *c, struct bitset *keep)
 }
 
 /* ---- programs ------------------------------------------------------------ */
-
-static struct effect *program(struct core *c, struct effects *out, const char *path,
-			      const struct bitset *nodes)
-{
-	const char **argv = arena_zalloc(&out->mem, 3 * sizeof(*argv));
-	struct effect *e = effect_run(out, RUN_POWER, argv);
-
-	argv[0] = arena_strdup(&out->mem, path);
-	argv[1] = effects_hostlist(c, out, nodes);
-	e->timeout_sec = program_timeout(c);
-	return e;
-}
 
 static void json_add(struct strbuf *b, const char *key, const char *value)
 {
@@ -475,24 +459,26 @@ static void look_at(struct look *l, struct node *n, struct effects *out)
 	}
 }
 
+static void program(struct core *c, enum power_deed deed, const struct bitset *nodes, struct effects *out)
+{
+	struct power_order o = { .deed = deed };
+
+	if (bitset_next(nodes, 0) == UINT32_MAX)
+		return;
+	o.timeout_sec = program_timeout(c);
+	o.resume_file = deed == DEED_UP ? resume_json(c, out, nodes) : NULL;
+	power_action_run(c, &o, nodes, out);
+	if (deed != DEED_FAILED)
+		effect_log(out, 3, "power_save: %s nodes %s", deed == DEED_UP ? "waking" : "suspending",
+			   effects_hostlist(c, out, nodes));
+}
+
 static void run_programs(struct core *c, struct look *l, struct effects *out)
 {
-	struct effect *e;
-
-	if (bitset_next(l->rest, 0) != UINT32_MAX) {
-		e = program(c, out, c->conf->suspendprogram, l->rest);
-		effect_log(out, 3, "power_save: suspending nodes %s", e->argv[1]);
-	}
-	if (bitset_next(l->wake, 0) != UINT32_MAX) {
-		const char *json = resume_json(c, out, l->wake);
-
-		e = program(c, out, c->conf->resumeprogram, l->wake);
-		e->file = json;
-		e->file_var = "SLURM_RESUME_FILE";
-		effect_log(out, 3, "power_save: waking nodes %s", e->argv[1]);
-	}
-	if (bitset_next(l->failed, 0) != UINT32_MAX && c->conf->resumefailprogram)
-		program(c, out, c->conf->resumefailprogram, l->failed);
+	program(c, DEED_DOWN, l->rest, out);
+	program(c, DEED_UP, l->wake, out);
+	if (c->conf->resumefailprogram)
+		program(c, DEED_FAILED, l->failed, out);
 }
 
 void power_run(struct core *c, struct effects *out)

@@ -122,6 +122,17 @@ bool node_is_emptied(uint32_t state)
 		base != NODE_STATE_ALLOCATED && base != NODE_STATE_MIXED;
 }
 
+/* A PowerAction is named for one order, and goes when that is done or taken back. */
+static void actions_expire(struct node *n)
+{
+	if (n->up_action && !(n->state & (NODE_STATE_POWER_UP | NODE_STATE_POWERING_UP)))
+		node_set_str(&n->up_action, NULL);
+	if (n->down_action && !(n->state & (NODE_STATE_POWER_DOWN | NODE_STATE_POWERING_DOWN)))
+		node_set_str(&n->down_action, NULL);
+	if (n->reboot_action && !(n->state & NODE_STATE_REBOOT_REQUESTED))
+		node_set_str(&n->reboot_action, NULL);
+}
+
 void node_move(struct core *c, struct node *n, uint32_t new_state)
 {
 	uint32_t old = n->state;
@@ -132,6 +143,7 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 	assert((new_state & NODE_STATE_BASE) < NODE_STATE_END);
 	assert(node_moves[old & NODE_STATE_BASE] & 1u << (new_state & NODE_STATE_BASE));
 	n->state = new_state;
+	actions_expire(n);
 	trigger_node(c, n, old);
 	if (node_lasting(old) != node_lasting(new_state) || node_is_emptied(old) != node_is_emptied(new_state))
 		node_dirty(c, n);
@@ -391,6 +403,9 @@ void node_free(struct node *n)
 	free(n->extra);
 	free(n->instance_id);
 	free(n->instance_type);
+	free(n->up_action);
+	free(n->down_action);
+	free(n->reboot_action);
 	free(n->reason);
 	free(n->mcs_label);
 	free(n->cpu_spec_list);

@@ -89,6 +89,7 @@ struct node {
 	char *version_text, *arch, *os, *features, *features_active, *gres_text, *comment,
 	     *extra, *instance_id, *instance_type, *reason, *mcs_label, *cpu_spec_list,
 	     *topology;                 /* "name:unit,...": slurm.conf's or an admin's; NULL: the network's */
+	char *up_action, *down_action, *reboot_action;  /* PowerAction of an order that stands; NULL: the usual one */
 	uint32_t reason_uid, cpu_load /* x100 */, tmp_disk_found;
 	uint64_t free_mem_mb;           /* NO_VAL64 unknown */
 	uint16_t reg_cpus, reg_sockets, reg_cores, reg_threads, reg_boards, core_spec_cnt;
