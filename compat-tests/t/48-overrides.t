@@ -97,6 +97,31 @@ def deleted_node():
         ok("NodeName=x1" not in run("scontrol -F show node", c=c).out, "a deleted node is no future one")
 
 
+def partition_of_list_goes():
+    for name in ("spare", "soon"):
+        check(f"scontrol create partitionname={name} nodes=c1", c=c)
+    jid, other = (sbatch(f"-H -o /dev/null -p {parts}", wrap="true", c=c) for parts in ("all,spare", "soon,all"))
+    check("scontrol delete partitionname=spare", c=c)
+    same(job(jid, c)["Partition"], "all", "a job goes on with the partitions that are left")
+    if OURS:        # stock cancels it
+        check("scontrol reconfigure", c=c)
+        check(f"scontrol release {other}", c=c)
+        same(wait_state(other, "COMPLETED", c=c), "COMPLETED", "also when a reconfigure takes its first")
+    cancel_all(c)
+
+
+def threads_of_step():
+    check(f"srun --jobid={running('--threads-per-core=1')} --threads-per-core=2 true", c=c, rc=1, err=rx("more threads per core"))
+    cancel_all(c)
+
+
+def flexible():
+    check("scontrol create reservationname=f users=root starttime=now duration=60 nodes=c4 flags=flex", c=c)
+    same(job(running("--reservation=f -t 5"), c)["NodeList"], "c4", "of nodes of one weight the reserved one comes first")
+    cancel_all(c)
+    check("scontrol delete reservationname=f", c=c)
+
+
 def licenses_gone():
     if not OURS and REL < "26.05":
         return
@@ -108,4 +133,5 @@ def licenses_gone():
 
 
 main(start, binding, fewer_special_cores, partitions_count_their_own, no_longer_exclusive, start_of_waiting_job,
-     without_allocation, replaced_by_feature, before_far_maintenance, deleted_node, licenses_gone)
+     without_allocation, replaced_by_feature, before_far_maintenance, deleted_node, partition_of_list_goes, threads_of_step,
+     flexible, licenses_gone)

@@ -20,7 +20,8 @@ def order(text, **how):
 
 def start(daemons=DAEMONS):
     global c
-    c = new_cluster(daemons, start=False, part_lines="PartitionName=all Default=YES Nodes=c[1,3] DefMemPerCPU=10\n",
+    c = new_cluster(daemons, start=False, part_lines="PartitionName=all Default=YES Nodes=c[1,3] DefMemPerCPU=10\n"
+                    "PartitionName=other Nodes=c1\n",
                     conf={**sldbd.ACCT, "AccountingStorageEnforce": "associations,limits", "PrivateData": "reservations"})
     sldbd.accounted(c, "ours" if OURS else REL)
     ok(sldbd.registered(c, REL), "the cluster is registered")
@@ -72,6 +73,33 @@ def reservation_of_account():
     check("scontrol delete reservationname=ours", c=c, user="alice" if REL >= "24.05" else None)
 
 
+def one_partition_alone():
+    order("add user bob account=phys cluster=linux partition=all")
+    ok(wait_for(lambda: takes("-A phys -p all", "bob")), "an association for one partition")
+    check("sbatch -A phys -p all,other --wrap true", "does not open a second one", c=c, user="bob", rc=1,
+          err=rx("Multiple partition job request not supported"))
+
+
+def relative_to_one():
+    if REL < "23.11":
+        return
+    order("add qos half flags=relative maxtres=cpu=50")
+    ok(wait_for(lambda: not run("scontrol update partitionname=other qos=half", c=c).rc), "a partition has a relative QOS")
+    check("scontrol update partitionname=all qos=half", c=c, rc=1, err=rx("single partition"))
+
+
+def runaway_failed():
+    if REL < "25.11" or not OURS:
+        return
+    jid = sbatch("-H", wrap="true", c=c, user="alice")
+    ask = f"sacct -nPX -j {jid} -o state"
+    wait_for(lambda: run(ask, c=c).out)
+    c.kill("slurmctld")
+    c.start_ctld("-c")
+    ok(wait_for(lambda: jid in run("sacctmgr -i show runaway set endstate=failed", c=c).out), "a job that slurmctld has forgotten")
+    check(ask, "ends as the administrator says", c=c, out="FAILED\n")
+
+
 def shared_pool():
     if REL < "26.05":
         return
@@ -118,4 +146,4 @@ def last_limit_goes():
 
 
 main(start, more_and_less, coordinator_adds, new_cluster_has_default_qos, reservation_of_account, shared_pool, without_server,
-     license_per_task, last_limit_goes)
+     license_per_task, one_partition_alone, relative_to_one, runaway_failed, last_limit_goes)

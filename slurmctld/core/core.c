@@ -159,6 +159,7 @@ static void job_settle(struct core *c, struct job *j)
 {
 	struct job *head;
 
+	job_drop_gone_parts(c, j);
 	part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL);
 	if (j->alloc && (job_is_running(j) || job_base(j) == JOB_SUSPENDED ||
 			 job_is_completing(j)))

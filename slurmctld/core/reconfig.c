@@ -300,6 +300,7 @@ static void jobs_follow(struct core *c, struct effects *out)
 	}
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;
+		job_drop_gone_parts(c, j);
 		if (!job_is_pending(j) || !j->part || !j->part->deleted)
 			continue;
 		if (part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL) == E_OK)

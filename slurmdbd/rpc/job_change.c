@@ -111,18 +111,20 @@ enum err job_fix_runaway(struct request *r)
 {
 	const struct dbd_job_list *m = r->body;
 	enum err e = E_OK;
+	/* The first job carries EndState= for all; without the flag its state is that which it had. */
+	uint32_t state = m->count && m->list[0].flags & JOB_ALTERED && m->list[0].state == JOB_FAILED ? JOB_FAILED : JOB_COMPLETE;
 
 	for (uint32_t i = 0; i < m->count && !e; i++) {
 		const struct slurmdb_job_rec *j = &m->list[i];
 		struct query q;
 
 		query_begin(&q, r->db, "UPDATE job SET end=max(start, eligible, submit), state=");
-		query_int(&q, "", JOB_COMPLETE);
+		query_int(&q, "", state);
 		query_int(&q, ", flags=flags | ", JOB_ALTERED);
 		query_int(&q, " WHERE end=0 AND db_index=", (int64_t)j->db_index);
 		e = query_run(&q);
 		query_begin(&q, r->db, "UPDATE step SET end=start, state=");
-		query_int(&q, "", JOB_COMPLETE);
+		query_int(&q, "", state);
 		query_int(&q, " WHERE end=0 AND db_index=", (int64_t)j->db_index);
 		query_run(&q);
 		roll_again(r, cluster_number(r, j->cluster), j->start ? j->start : j->submit);

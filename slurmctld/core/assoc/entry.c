@@ -285,6 +285,20 @@ bool assoc_knows_qos(const struct core *c, const char *names)
 		qos_asked(c, names, &q) == E_OK;
 }
 
+/* A job has one association.  In a partition where its user has another, or none, it would escape the limits. */
+static bool holds_in_all_parts(const struct core *c, const struct job *j, const struct assoc *a)
+{
+	const char *p = job_str(j, JS_PARTITION);
+	char name[256];
+
+	for (p = p && strchr(p, ',') ? p : ""; *p; p += strcspn(p, ","), p += *p == ',') {
+		(void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(p, ","), p);
+		if (assoc_of_user(c, j->uid, a->rec->acct, name) != a)
+			return false;
+	}
+	return true;
+}
+
 enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j,
 			 struct err_text *why)
 {
@@ -301,6 +315,8 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 	a = assoc_of_user(c, j->uid, job_str(j, JS_ACCOUNT), part);
 	if (!a && enforces(c, ENFORCE_ASSOCS))
 		return E_INVALID_ACCOUNT;
+	if (a && enforces(c, ENFORCE_ASSOCS) && !holds_in_all_parts(c, j, a))
+		return E_PARTITION_ASSOC;
 	j->assoc_id = a ? a->rec->id : 0;
 	if (a)
 		job_str_set(j, JS_ACCOUNT, a->rec->acct);

@@ -11,6 +11,7 @@
 #include "slurmctld/core/state/resv.h"
 #include "wire/base/strbuf.h"
 #include "wire/base/words.h"
+#include "wire/proto/assoc.h"
 #include "wire/proto/part.h"
 
 #define FLAG_CLEAR(f) ((uint32_t)(f) << PART_FLAG_CLEAR_SHIFT)
@@ -226,6 +227,15 @@ static enum err change_nodes(struct core *c, struct part *p, const char *text,
 	return E_OK;
 }
 
+/* The limits of a relative QOS are parts of one partition. */
+static bool is_relative_to_other(const struct core *c, const struct part *p, const char *name)
+{
+	const struct qos *q = name ? qos_named(c, name) : NULL;
+	const struct part *has = q && q->rec->flags & QOS_RELATIVE ? qos_part(c, q) : NULL;
+
+	return has && has != p;
+}
+
 /* Where QOS are known, only those can be named. */
 static bool qos_list_valid(const struct core *c, const char *text)
 {
@@ -256,6 +266,8 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 		return E_INVALID_JOB_DEFAULTS;
 	if (!qos_list_valid(c, m->allow_qos) || !qos_list_valid(c, m->deny_qos) || !qos_list_valid(c, m->qos_char))
 		return E_INVALID_QOS;
+	if (is_relative_to_other(c, p, m->qos_char))
+		return E_INVALID_RELATIVE_QOS;
 	if (m->topology_name && !topo_named(c, m->topology_name))
 		return E_REQUESTED_TOPO_CONFIG_UNAVAILABLE;
 	if (m->nodes)
@@ -339,8 +351,7 @@ void rpc_update_part(struct core *c, const struct core_event *ev, struct effects
 static bool in_use(const struct core *c, const struct part *p)
 {
 	for (const struct job *j = c->job_first; j; j = j->next)
-		if ((!job_is_finished(j) || (job_is_completing(j) && j->bitflags & CRON_JOB)) &&
-		    (j->part == p || words_have(job_str(j, JS_PARTITION), p->name)))
+		if ((!job_is_finished(j) || (job_is_completing(j) && j->bitflags & CRON_JOB)) && j->part == p)
 			return true;
 	return false;
 }
@@ -365,6 +376,9 @@ void rpc_delete_part(struct core *c, const struct core_event *ev, struct effects
 		c->default_part = NULL;
 	part_dirty(c, p);
 	part_nodes_index(c);
+	for (struct job *j = c->job_first; j; j = j->next)
+		if (job_drop_gone_parts(c, j) && j->listed)
+			sched_job_changed(c, j);
 	sched_nodes_changed(c);
 	effect_reply_rc(out, ev, E_OK);
 }

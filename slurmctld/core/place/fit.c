@@ -8,6 +8,7 @@
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/offer.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
 
 void fit_scratch(struct core *c)
@@ -120,6 +121,7 @@ struct differences {
 	const struct load *load;        /* beside what is in use there */
 	struct gres_kept **gres;        /* reserved for others */
 	struct bitset **cores;
+	const struct bitset *first;     /* of its FLEX reservation; NULL: none */
 	bool jobs;                      /* whose jobs run there matters */
 	bool idle;                      /* whether any run there now */
 	uint32_t types;                 /* of gres, when it asks for any */
@@ -141,6 +143,7 @@ static struct differences differences_of(const struct core *c, const struct requ
 		d.idle = view == FIT_LOAD && s->busy_first;
 		d.jobs = (s->trial && r->max_cpus_node != INFINITE) || s->trial_lifted || trial_minds_users(c, r);
 	}
+	d.first = r->own && r->own->flags & RESV_FLEX ? r->own->nodes : NULL;
 	d.types = r->any_gres ? c->gres_type_count : 0;
 	return d;
 }
@@ -159,6 +162,8 @@ static uint32_t alike_until(const struct core *c, const struct differences *d, c
 	uint32_t end = d->alike ? bitset_next_not(d->alike, i + 1, true, c->node_count) : i + 1;
 
 	end = bitset_next_not(nodes, i + 1, true, end);
+	if (d->first)
+		end = bitset_next_not(d->first, i + 1, bitset_test(d->first, i), end);
 	return d->idle ? bitset_next_not(c->placer->idle, i + 1, fit_is_idle(c, i), end) : end;
 }
 

@@ -107,6 +107,9 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 			return E_BAD_DIST;
 		if (!tres_bind_valid(m->tres_bind) || !cpus_are_counted(m->tres_per_task))
 			return E_INVALID_TRES;
+		if (requirements_set16(q->job->rare->threads_per_core) &&
+		    requirements_set16(m->threads_per_core) > q->job->rare->threads_per_core)
+			return E_BAD_THREAD_PER_CORE;
 		q->cpt = cpus_per_task(q);
 		if (step_gres_parse(q, why))
 			return E_INVALID_GRES;

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * What the end of a partition means to jobs that name several. */
+#include <stdlib.h>
+
+#include "slurmctld/core/state/records.h"
+#include "wire/base/strbuf.h"
+
+/* A list of which nothing would be left stays as it is. */
+static bool list_drop_gone(const struct core *c, struct job *j, enum job_string which)
+{
+	const char *list = job_str(j, which);
+	struct strbuf left = { 0 };
+	char *names, *save = NULL;
+	bool fewer;
+
+	if (!list || !strchr(list, ','))
+		return false;
+	names = mem_strdup(list);
+	for (char *n = strtok_r(names, ",", &save); n; n = strtok_r(NULL, ",", &save))
+		if (part_find(c, n)) {
+			strbuf_sep(&left, ",");
+			strbuf_add(&left, n);
+		}
+	fewer = left.len && left.len < strlen(list);
+	if (fewer)
+		job_str_set(j, which, left.s);
+	strbuf_fini(&left);
+	free(names);
+	return fewer;
+}
+
+bool job_drop_gone_parts(struct core *c, struct job *j)
+{
+	bool now = list_drop_gone(c, j, JS_PARTITION), again = list_drop_gone(c, j, JS_PARTITIONS);
+
+	if (now || again)
+		job_dirty(c, j);
+	return now || again;
+}
