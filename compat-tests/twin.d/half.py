@@ -33,13 +33,13 @@ class Said(NamedTuple):
 
 
 def with_options(lines: str, first: str, options: list[str]) -> str:
-    """Lines of slurm.conf, of which the one that begins with this word has these options."""
+    """Lines of slurm.conf, of which the one that begins with this word has these options; KEY=NONE takes one away."""
     changed = []
     for line in lines.splitlines():
         if line.startswith(first + " "):
             for option in options:
                 name = option.split("=")[0]
-                line = re.sub(rf" {name}=\S+", "", line) + " " + option
+                line = re.sub(rf" {name}=\S+", "", line) + (" " + option) * (not option.endswith("=NONE"))
         changed.append(line + "\n")
     return "".join(changed)
 

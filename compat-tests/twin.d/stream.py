@@ -6,6 +6,7 @@ import random
 import re
 from collections.abc import Sequence
 
+import dials
 import rarer
 from sight import ENDED, HELD, Seen
 from site_of_both import NAMES
@@ -32,6 +33,7 @@ class Stream:
         self.random, self.area, self.jobs = random.Random(f"{seed} {area}"), area_of(area), 0
         self.shapes = area.endswith("shapes")
         self.last: dict[str, str] = {}          # what each mark stood for last
+        self.first: list[str] = []              # what is still to be typed before this round's draws
 
     def again(self, mark: str, pool: Sequence[str]) -> str:
         """One of these, often the same as last time: what several orders do to one thing is seldom seen otherwise."""
@@ -41,7 +43,8 @@ class Stream:
 
     def site(self) -> dict[str, str]:
         """What slurm.conf has in the next round; options of a partition or node stand under its first word."""
-        conf = dict(self.area.conf)
+        conf, self.first = dials.turn(self.random, self.area.panels)
+        conf |= self.area.conf
         for _ in range(self.area.sites and self.random.randint(1, self.area.sites)):
             conf |= dict(map(setting, self.random.choice(self.area.lines).split("; ")))
         return conf
@@ -72,6 +75,7 @@ class Stream:
         draw, self.jobs = self.random, self.jobs + 1
         gpu = draw.random() < self.area.gpu
         words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
+        words = words["inpart" in self.area.options:]       # that pool names the partition
         for pool, chance in self.area.options.items():
             if draw.random() < chance:
                 words.append(draw.choice(OPTIONS[pool]))
@@ -83,9 +87,11 @@ class Stream:
 
     def next(self, seen: Seen) -> str:
         """The next line, when this is to be seen."""
+        if self.first:
+            return self.first.pop(0)
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away")
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move")
         if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:

@@ -7,6 +7,7 @@
 from typing import NamedTuple
 
 import around
+import dials
 import later
 import rarer
 from rarer import rows
@@ -68,7 +69,7 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
            "shares": ["-s"], "delayed": rarer.DELAYED, "timed": later.OPTIONS, "waking": later.WAKING,
-           "waiting": later.OF_WAITING}
+           "waiting": later.OF_WAITING, **dials.OPTIONS}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -161,7 +162,7 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "task": around.TASKS, "book": around.BOOKS, "shown": around.SHOWN, "filter": around.FILTERS, "tool": around.TOOLS,
          "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE, "edit": rarer.EDITS,
          "pass": later.PASS, "away": later.AWAY, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
-         "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES}
+         "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES, "move": dials.MOVES, "rebook": dials.REBOOK}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
@@ -169,6 +170,7 @@ TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps":
           "ofbob": "bob$ ", "rarereserve": TYPED["reserve"], "task": "in {R}: ", "book": "root# sacctmgr -i ",
           "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
           "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# ",
+          "move": TYPED["update"], "rebook": TYPED["reserve"],
           "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes"), "")}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
@@ -183,6 +185,7 @@ class Area(NamedTuple):
     conf: dict[str, str] = {}
     sites: int = 0                  # so many of these lines at most are drawn for each round
     lines: list[str] = rarer.SITES
+    panels: dials.Panels = {}
 
 
 def area(kinds: str, options: str, gpu: float = .1, **conf: str) -> Area:
@@ -249,6 +252,9 @@ AREAS = {
     "triggers": area("sbatch=14 end=8 pass=22 trigger=56", "waking=1", 0),
     "minutes": area("sbatch=40 end=10 pass=26 minutes=24", "who=.4 time=.5", 0, PriorityDecayHalfLife="0", PriorityUsageResetPeriod="NONE")._replace(
         sites=1, lines=later.MINUTE_SITES),
+    "policy": area("sbatch=64 end=12 move=18 order=3 limit=3", "inpart=1 inqos=.7 forlong=.6 ofsize=.7", 0)._replace(panels=dials.POLICY),
+    "bookings": area("sbatch=64 end=16 rebook=20", "inpart=1 booked=.55 forlong=.6 ofsize=.7 license=.1", 0)._replace(panels=dials.BOOKINGS),
+    "ranks": area("sbatch=70 end=10 move=12 order=8", "cpu=.8 mem=.4 time=.4 who=.4 license=.15", .3)._replace(panels=dials.RANKS),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own, and no other clock
@@ -261,10 +267,10 @@ def area_of(name: str) -> Area:
         return Area({k: max(a.kinds.get(k, 0) for a in some) for a in some for k in a.kinds},
                     {o: max(a.options.get(o, 0) for a in some) for a in some for o in a.options},
                     max(a.gpu for a in some), {k: v for a in some for k, v in a.conf.items()}, max(a.sites for a in some),
-                    [line for a in some if a.sites for line in a.lines])
+                    [line for a in some if a.sites for line in a.lines], {k: v for a in some for k, v in a.panels.items()})
     if name != MIXED:
         return AREAS[name]
-    plain = [a for a in AREAS.values() if not a.conf and not a.sites and not {"pass", "edit"} & set(a.kinds)]
+    plain = [a for a in AREAS.values() if not a.conf and not a.sites and not a.panels and not {"pass", "edit"} & set(a.kinds)]
     kinds = {k: sum(a.kinds.get(k, 0) for a in plain) for a in plain for k in a.kinds}
     options = {o: sum(a.options.get(o, 0) for a in plain) / len(plain) for a in plain for o in a.options}
     return Area(kinds, options, .25)
