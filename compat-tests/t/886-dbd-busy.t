@@ -166,7 +166,7 @@ def beside_root():
 
 
 def counted():
-    """A long job that ended a moment ago is old enough to go, and counts before."""
+    """A long job that ended a moment ago is not old, and counts."""
     if STOCK:
         return skip("old jobs", "stock takes them away at the end of a month")
     c.kill("slurmdbd")
@@ -175,13 +175,15 @@ def counted():
     dbd.conf = "PurgeJobAfter=30days\n"
     hour = last_hour_again()
     old = hour - 40 * 86400
-    sql("INSERT INTO job (db_index, cl, jobid, uid, gid, jobname, state, submit, eligible, start, end, tres_alloc_str)"
-        " SELECT 99999, id, 99999, 0, 0, 'long', 3, ?, ?, ?, ?, '1=2' FROM cluster", old, old, old, hour - 600)
+    for jid, end in ((99998, hour - 600), (99999, old + 600)):
+        sql("INSERT INTO job (db_index, cl, jobid, uid, gid, jobname, state, submit, eligible, start, end, tres_alloc_str)"
+            " SELECT ?, id, ?, 0, 0, 'long', 3, ?, ?, ?, ?, '1=2' FROM cluster", jid, jid, old, old, old, end)
     dbd.start_dbd()
     dbd.wait()
     ok(wait_for(lambda: not sql("SELECT 1 FROM job WHERE jobid=99999"), 30), "an old job is removed")
+    ok(sql("SELECT 1 FROM job WHERE jobid=99998"), "the long one stays")
     same(sql("SELECT alloc_secs FROM cluster_usage WHERE period=0 AND tres=1 AND start=?", hour - 3600), [(6000,)],
-         "its last hour was counted before")
+         "its last hour is counted")
     c.kill("slurmdbd")
     dbd.conf = ""
     for end in ("-wal", "-shm"):

@@ -33,7 +33,8 @@ struct resv {
 	const char *assocs;
 	char **node;
 	uint32_t nodes;
-	struct tallies has; /* total and alloc, over all hours */
+	struct tallies has;
+	struct tallies used[HOURS_MAX]; /* by its jobs */
 	double unused;      /* seconds */
 };
 
@@ -306,7 +307,7 @@ static void job_in_resv(struct roll *r, const struct job *j, uint32_t h, int64_t
 			continue;
 		if (v->flags & RESV_IGNORE_JOBS && r->hour[h].end)
 			add_text(&r->hour[h].has, j->tres, ALLOC, secs, 0, false);
-		add_text(&v->has, j->tres, ALLOC, secs, 0, false);
+		add_text(&v->used[h], j->tres, ALLOC, secs, 0, true);
 		add_text(&used, j->tres, TOTAL, 1, 0, true);
 		for (uint32_t k = 0; k < v->has.count; k++) {
 			const struct tally *t = tally_of(&used, v->has.v[k].tres, false);
@@ -408,18 +409,22 @@ static uint32_t default_qos(struct roll *r, uint32_t assoc)
 	return (uint32_t)query_value(&q, 0);
 }
 
-static void idle_charge(struct roll *r, const struct resv *v, uint32_t assoc, int64_t parts)
+static void idle_charge(struct roll *r, struct resv *v, uint32_t assoc, int64_t parts)
 {
-	uint32_t h = (uint32_t)((v->start - r->start) / HOUR), qos = default_qos(r, assoc);
+	uint32_t qos = default_qos(r, assoc);
 
-	for (const struct tally *t = v->has.v; t < v->has.v + v->has.count; t++) {
-		struct share s = { .hour = h < r->hours ? h : 0, .kind = KIND_ASSOC, .id = assoc, .tres = t->tres,
-				   .secs = later(0, t->total - t->alloc) / parts };
+	for (uint32_t h = 0; h < r->hours; h++) {
+		int64_t secs = common(v->start, v->end, r->start + h * HOUR, r->start + (h + 1) * HOUR);
 
-		share_add(&r->shares, s);
-		s.kind = KIND_QOS;
-		s.id_alt = qos;
-		share_add(&r->shares, s);
+		for (const struct tally *t = v->has.v; secs && t < v->has.v + v->has.count; t++) {
+			int64_t idle = (int64_t)t->count * secs - tally_of(&v->used[h], t->tres, true)->alloc;
+			struct share s = { .hour = h, .kind = KIND_ASSOC, .id = assoc, .tres = t->tres, .secs = later(0, idle) / parts };
+
+			share_add(&r->shares, s);
+			s.kind = KIND_QOS;
+			s.id_alt = qos;
+			share_add(&r->shares, s);
+		}
 	}
 }
 
@@ -429,7 +434,7 @@ static enum err resvs_store(struct roll *r)
 	enum err e = E_OK;
 
 	for (uint32_t i = 0; i < r->resvs && !e; i++) {
-		const struct resv *v = &r->resv[i];
+		struct resv *v = &r->resv[i];
 		int64_t parts = 0;
 		struct query q;
 
@@ -566,8 +571,11 @@ enum err hours_roll(struct db *db, const struct settings *set, int64_t cl, int64
 		e = shares_store(&r);
 	for (uint32_t h = 0; h < r.hours; h++)
 		tallies_fini(&r.hour[h].has);
-	for (uint32_t i = 0; i < r.resvs; i++)
+	for (uint32_t i = 0; i < r.resvs; i++) {
 		tallies_fini(&r.resv[i].has);
+		for (uint32_t h = 0; h < r.hours; h++)
+			tallies_fini(&r.resv[i].used[h]);
+	}
 	free(r.resv);
 	shares_fini(&r.shares);
 	arena_fini(&r.mem);

@@ -26,11 +26,11 @@ static const struct kind {
 } kinds[] = {
 #define AGE(m) offsetof(struct slurmdb_archive_cond, purge_##m)
 	{ "step", "step", "db_index, step_id, het_comp",
-	  "end>0 AND start<?1 AND db_index IN (SELECT db_index FROM job WHERE submit<?1)",
+	  "end>0 AND end<?1 AND start<?1 AND db_index IN (SELECT db_index FROM job WHERE submit<?1)",
 	  AGE(step), 0 },
-	{ "suspend", "suspend", "db_index, start", "end>0 AND start<?1", AGE(suspend), 0 },
-	{ "job", "job", "db_index", "end>0 AND submit<?1", AGE(job), 0 },
-	{ "event", "event", "cl, node_name, period_start", "period_end>0 AND period_start<?1", AGE(event), 0 },
+	{ "suspend", "suspend", "db_index, start", "end>0 AND end<?1 AND start<?1", AGE(suspend), 0 },
+	{ "job", "job", "db_index", "end>0 AND end<?1 AND submit<?1", AGE(job), 0 },
+	{ "event", "event", "cl, node_name, period_start", "period_end>0 AND period_end<?1 AND period_start<?1", AGE(event), 0 },
 	{ "resv", "resv", "cl, id, time_start", "time_end>0 AND time_end<?1 AND time_start<?1", AGE(resv), 0 },
 	{ "txn", "txn", "id", "timestamp<?1", AGE(txn), 0 },
 	{ "usage", "usage", "cl, kind, period, start, id, id_alt, tres", "start<?1", AGE(usage), 0 },

@@ -387,9 +387,17 @@ enum err account_modify(struct request *r)
 	return E_OK;
 }
 
+struct named {
+	const char **name;
+	uint32_t count;
+};
+
 static void account_below(struct query *q, void *arg)
 {
-	query_str(q, " AND a.user='' AND a.acct=", arg);
+	const struct named *all = arg;
+
+	query_add(q, " AND a.user=''");
+	query_in(q, "a.acct", all->name, all->count);
 }
 
 enum err account_remove(struct request *r)
@@ -397,18 +405,19 @@ enum err account_remove(struct request *r)
 	const char **name;
 	uint32_t n = accounts_found(r, r->body, &name), rc = 0;
 	enum err e = E_OK;
+	size_t len;
 
 	answer_begin(r, DBD_GOT_LIST);
+	len = r->out->len;
+	if (n)          /* all at once: a user may lose his default account with all his others */
+		e = assoc_drop(r, account_below, &(struct named){ name, n }, true, &rc);
+	if (!rc) {      /* the accounts are named, not their associations */
+		r->count = 0;
+		r->out->len = len;
+	}
 	for (uint32_t i = 0; i < n && !e && !rc; i++) {
-		uint32_t before = r->count;
-		size_t len = r->out->len;
 		struct query q;
 
-		e = assoc_drop(r, account_below, (void *)(uintptr_t)name[i], true, &rc);
-		if (e || rc)
-			break;
-		r->count = before; /* the accounts are named, not their associations */
-		r->out->len = len;
 		query_begin(&q, r->db, "DELETE FROM coordinator WHERE account=");
 		query_str(&q, "", name[i]);
 		query_run(&q);

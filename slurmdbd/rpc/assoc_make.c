@@ -16,17 +16,6 @@ static const char *or_empty(const char *s)
 	return s ? s : "";
 }
 
-const char *qos_default(struct request *r)
-{
-	struct query q;
-	int64_t id;
-
-	query_begin(&q, r->db, "SELECT id FROM qos WHERE deleted=0 AND name=");
-	query_str(&q, "", r->set->default_qos ? r->set->default_qos : "normal");
-	id = query_value(&q, 0);
-	return id ? arena_printf(r->mem, ",%lld,", (long long)id) : "";
-}
-
 /* "1","2" becomes ",1,2," and "+1","-2" the same in the column of changes. */
 static void qos_set(struct request *r, struct slurmdb_assoc_rec *rec, struct words *info)
 {

@@ -55,7 +55,6 @@ static enum err row_make(struct request *r, struct slurmdb_cluster_rec *rec)
 enum err cluster_make(struct request *r, struct slurmdb_cluster_rec *rec, bool registers)
 {
 	struct slurmdb_assoc_rec root = rec->root_assoc, user;
-	const char *qos = qos_default(r), *one;
 	enum err e = row_make(r, rec);
 
 	if (e)
@@ -69,11 +68,8 @@ enum err cluster_make(struct request *r, struct slurmdb_cluster_rec *rec, bool r
 	root.user = root.partition = root.parent_acct = NULL;
 	root.is_def = 0;
 	root.flags = registers ? ASSOC_NO_UPDATE : 0; /* the controller is about to ask */
-	if (!root.qos_list_count && qos[0]) {
-		one = arena_strndup(r->mem, qos + 1, strlen(qos) - 2);
-		root.qos_list = &one;
-		root.qos_list_count = 1;
-	}
+	if (!root.qos_list_count)
+		root.qos_list_count = qos_defaults(r, &root.qos_list);
 	e = assoc_make(r, &root);
 	if (e)
 		return e;

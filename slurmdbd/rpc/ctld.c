@@ -289,14 +289,14 @@ enum err ctld_flush(struct request *r)
 	int64_t cl = record_cluster(r);
 	static const char *const steps[] = {
 		"UPDATE suspend SET end=?1 WHERE end=0 AND db_index IN (SELECT db_index FROM job j "
-		"WHERE " JOB_UNTIL "=4294967296000 AND j.cl=?2)",
+		"WHERE " JOB_UNTIL "=4294967296000 AND j.submit<=?1 AND j.cl=?2)",
 		"UPDATE step SET end=?1, time_suspended=iif(state=2, ?1-time_suspended,"
 		" time_suspended),"
 		" state=4 WHERE end=0 AND db_index IN (SELECT db_index FROM job j WHERE " JOB_UNTIL
-		"=4294967296000 AND j.cl=?2)",
+		"=4294967296000 AND j.submit<=?1 AND j.cl=?2)",
 		"UPDATE job AS j SET end=?1, time_suspended=iif(state=2, ?1-time_suspended,"
 		" time_suspended),"
-		" state=4 WHERE " JOB_UNTIL "=4294967296000 AND j.cl=?2",
+		" state=4 WHERE " JOB_UNTIL "=4294967296000 AND j.submit<=?1 AND j.cl=?2",
 	};
 	enum err e = cl ? E_OK : E_FAIL;
 

@@ -49,7 +49,7 @@ static enum err job_modify_one(struct request *r, const struct slurmdb_job_rec *
 	if (m->wckey) {
 		const char *name = m->wckey;
 
-		wckey = wckey_of_job(r, job->associd, &name);
+		wckey = wckey_of_job(r, job->cluster, job->associd, &name);
 		if (!wckey)
 			return E_FAIL;
 	}

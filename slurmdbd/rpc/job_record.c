@@ -162,8 +162,8 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	    " submit_line=coalesce(excluded.submit_line, submit_line),"
 	    " env_hash=coalesce(excluded.env_hash, env_hash),"
 	    " script_hash=coalesce(excluded.script_hash, script_hash),"
-	    " wckey=iif(excluded.wckey='', wckey, excluded.wckey), wckeyid=max(excluded.wckeyid,"
-	    " wckeyid)";
+	    " wckey=iif(excluded.wckey='', wckey, excluded.wckey), wckeyid=iif(excluded.wckeyid,"
+	    " excluded.wckeyid, wckeyid)";
 	bool resized = m->job_state & JOB_RESIZING;
 	int64_t submit = resized ? m->eligible_time : m->submit_time;
 	int64_t start = resized ? m->eligible_time : m->start_time;
@@ -213,7 +213,7 @@ static void job_start_one(struct request *r, const struct dbd_job_start *m, stru
 			out->flags |= SEND_SCRIPT;
 	}
 	if (r->set->track_wckey && m->assoc_id)
-		id = wckey_of_job(r, m->assoc_id, &wckey);
+		id = wckey_of_job(r, r->s->cluster, m->assoc_id, &wckey);
 	roll_again(r, cl,
 		   m->start_time      ? m->start_time
 		   : m->eligible_time ? m->eligible_time

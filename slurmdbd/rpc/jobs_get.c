@@ -28,12 +28,20 @@ struct pass {
 
 /* ---- steps ------------------------------------------------------------- */
 
+/* While it is suspended the column has a moment, not a length; older controllers of ours left that when it ended so. */
+static int64_t pause_length(int64_t column, int64_t start, int64_t end)
+{
+	return start && column >= start && column <= end ? end - column : column;
+}
+
 static void step_times(const struct pass *p, const struct slurmdb_job_rec *job, bool job_over,
 		       struct slurmdb_step_rec *s, int64_t suspended)
 {
 	const struct slurmdb_job_cond *c = p->c;
 	int64_t spent;
 
+	if (s->state != JOB_SUSPENDED)
+		suspended = pause_length(suspended, s->start, s->end);
 	if (!s->end && job_over && job->state != JOB_RESIZING) {
 		s->end = job->end;
 		s->state = (uint16_t)job->state;
@@ -200,6 +208,8 @@ static void job_times(struct pass *p, struct slurmdb_job_rec *job, int64_t suspe
 	} else {
 		if (job->state == JOB_SUSPENDED)
 			suspended = now - suspended;
+		else
+			suspended = pause_length(suspended, job->start, job->end);
 		spent = !job->start ? 0 : (job->end ? job->end : now) - job->start;
 	}
 	job->suspended = (uint32_t)suspended;
@@ -290,6 +300,8 @@ static enum err pass_run(struct pass *p, bool own)
 		job.show_full = 1;
 		job.mcs_label = job.wckey = "";
 		query_load(&q, &slurmdb_job_rec_desc, &job, NULL);
+		if (job.requid == NO_VAL)       /* nobody, as older controllers of ours have told it */
+			job.requid = INFINITE;
 		if (!job_wanted(p, &job) || !nodes_meet(p, job.nodes, &p->mem)) {
 			p->last_job = job.jobid;
 			continue;

@@ -7,6 +7,7 @@
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -209,7 +210,11 @@ static enum err qos_make(struct request *r, const struct slurmdb_qos_rec *m)
 	query_begin(&q, r->db, "INSERT INTO qos (name, creation_time) VALUES (");
 	query_str(&q, "", rec.name);
 	query_int(&q, ",", r->now);
-	query_add(&q, ") ON CONFLICT (name) DO UPDATE SET deleted=0, preempt='' RETURNING id");
+	query_add(&q, ") ON CONFLICT (name) DO UPDATE SET deleted=0, preempt=''");
+	for (const struct limit *l = qos_limits; l->column; l++)        /* the row of a removed one may have some */
+		if (l->kind == LIMIT_TRES)
+			query_add(&q, arena_printf(r->mem, ", %s=excluded.%s", l->column, l->column));
+	query_add(&q, " RETURNING id");
 	id = query_value(&q, 0);
 	limits_none(qos_limits, &rec);
 	rec.description = rec.description ? rec.description : "";
@@ -358,4 +363,35 @@ enum err qos_remove(struct request *r)
 	}
 	answer_end(r, 0);
 	return E_OK;
+}
+
+static const char *qos_number(struct request *r, const char *name)
+{
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT id FROM qos WHERE deleted=0 AND name=");
+	query_str(&q, "", name);
+	return query_string(&q, r->mem);
+}
+
+uint32_t qos_defaults(struct request *r, const char ***ids)
+{
+	char *names = arena_strdup(r->mem, r->set->default_qos ? r->set->default_qos : "normal"), *save = NULL;
+	uint32_t n = 0;
+
+	*ids = arena_zalloc(r->mem, (strlen(names) + 1) * sizeof(**ids));
+	for (char *p = names; *p; p++)
+		*p = (char)tolower((unsigned char)*p);
+	for (char *name = strtok_r(names, ",", &save); name; name = strtok_r(NULL, ",", &save)) {
+		struct slurmdb_qos_rec rec;
+
+		wire_init(&slurmdb_qos_rec_desc, &rec);
+		limits_unset(qos_limits, &rec);
+		rec.name = name;
+		if (r->set->default_qos && !qos_number(r, name))
+			qos_make(r, &rec);
+		(*ids)[n] = qos_number(r, name);
+		n += (*ids)[n] != NULL;
+	}
+	return n;
 }

@@ -22,6 +22,6 @@ int64_t record_job_missing(struct request *r, int64_t cl, const struct dbd_job_s
 void roll_again(struct request *r, int64_t cl, int64_t since);
 /* The wckey of a job whose association is given; *name is the one asked for, and
  * becomes the default's when there is none. */
-int64_t wckey_of_job(struct request *r, uint32_t assoc, const char **name);
+int64_t wckey_of_job(struct request *r, const char *cluster, uint32_t assoc, const char **name);
 
 #endif

@@ -395,6 +395,9 @@ static uint32_t users_found(struct request *r, const struct slurmdb_user_cond *c
 	struct query q;
 
 	query_begin(&q, r->db, "SELECT name FROM user u WHERE deleted=0");
+	/* a condition that says nothing of users means none of them, not all */
+	if (!c->assoc_cond.user_list_count && c->admin_level == ADMIN_NOTSET && !c->def_acct_list_count && !c->def_wckey_list_count)
+		query_add(&q, " AND 0");
 	user_cond_add(&q, r, c);
 	query_add(&q, " ORDER BY name");
 	return query_names(&q, r->mem, names);
@@ -486,6 +489,7 @@ static enum err user_defaults(struct request *r, const struct dbd_modify_users *
 			assoc_default(r, cluster[i], user, "");
 		} else if (any_row(r, cluster[i], m->rec.default_acct, user, &found)) {
 			assoc_default(r, cluster[i], user, m->rec.default_acct);
+			limits_unset(assoc_limits, &found);     /* the row lacks what is inherited */
 			found.is_def = 1;
 			found.user = user;
 			change_add(r->changes, CHANGE_MODIFY_ASSOC, &found);

@@ -116,7 +116,7 @@ enum err wckey_give(struct request *r, const char *cluster, const char *user, co
 	return E_OK;
 }
 
-int64_t wckey_of_job(struct request *r, uint32_t assoc, const char **name)
+int64_t wckey_of_job(struct request *r, const char *cluster, uint32_t assoc, const char **name)
 {
 	const char *user, *own = NULL;
 	struct query q;
@@ -124,7 +124,7 @@ int64_t wckey_of_job(struct request *r, uint32_t assoc, const char **name)
 	bool made;
 
 	query_begin(&q, r->db, "SELECT user FROM assoc WHERE cluster=");
-	query_str(&q, "", r->s->cluster);
+	query_str(&q, "", cluster);
 	query_int(&q, " AND id=", assoc);
 	user = query_string(&q, r->mem);
 	if (!user || !user[0])
@@ -132,18 +132,18 @@ int64_t wckey_of_job(struct request *r, uint32_t assoc, const char **name)
 	if (!*name) { /* marked as not asked for */
 		query_begin(&q, r->db,
 			    "SELECT name FROM wckey WHERE deleted=0 AND is_def=1 AND cluster=");
-		query_str(&q, "", r->s->cluster);
+		query_str(&q, "", cluster);
 		query_str(&q, " AND user=", user);
 		own = query_string(&q, r->mem);
 		*name = arena_printf(r->mem, "*%s", own ? own : "");
 	}
-	id = wckey_make(r, r->s->cluster, user, *name, &made);
+	id = wckey_make(r, cluster, user, *name, &made);
 	if (!id || !made)
 		return id;
-	txn_note(r, DBD_ADD_WCKEYS, r->s->cluster, arena_printf(r->mem, "id_wckey=%lld", (long long)id),
+	txn_note(r, DBD_ADD_WCKEYS, cluster, arena_printf(r->mem, "id_wckey=%lld", (long long)id),
 		 arena_printf(r->mem, "mod_time=%lld, wckey_name='%s', user='%s', is_def=0",
 			      (long long)r->now, *name, user));
-	wckey_tell(r, CHANGE_ADD_WCKEY, r->s->cluster, id);
+	wckey_tell(r, CHANGE_ADD_WCKEY, cluster, id);
 	return id;
 }
 

@@ -19,20 +19,20 @@
 
 static char dir[] = "/tmp/t_purge-XXXXXX";
 
-/* Two rows that are old enough, one that is not over and one that is too young. */
+/* Two rows that are old enough, one that is not over and one that has ended too lately. */
 static const struct {
 	const char *key, *archive, *age, *table, *columns;
 	const char *old, *older, *open, *young;
 } kinds[] = {
 	{ "PurgeEventAfter", "ArchiveEvents", "2days", "event", "cl, node_name, period_start, period_end",
-	  "1, 'a', 1749700000, 1749700100", "1, '', 1649700000, 1749999999",
-	  "1, 'b', 1749700000, 0", "1, 'a', 1749950000, 1749950100" },
+	  "1, 'a', 1749700000, 1749700100", "1, '', 1649700000, 1749700000",
+	  "1, 'b', 1749700000, 0", "1, 'a', 1649950000, 1749950100" },
 	{ "PurgeResvAfter", "ArchiveResvs", "12hours", "resv", "cl, id, time_start, time_end",
 	  "1, 1, 1749900000, 1749950000", "1, 1, 1649900000, 1649950000",
 	  "1, 2, 1749900000, 0", "1, 3, 1749900000, 1749999000" },
 	{ "PurgeSuspendAfter", "ArchiveSuspend", "1month", "suspend", "db_index, start, end",
 	  "7, 1745000000, 1745000100", "7, 1645000000, 1645000100", "8, 1745000000, 0",
-	  "7, 1749000000, 1749000100" },
+	  "7, 1649000000, 1749000100" },
 	{ "PurgeTXNAfter", "ArchiveTXN", "3", "txn", "timestamp, action", "1740000000, 1", "1640000000, 1",
 	  "1748000000, 1", "1749000000, 1" },
 	{ "PurgeUsageAfter", "ArchiveUsage", "24hours", "usage",
@@ -40,14 +40,14 @@ static const struct {
 	  "1, 0, 0, 1749906000, 1, 1, 5", "1, 0, 2, 1649906000, 1, 1, 5",
 	  "1, 0, 0, 1749913200, 1, 1, 5", "1, 0, 0, 1749996000, 1, 1, 5" },
 	{ "PurgeStepAfter", "ArchiveSteps", "1days", "step", "db_index, step_id, het_comp, start, end",
-	  "7, 0, 0, 1749800000, 1749800100", "7, 1, 0, 1649800000, 1749999000",
-	  "7, 2, 0, 1749800000, 0", "9, 0, 0, 1749999000, 1749999100" },
+	  "7, 0, 0, 1749800000, 1749800100", "7, 1, 0, 1649800000, 1749800000",
+	  "7, 2, 0, 1749800000, 0", "7, 3, 0, 1649999000, 1749999100" },
 	{ "PurgeJobAfter", "ArchiveJobs", "1days", "job",
 	  "db_index, cl, jobid, uid, gid, jobname, state, eligible, submit, end",
 	  "7, 1, 7, 1, 1, 'x', 3, 5, 1749800000, 1749800100",
-	  "6, 1, 6, 1, 1, 'x', 3, 5, 1649800000, 1749999000",
+	  "6, 1, 6, 1, 1, 'x', 3, 5, 1649800000, 1749800000",
 	  "8, 1, 8, 1, 1, 'x', 1, 5, 1749800000, 0",
-	  "9, 1, 9, 1, 1, 'x', 3, 5, 1749999000, 1749999100" },
+	  "9, 1, 9, 1, 1, 'x', 3, 5, 1649999000, 1749999100" },
 };
 #define KINDS (sizeof kinds / sizeof kinds[0])
 
