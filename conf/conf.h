@@ -262,7 +262,6 @@ struct conf {
 	uint64_t def_mem_mb, max_mem_mb;        /* CONF_MEM_PER_CPU bit; 0 unset */
 	uint32_t conf_flags;            /* wire CONF_FLAG_* bits, see names.h */
 	bool config_overrides;          /* SlurmdParameters=config_overrides */
-	bool nodes_suspend;             /* a line of nodes has a SuspendTime that comes */
 	uid_t slurm_uid, slurmd_uid;
 	char **control_hosts, **control_addrs;  /* SlurmctldHost list */
 	uint32_t control_count;

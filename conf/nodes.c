@@ -185,7 +185,6 @@ static void node_fill(struct parse *p, const struct record *r,
 	record_u16(p, r, NODE_RestrictedCoresPerGPU,
 		   &n->restricted_cores_per_gpu);
 	record_suspend(p, r, NODE_SuspendTime, &n->suspend_time_sec);
-	p->c->nodes_suspend |= n->suspend_time_sec < CONF_NO_VAL;
 	state_fill(p, r, NODE_State, &n->state);
 	n->cloud = n->state & CONF_NODE_CLOUD;
 	n->port = p->c->slurmdport;

@@ -113,6 +113,7 @@ enum job_reason {
 #define KILL_NO_SIG_FAIL   BIT(10)
 #define KILL_JOBS_VERBOSE  BIT(11)
 #define KILL_CRON          BIT(12)
+#define KILL_FAIL_JOB      BIT(13)
 
 /* ---- nodes ------------------------------------------------------------- */
 enum node_base_state {

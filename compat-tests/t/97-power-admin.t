@@ -112,9 +112,7 @@ def enough():
 
 
 def off():
-    if STOCK and VER >= (26, 5):
-        return skip("without power saving", "26.05 takes the request and does nothing")
-    C.write_conf(SuspendTime="INFINITE")
+    C.write_conf(SuspendTime="INFINITE", SuspendProgram=None)
     C.kill("slurmctld")
     C.start_ctld()
     wait_for(lambda: run("scontrol ping", c=C).out.endswith("is UP\n"), 10)

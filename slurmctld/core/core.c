@@ -488,6 +488,18 @@ static void possible_forget(struct core *c)
 	c->possible = NULL;
 }
 
+static void time_limits_follow(struct core *c)
+{
+	for (struct job *j = c->job_first; j; j = j->next) {
+		if (!assoc_time_follow(c, j))
+			continue;
+		j->updated = true;
+		job_dirty(c, j);
+		if (j->listed)
+			sched_job_changed(c, j);
+	}
+}
+
 void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	if (ev->now < c->now)
@@ -564,6 +576,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_ACCOUNTS:
 		accounts_load(c, ev->accounts, out);
 		possible_forget(c);     /* QOS may lift a partition's limits */
+		time_limits_follow(c);
 		(void)share_run(c, out);
 		break;
 	case EV_REMARK:

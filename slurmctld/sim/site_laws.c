@@ -166,10 +166,21 @@ struct bound {
 	uint64_t most;
 };
 
-static bool counts(const struct bound *b, const struct job *j)
+/* One that waits counts in all its partitions. */
+static bool in_part_with(const struct core *c, const struct job *j, const char *qos)
+{
+	const char *names = job_is_pending(j) ? job_str(j, JS_PARTITION) : NULL;
+
+	for (const struct part *p = j->part; p; p = part_next_named(c, &names))
+		if (streq(p->qos, qos))
+			return true;
+	return false;
+}
+
+static bool counts(const struct core *c, const struct bound *b, const struct job *j)
 {
 	return j->uid >= SITE_UID + b->uid_from && j->uid <= SITE_UID + b->uid_to && (!b->qos || j->qos_id == b->qos) &&
-	       (!b->part || (j->part && streq(j->part->qos, b->part)));
+	       (!b->part || in_part_with(c, j, b->part));
 }
 
 static uint64_t gpus_of(const struct core *c, const struct job_share *s)
@@ -204,7 +215,7 @@ static void check_bound(struct vcluster *v, const struct job *j, const struct bo
 	uint64_t others = 0, own;
 
 	for (const struct job *o = v->w.c->job_first; o; o = o->next)
-		others += o != j && holds(o) && counts(b, o) ? amount(v->w.c, o, b->what, had) : 0;
+		others += o != j && holds(o) && counts(v->w.c, b, o) ? amount(v->w.c, o, b->what, had) : 0;
 	own = amount(v->w.c, j, b->what, had);
 	if (own && others + own > b->most)
 		vcluster_fault(v, "job %u starts with %llu beside %llu against %s=%llu", j->id, (unsigned long long)own,
@@ -225,7 +236,7 @@ static void check_limits(struct vcluster *v, const struct job *j)
 	uint64_t gpus = 0;
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
-		if (counts(&all[i], j))
+		if (counts(v->w.c, &all[i], j))
 			check_bound(v, j, &all[i]);
 	if (j->qos_id == 2) {
 		check_bound(v, j, &(struct bound){ "MaxTRESPerUser cpu", who, who, 2, NULL, CPUS, 10 });
@@ -258,7 +269,7 @@ static void check_used(struct vcluster *v, const struct bound *b, uint32_t accou
 	uint64_t jobs = 0, submitted = 0, cpus = 0, nodes = 0;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
-		if (job_is_finished(j) || !counts(b, j) || (account && !is_below(v->w.c, j, account)))
+		if (job_is_finished(j) || !counts(v->w.c, b, j) || (account && !is_below(v->w.c, j, account)))
 			continue;
 		submitted += j->array ? bitset_count(j->array->pending) : 1;
 		if (!holds(j))

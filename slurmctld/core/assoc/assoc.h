@@ -52,8 +52,8 @@ struct used {
 	uint32_t jobs, submitted;       /* running; those and the waiting ones */
 	uint32_t aging;                 /* waiting ones whose age counts */
 	uint64_t *tres;                 /* of running jobs; NULL nothing yet */
-	uint64_t *rate;                 /* ... by the usage factor of their QOS */
-	uint64_t *until;                /* ... times the seconds from core->used_base to their ends */
+	long double *rate;              /* ... by the usage factor of their QOS */
+	long double *until;             /* ... times the seconds from core->used_base to their ends */
 	uint16_t *node_jobs;            /* per node of the cluster: a node counts once */
 };
 
@@ -167,6 +167,8 @@ bool assoc_allows_qos(const struct assoc *a, uint32_t qos_id);
  * E_ACCOUNTING_POLICY. */
 enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j,
 			 struct err_text *why);
+/* A waiting job whose time nobody chose has what its account and QOS allow.  True: that is another now. */
+bool assoc_time_follow(const struct core *c, struct job *j);
 
 /* May the user submit with this account (NULL: his own)? */
 bool assoc_is_known(const struct core *c, uint32_t uid, const char *acct, const char *part);

@@ -228,19 +228,12 @@ const char *assoc_reason_name(uint32_t reason)
 /* EnforcePartLimits: ALL partitions of a list have to take the account and QOS, or ANY. */
 static enum err enter_parts(const struct core *c, const struct job *j)
 {
+	const struct part *part;
 	uint32_t reason = 0;
-	char name[256];
 
 	if (!c->conf->enforcepartlimits)        /* it waits until the partition lets it in */
 		return E_OK;
-	for (const char *p = job_str(j, JS_PARTITION); p && *p;
-	     p += strcspn(p, ","), p += *p == ',') {
-		const struct part *part;
-
-		(void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(p, ","), p);
-		part = part_find(c, name);
-		if (!part)
-			continue;
+	for (const char *names = job_str(j, JS_PARTITION); (part = part_next_named(c, &names)); ) {
 		reason = assoc_part_refuses(c, j, part);
 		if (!reason != (c->conf->enforcepartlimits == ENFORCE_ALL))
 			break;
@@ -248,18 +241,31 @@ static enum err enter_parts(const struct core *c, const struct job *j)
 	return !reason ? E_OK : reason == WAIT_QOS ? E_INVALID_QOS : E_INVALID_ACCOUNT;
 }
 
-/* Without a word of the user and of the partition, the least of the limits that there are is
- * the job's. */
-static void enter_time(const struct core *c, struct job *j)
+/* The least of the limits that there are, or NO_VAL. */
+static uint32_t time_by_limits(const struct core *c, const struct job *j)
 {
-	uint32_t limit;
+	uint32_t least = INFINITE, most = j->part->default_time_min;
+	const struct part *p;
 
-	if (!enforces(c, ENFORCE_LIMITS) || j->time_limit_min != NO_VAL || !j->part ||
-	    j->part->default_time_min != NO_VAL)
-		return;
-	limit = assoc_usual_minutes(c, j, j->part);
-	if (limit != INFINITE)
-		j->time_limit_min = limit < j->part->max_time_min ? limit : j->part->max_time_min;
+	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); ) {
+		uint32_t limit = assoc_usual_minutes(c, j, p);
+
+		least = limit < least ? limit : least;
+	}
+	if (most == NO_VAL)
+		most = assoc_lifts(c, j, QOS_PART_TIME) ? INFINITE : j->part->max_time_min;
+	return least == INFINITE ? NO_VAL : least < most ? least : most;
+}
+
+bool assoc_time_follow(const struct core *c, struct job *j)
+{
+	uint32_t was = j->time_limit_min;
+
+	if (!enforces(c, ENFORCE_LIMITS) || !j->part || !job_is_pending(j) || (was != NO_VAL && !(j->bitflags & JOB_TIME_USUAL)))
+		return false;
+	j->time_limit_min = time_by_limits(c, j);
+	j->bitflags |= JOB_TIME_USUAL;
+	return j->time_limit_min != was;
 }
 
 bool assoc_is_known(const struct core *c, uint32_t uid, const char *acct, const char *part)
@@ -288,23 +294,35 @@ bool assoc_knows_qos(const struct core *c, const char *names)
 /* A job has one association.  In a partition where its user has another, or none, it would escape the limits. */
 static bool holds_in_all_parts(const struct core *c, const struct job *j, const struct assoc *a)
 {
-	const char *p = job_str(j, JS_PARTITION);
-	char name[256];
+	const struct part *p;
 
-	for (p = p && strchr(p, ',') ? p : ""; *p; p += strcspn(p, ","), p += *p == ',') {
-		(void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(p, ","), p);
-		if (assoc_of_user(c, j->uid, a->rec->acct, name) != a)
+	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); )
+		if (p != j->part && assoc_of_user(c, j->uid, a->rec->acct, p->name) != a)
 			return false;
-	}
 	return true;
+}
+
+static enum err enter_limits(const struct core *c, const struct job *j, struct err_text *why)
+{
+	uint32_t count = j->array ? bitset_count(j->array->pending) : 1;
+	const struct part *p;
+	struct limit_hit hit;
+
+	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); ) {
+		if (assoc_may_submit(c, j, p, count, &hit))
+			continue;
+		if (!conf_hints(c->conf))
+			return err_set(why, E_ACCOUNTING_POLICY, "%s", assoc_reason_name(hit.reason));
+		return err_set(why, E_ACCOUNTING_POLICY, "%s\nhint: that limit is %llu%s",
+			       assoc_reason_name(hit.reason), (unsigned long long)hit.bound, hit.unit);
+	}
+	return E_OK;
 }
 
 enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j,
 			 struct err_text *why)
 {
 	const char *part = j->part ? j->part->name : NULL;
-	uint32_t count = j->array ? bitset_count(j->array->pending) : 1;
-	struct limit_hit hit;
 	struct assoc *a;
 	enum err rc;
 
@@ -327,16 +345,10 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 		rc = enter_wckey(c, j);
 	if (rc != E_OK)
 		return rc;
-	enter_time(c, j);
+	assoc_time_follow(c, j);
 	if (j->charge && (ev->caller.operator_ || ev->caller.root_or_slurm))
 		return E_OK;    /* an operator may move a job to where it has to wait */
-	if (j->part && !assoc_may_submit(c, j, j->part, count, &hit)) {
-		if (!conf_hints(c->conf))
-			return err_set(why, E_ACCOUNTING_POLICY, "%s", assoc_reason_name(hit.reason));
-		return err_set(why, E_ACCOUNTING_POLICY, "%s\nhint: that limit is %llu%s",
-			       assoc_reason_name(hit.reason), (unsigned long long)hit.bound, hit.unit);
-	}
-	return E_OK;
+	return enter_limits(c, j, why);
 }
 
 bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid)

@@ -75,7 +75,8 @@ struct gate {
 	double factor;                  /* LimitFactor of a QOS: for resources of associations */
 	uint32_t minutes;               /* the job's limit, by the usage factor */
 	struct limit_hit hit;           /* the last limit that was broken */
-	bool no_grp_jobs, no_grp_wall, no_jobs, no_wall, no_grp_submit, no_submit;
+	bool no_grp_jobs, no_grp_wall, no_wall, no_grp_submit;
+	bool no_acct_jobs, no_user_jobs, no_acct_submit, no_user_submit;        /* either hides the association's */
 };
 
 /* Does a QOS that comes before the owner of limit set the same for resource t? */
@@ -183,17 +184,15 @@ static uint32_t try_qos(struct gate *g, struct qos *q)
 	const struct slurmdb_qos_rec *r = q->rec;
 	const struct used *user = &qos_used_by(q, g->j->uid, NULL)->used;
 	const struct used *acct = &qos_used_by(q, 0, g->assoc->rec->acct)->used;
-	bool no_acct = g->no_jobs, no_user = g->no_jobs;
 
 	if (limit_takes(r->grp_jobs, &g->no_grp_jobs) && jobs_of(g, &q->used) >= r->grp_jobs)
 		return QOS_GRP_JOB;
 	if (limit_takes(r->grp_wall, &g->no_grp_wall) && wall_is_used(g, &q->sum, r->grp_wall))
 		return QOS_GRP_WALL;
-	if (limit_takes(r->max_jobs_pa, &no_acct) && jobs_of(g, acct) >= r->max_jobs_pa)
+	if (limit_takes(r->max_jobs_pa, &g->no_acct_jobs) && jobs_of(g, acct) >= r->max_jobs_pa)
 		return QOS_ACCT_JOBS;
-	if (limit_takes(r->max_jobs_pu, &no_user) && jobs_of(g, user) >= r->max_jobs_pu)
+	if (limit_takes(r->max_jobs_pu, &g->no_user_jobs) && jobs_of(g, user) >= r->max_jobs_pu)
 		return QOS_USER_JOBS;
-	g->no_jobs = no_acct || no_user;
 	if (limit_takes(r->max_wall_pj, &g->no_wall) && g->minutes > r->max_wall_pj &&
 	    g->j->time_limit_min != NO_VAL)
 		return QOS_JOB_WALL;
@@ -211,7 +210,7 @@ static uint32_t try_assoc(struct gate *g, const struct assoc *a, bool parent)
 	/* The service passes the others on to the accounts below. */
 	if (parent)
 		return 0;
-	if (!g->no_jobs && limit_is(r->max_jobs) && jobs_of(g, &a->used) >= r->max_jobs)
+	if (!g->no_acct_jobs && !g->no_user_jobs && limit_is(r->max_jobs) && jobs_of(g, &a->used) >= r->max_jobs)
 		return ASSOC_JOBS;
 	if (!g->no_wall && limit_is(r->max_wall_pj) && g->minutes > r->max_wall_pj &&
 	    g->j->time_limit_min != NO_VAL)
@@ -720,18 +719,16 @@ static uint32_t submitted_of(const struct gate *g, const struct used *u)
 static uint32_t submit_qos(struct gate *g, struct qos *q, uint32_t count)
 {
 	const struct slurmdb_qos_rec *r = q->rec;
-	bool no_acct = g->no_submit, no_user = g->no_submit;
 
 	if (limit_takes(r->grp_submit_jobs, &g->no_grp_submit) &&
 	    submitted_of(g, &q->used) + count > r->grp_submit_jobs)
 		return limit_hits(g, QOS_GRP_SUBMIT, r->grp_submit_jobs, " jobs");
-	if (limit_takes(r->max_submit_jobs_pa, &no_acct) &&
+	if (limit_takes(r->max_submit_jobs_pa, &g->no_acct_submit) &&
 	    submitted_of(g, &qos_used_by(q, 0, g->assoc->rec->acct)->used) + count > r->max_submit_jobs_pa)
 		return limit_hits(g, QOS_ACCT_SUBMIT, r->max_submit_jobs_pa, " jobs");
-	if (limit_takes(r->max_submit_jobs_pu, &no_user) &&
+	if (limit_takes(r->max_submit_jobs_pu, &g->no_user_submit) &&
 	    submitted_of(g, &qos_used_by(q, g->j->uid, NULL)->used) + count > r->max_submit_jobs_pu)
 		return limit_hits(g, QOS_USER_SUBMIT, r->max_submit_jobs_pu, " jobs");
-	g->no_submit = no_acct || no_user;
 	return 0;
 }
 
@@ -876,7 +873,7 @@ static uint32_t submit_assoc(struct gate *g, const struct assoc *a, uint32_t cou
 	if (!g->no_grp_submit && limit_is(r->grp_submit_jobs) &&
 	    submitted_of(g, &a->used) + count > r->grp_submit_jobs)
 		return limit_hits(g, ASSOC_GRP_SUBMIT, r->grp_submit_jobs, " jobs");
-	if (a == g->assoc && !g->no_submit && limit_is(r->max_submit_jobs) &&
+	if (a == g->assoc && !g->no_acct_submit && !g->no_user_submit && limit_is(r->max_submit_jobs) &&
 	    submitted_of(g, &a->used) + count > r->max_submit_jobs)
 		return limit_hits(g, ASSOC_SUBMIT, r->max_submit_jobs, " jobs");
 	return 0;

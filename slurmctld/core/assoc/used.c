@@ -22,6 +22,7 @@ struct job_charge {
 	int64_t counted;                /* its usage is up to here */
 	double factor;                  /* of its QOS */
 	struct bitset *nodes;           /* behind tres; NULL: not running */
+	uint32_t *more_qos, more_count; /* there, too: of the other partitions that it waits in */
 	uint64_t tres[];
 };
 
@@ -58,8 +59,6 @@ static void used_nodes(const struct core *c, struct used *u, const struct bitset
 
 static void used_count(const struct core *c, struct used *u, const struct job_charge *k, bool add)
 {
-	uint64_t *rate, *until;
-
 	u->aging = add ? u->aging + k->aging : u->aging - (u->aging < k->aging ? u->aging : k->aging);
 	u->submitted = add ? u->submitted + k->count : u->submitted -
 		(u->submitted < k->count ? u->submitted : k->count);
@@ -67,28 +66,30 @@ static void used_count(const struct core *c, struct used *u, const struct job_ch
 		return;
 	u->jobs = add ? u->jobs + 1 : u->jobs - (u->jobs > 0);
 	used_vector(c, &u->tres);
-	rate = used_vector(c, &u->rate);
-	until = used_vector(c, &u->until);
+	if (!u->rate) {
+		u->rate = mem_zalloc(c->tres_count * sizeof(*u->rate));
+		u->until = mem_zalloc(c->tres_count * sizeof(*u->until));
+	}
 	for (uint32_t i = 0; i < c->tres_count; i++) {
-		uint64_t r = (uint64_t)((double)k->tres[i] * k->factor);
+		long double r = (long double)k->tres[i] * (add ? k->factor : -k->factor);
 
 		if (i != TRES_NODE)
 			used_move(&u->tres[i], k->tres[i], add);
-		used_move(&rate[i], r, add);
-		used_move(&until[i], k->end > c->used_base ? r * (uint64_t)(k->end - c->used_base) :
-			  0, add);
+		/* what rounding has left goes with the last job */
+		u->rate[i] = u->jobs ? u->rate[i] + r : 0;
+		u->until[i] = u->jobs ? u->until[i] + r * (k->end > c->used_base ? k->end - c->used_base : 0) : 0;
 	}
 	used_nodes(c, u, k->nodes, add);
 }
 
 uint64_t used_run_secs(const struct core *c, const struct used *u, uint32_t t)
 {
-	uint64_t past;
+	long double past;
 
 	if (!u->until)
 		return 0;
-	past = c->now > c->used_base ? u->rate[t] * (uint64_t)(c->now - c->used_base) : 0;
-	return u->until[t] > past ? u->until[t] - past : 0;
+	past = c->now > c->used_base ? u->rate[t] * (c->now - c->used_base) : 0;
+	return u->until[t] > past ? (uint64_t)(u->until[t] - past + 0.5L) : 0;
 }
 
 static struct used_by **by_bucket(const struct qos *q, uint32_t uid, const char *acct)
@@ -145,9 +146,14 @@ bool used_is_of(const struct used *u, const struct assoc *own, struct qos *const
 uint32_t charge_submitted(const struct core *c, const struct job *j, const struct used *u)
 {
 	const struct job_charge *k = j->charge;
-	struct qos *q[2] = { k ? qos_find(c, k->qos_id) : NULL, k ? qos_find(c, k->part_qos_id) : NULL };
 
-	return k && used_is_of(u, assoc_find(c, k->assoc_id), q, j->uid) ? k->count : 0;
+	for (uint32_t i = 0; k && i <= k->more_count; i++) {
+		struct qos *q[2] = { qos_find(c, k->qos_id), qos_find(c, i ? k->more_qos[i - 1] : k->part_qos_id) };
+
+		if (used_is_of(u, assoc_find(c, k->assoc_id), q, j->uid))
+			return k->count;
+	}
+	return 0;
 }
 
 uint64_t charge_of(const struct job_charge *k, uint32_t tres)
@@ -179,6 +185,8 @@ static void charge_count(struct core *c, const struct job *j, bool add)
 	qos_count(c, k->qos_id, j, acct, k, add);
 	if (k->part_qos_id != k->qos_id)
 		qos_count(c, k->part_qos_id, j, acct, k, add);
+	for (uint32_t i = 0; i < k->more_count; i++)
+		qos_count(c, k->more_qos[i], j, acct, k, add);
 	for (; a; a = a->parent)
 		used_count(c, &a->used, k, add);
 }
@@ -195,11 +203,31 @@ static bool holds(const struct job *j)
 	       (job_is_running(j) || job_base(j) == JOB_SUSPENDED);
 }
 
-static uint32_t part_qos_id(const struct core *c, const struct job *j)
+static uint32_t part_qos_id(const struct core *c, const struct part *p)
 {
-	const struct qos *q = j->part && j->part->qos ? qos_named(c, j->part->qos) : NULL;
+	const struct qos *q = p && p->qos ? qos_named(c, p->qos) : NULL;
 
 	return q ? q->rec->id : 0;
+}
+
+/* The QOS of a waiting job's partitions, each once, beside its own and that of j->part. */
+static uint32_t more_qos_of(const struct core *c, const struct job *j, uint32_t id[JOB_PARTS_MAX])
+{
+	const char *names = job_str(j, JS_PARTITION);
+	const struct part *p;
+	uint32_t n = 0;
+
+	if (!job_is_pending(j) || !names || !strchr(names, ','))
+		return 0;
+	while (n < JOB_PARTS_MAX && (p = part_next_named(c, &names))) {
+		uint32_t at = 0;
+
+		id[n] = part_qos_id(c, p);
+		while (id[at] != id[n])
+			at++;
+		n += at == n && id[n] && id[n] != j->qos_id && id[n] != part_qos_id(c, j->part);
+	}
+	return n;
 }
 
 static uint32_t job_aging(const struct job *j)
@@ -212,9 +240,11 @@ static uint32_t job_aging(const struct job *j)
 static bool charge_is_right(const struct core *c, const struct job *j)
 {
 	const struct job_charge *k = j->charge;
+	uint32_t more[JOB_PARTS_MAX];
 
 	return k && k->assoc_id == j->assoc_id && k->qos_id == j->qos_id &&
-	       k->part_qos_id == part_qos_id(c, j) && k->running == holds(j) &&
+	       k->more_count == more_qos_of(c, j, more) && !memcmp(k->more_qos, more, k->more_count * sizeof(*more)) &&
+	       k->part_qos_id == part_qos_id(c, j->part) && k->running == holds(j) &&
 	       k->count == (j->array ? bitset_count(j->array->pending) : 1) &&
 	       k->aging == job_aging(j) &&
 	       (!k->running || (k->end == j->run->end_time && bitset_count(k->nodes) == j->run->total_nodes));
@@ -224,12 +254,15 @@ static bool charge_is_right(const struct core *c, const struct job *j)
 static void charge_new(struct core *c, struct job *j)
 {
 	size_t nodes = holds(j) ? bitset_sizeof(j->alloc->nodes->bits) : 0;
-	struct job_charge *k = mem_zalloc(sizeof(*k) + c->tres_count * sizeof(*k->tres) + nodes);
+	uint32_t more[JOB_PARTS_MAX], n = more_qos_of(c, j, more);
+	struct job_charge *k = mem_zalloc(sizeof(*k) + c->tres_count * sizeof(*k->tres) + nodes + n * sizeof(*more));
 	const struct qos *q = qos_find(c, j->qos_id);
 
+	k->more_qos = memcpy(&k->tres[c->tres_count], more, n * sizeof(*more));
+	k->more_count = n;
 	k->assoc_id = j->assoc_id;
 	k->qos_id = j->qos_id;
-	k->part_qos_id = part_qos_id(c, j);
+	k->part_qos_id = part_qos_id(c, j->part);
 	k->count = j->array ? bitset_count(j->array->pending) : 1;
 	k->aging = job_aging(j);
 	k->running = nodes > 0;

@@ -2,6 +2,8 @@
  *
  * Ends and beginnings that clients and node daemons report.  All of these may
  * arrive late, twice, or from a node that no longer has the job. */
+#include <sys/wait.h>
+
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
@@ -79,7 +81,7 @@ static void batch_done(struct core *c, struct job *j, const struct complete_batc
 		if (!no_drain(slurm_rc) && n) {
 			node_drain(c, n, "batch job complete failure", c->conf->slurm_uid);
 			if (m->job_rc && het_may_requeue(c, j)) {
-				het_requeue(c, j, 0, job_requeue_delay(c), out);
+				job_launch_again(c, j, job_requeue_delay(c), out);
 				return;
 			}
 		}
@@ -102,6 +104,9 @@ static void batch_late(struct core *c, struct job *j, uint32_t rc, struct effect
 			job_dirty(c, k);
 		}
 	}
+	/* a script that catches the signal at its time limit may ask for another run */
+	if (job_is_completing(j) && (job_base(j) == JOB_TIMEOUT || job_base(j) == JOB_PREEMPTED) && WIFEXITED((int)rc))
+		job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)rc), out);
 }
 
 /* Does it, or another component, have that node? */

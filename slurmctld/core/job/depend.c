@@ -305,6 +305,14 @@ static bool depend_known(struct core *c, const struct cond *d)
 	return job_find(c, d->job_id) || job_array_first(c, d->job_id);
 }
 
+/* A task may wait for another of its array. */
+static bool names_itself(struct core *c, const struct job *j, const struct cond *d)
+{
+	if (j->array_job_id == d->job_id && d->task != NO_VAL && d->task != INFINITE)
+		return job_find_task(c, d->job_id, d->task) == j;
+	return d->job_id == j->id || d->job_id == j->array_job_id;
+}
+
 static void visit_check(void *arg, const struct cond *d, const char *from, const char *to)
 {
 	struct check *k = arg;
@@ -314,8 +322,7 @@ static void visit_check(void *arg, const struct cond *d, const char *from, const
 	(void)to;
 	if (d->kind == SINGLETON)
 		return;
-	if (k->j->id && (d->job_id == k->j->id ||
-			 (k->j->array_job_id && d->job_id == k->j->array_job_id)))
+	if (k->j->id && names_itself(k->c, k->j, d))
 		k->rc = E_DEPENDENCY;
 	if (d->kind == EXPAND)
 		k->rc = E_NOT_SUPPORTED;

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 
 #include "conf/suboptions.h"
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
@@ -293,8 +294,7 @@ static bool number_listed(const char *list, uint32_t n)
 	return found;
 }
 
-/* RequeueExit and RequeueExitHold. */
-static bool requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct effects *out)
+bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct effects *out)
 {
 	uint32_t flags = 0;
 
@@ -322,13 +322,15 @@ void job_end_status(struct core *c, struct job *j, uint32_t status, struct effec
 		job_run(j)->exit_code = status;
 		if (!job_requeue_preempted(c, j, out))
 			job_end_preempted(c, j, out);
+		if (job_is_finished(j) && WIFEXITED((int)status))
+			job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)status), out);
 	} else if ((status & 0xff) == SIG_OOM) {
 		job_run(j)->exit_code = status;
 		job_reason(c, j, FAIL_OOM, NULL);
 		job_end(c, j, JOB_OOM, out);
 	} else if (WIFEXITED((int)status) && WEXITSTATUS((int)status)) {
 		job_run(j)->exit_code = status;
-		if (requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)status), out)) {
+		if (job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)status), out)) {
 			job_run(j)->exit_code = status;         /* it says why, until the next run */
 			return;
 		}
@@ -507,6 +509,9 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		j->priority = sched_priority(c, j);
 	if (finished)
 		job_move(c, j, JOB_PENDING | (j->state & JOB_COMPLETING) | keep);
+	if (j->bitflags & JOB_TIME_USUAL)       /* the next run may be in another partition */
+		j->time_limit_min = NO_VAL;
+	assoc_time_follow(c, j);
 	job_dirty(c, j);
 	if (j->listed)
 		sched_job_changed(c, j);
@@ -514,6 +519,15 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	depend_refresh(c, j, out);
 	if (keep)                       /* afternotok does not wait for its nodes */
 		depend_wake(c, j, out);
+}
+
+void job_launch_again(struct core *c, struct job *j, int64_t delay_sec, struct effects *out)
+{
+	bool enough = job_launch_failed(c, j);
+
+	het_requeue(c, j, enough ? JOB_REQUEUE_HOLD : 0, delay_sec, out);
+	if (enough)
+		job_reason(c, j, WAIT_MAX_REQUEUE, NULL);
 }
 
 void jobs_hold_unlicensed(struct core *c, struct effects *out)

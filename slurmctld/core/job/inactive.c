@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * InactiveLimit: an allocation without steps ends when its srun or salloc is gone. */
+ * InactiveLimit: an allocation ends when its srun or salloc is gone. */
 #include "slurmctld/core/job/jobs.h"
 
 #define PERIOD_MIN_SEC 2
 
 static bool is_idle(const struct core *c, const struct job *j)
 {
-	return c->conf->inactivelimit && job_is_running(j) && !j->batch && !j->steps && j->other_port &&
+	return c->conf->inactivelimit && job_is_running(j) && !j->batch && j->other_port &&
 		!(j->part && j->part->flags & PART_FLAG_ROOT_ONLY) &&
 		c->now - j->time_last_active >= c->conf->inactivelimit;
 }

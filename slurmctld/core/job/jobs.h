@@ -183,6 +183,10 @@ void job_end(struct core *c, struct job *j, uint32_t state, struct effects *out)
 /* The place of the task in the throttle of its array is free. */
 void array_task_ended(struct core *c, struct job *j);
 void job_end_status(struct core *c, struct job *j, uint32_t status, struct effects *out);
+/* RequeueExit and RequeueExitHold; true when the job waits again. */
+bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct effects *out);
+/* A node could not start its script: it waits again, held after MaxBatchRequeue times. */
+void job_launch_again(struct core *c, struct job *j, int64_t delay_sec, struct effects *out);
 /* It made room for another job: its user is told so. */
 void job_end_preempted(struct core *c, struct job *j, struct effects *out);
 /* End the job as TIMEOUT.  why: the limit of its account or QOS that is used up, for the job's output;

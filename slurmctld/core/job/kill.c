@@ -116,7 +116,11 @@ enum err job_signal(struct core *c, struct job *j, uint16_t signal, uint16_t fla
 	}
 	if (!j->alloc)
 		return E_TRANSITION_STATE_NO_UPDATE;
-	if (signal == SIGKILL && whole) {
+	if (signal == SIGKILL && whole && flags & KILL_FAIL_JOB) {      /* a node could not start it */
+		job_end(c, j, JOB_FAILED, out);
+		return E_OK;
+	}
+	if (signal == SIGKILL && (whole || job_base(j) == JOB_SUSPENDED || j->state & JOB_CONFIGURING)) {
 		kill_cancel(c, j, uid, out);
 		return E_OK;
 	}
@@ -447,7 +451,7 @@ void job_resume(struct core *c, struct job *j, struct effects *out)
 	(void)alloc_retake_cores(c, j);
 	job_run(j)->tot_sus_sec += c->now - j->run->suspend_time;
 	job_run(j)->suspend_time = c->now;
-	if (j->time_limit_min != INFINITE)
+	if (j->time_limit_min != INFINITE && !j->run->preempt_time)
 		job_run(j)->end_time = c->now + (int64_t)j->time_limit_min * 60 - j->run->pre_sus_sec;
 	if (!j->priority) {
 		j->priority = 1;
@@ -473,6 +477,8 @@ static enum err suspend_one(struct core *c, const struct core_event *ev, struct 
 	if (op == SUSPEND_JOB) {
 		if (job_is_running(j))
 			job_suspend(c, j, true, out);
+		j->priority = 0;        /* one that has given way to another does not go on by itself either */
+		job_dirty(c, j);
 		return E_OK;
 	}
 	if (op != RESUME_JOB)

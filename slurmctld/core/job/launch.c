@@ -335,6 +335,8 @@ void job_prolog_done(struct core *c, struct job *j, struct effects *out)
 /* (Stock's backfill has no job without an end.) */
 static void start_times(struct core *c, struct job *j, uint32_t limit_min, bool backfill)
 {
+	if (j->time_limit_min == NO_VAL)
+		j->bitflags |= JOB_TIME_USUAL;
 	if (limit_min)
 		j->time_limit_min = limit_min;
 	if (j->time_limit_min == NO_VAL)

@@ -11,10 +11,11 @@
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/sched/preempt.h"
 
-static bool wants_own_signal(const struct core *c)
+static bool has_own_signal(const struct core *c, const struct job *j)
 {
-	return conf_sub_set(c->conf, CONF_SUB(preemptparameters, send_user_signal)) ||
-		conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, preempt_send_user_signal));
+	return j->rare->warn_signal && !j->run->warned &&
+	       (conf_sub_set(c->conf, CONF_SUB(preemptparameters, send_user_signal)) ||
+		conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, preempt_send_user_signal)));
 }
 
 /* A stopped program does not hear, hence SIGCONT first. */
@@ -23,7 +24,7 @@ static void preempt_warn(struct core *c, struct job *j, struct effects *out)
 	uint16_t signal = SIGTERM, flags = KILL_STEPS_ONLY;
 
 	effect_signal(c, out, j, NO_VAL, SIGCONT, KILL_STEPS_ONLY, j->alloc->nodes);
-	if (wants_own_signal(c) && j->rare->warn_signal && !j->run->warned) {
+	if (has_own_signal(c, j)) {
 		signal = j->rare->warn_signal;
 		flags = j->rare->warn_flags & 1 ? KILL_JOB_BATCH : KILL_STEPS_ONLY;
 		job_run(j)->warned = 1;
@@ -74,7 +75,7 @@ bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t m
 		if (c->now + r.grace_sec < k->run->end_time)
 			job_run(k)->end_time = c->now + r.grace_sec;
 		job_dirty(c, k);
-		if (r.grace_sec && k->alloc)
+		if ((r.grace_sec || has_own_signal(c, k)) && k->alloc)
 			preempt_warn(c, k, out);
 	}
 	if (!r.grace_sec)

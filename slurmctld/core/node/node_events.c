@@ -520,15 +520,6 @@ static uint32_t answer_code(const struct core_event *ev)
 	return (uint32_t)ev->result;
 }
 
-static void launch_again(struct core *c, struct job *j, int64_t delay_sec, struct effects *out)
-{
-	bool enough = job_launch_failed(c, j);
-
-	het_requeue(c, j, enough ? JOB_REQUEUE_HOLD : 0, delay_sec, out);
-	if (enough)
-		job_reason(c, j, WAIT_MAX_REQUEUE, NULL);
-}
-
 static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t code,
 			 bool silent, struct effects *out)
 {
@@ -546,7 +537,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 			   j->id, n->name);
 		if (het_may_requeue(c, j) && code == E_D_CREDENTIAL_EXPIRED) {
 			/* The node has another clock, which no ping shows: others may meet it again. */
-			launch_again(c, j, job_requeue_delay(c), out);
+			job_launch_again(c, j, job_requeue_delay(c), out);
 		} else if (het_may_requeue(c, j)) {
 			het_requeue(c, j, 0, job_requeue_delay(c), out);
 		} else {
@@ -566,7 +557,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 	}
 	/* We ended an earlier run of it there in this very second. */
 	if (code == E_D_CREDENTIAL_REVOKED && het_may_requeue(c, j)) {
-		launch_again(c, j, RETRY_DELAY_SEC, out);
+		job_launch_again(c, j, RETRY_DELAY_SEC, out);
 		return;
 	}
 	/* slurmd itself asks for another try then. */

@@ -24,19 +24,10 @@
 #define POWER_STATES (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN | \
 		      NODE_STATE_POWERING_UP | NODE_STATE_POWER_DOWN | NODE_STATE_POWER_UP)
 
+/* Without any SuspendTime nodes are switched by orders alone. */
 bool power_enabled(const struct core *c)
 {
-	bool any = c->conf->nodes_suspend || (c->conf->suspendtime != INFINITE && c->conf->suspendtime != NO_VAL);
-
-	if (!power_action_valid(c, DEED_DOWN, NULL) || !power_action_valid(c, DEED_UP, NULL))
-		return false;
-	for (uint32_t i = 0; i < c->part_count && !any; i++) {
-		const struct part *p = c->part[i];
-
-		any = p && !p->deleted && p->suspend_time_sec != INFINITE &&
-			p->suspend_time_sec != NO_VAL;
-	}
-	return any;
+	return power_action_valid(c, DEED_DOWN, NULL) && power_action_valid(c, DEED_UP, NULL);
 }
 
 /* ---- times: a node's own, the longest of its partitions, or those of all --- */

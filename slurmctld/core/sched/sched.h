@@ -70,7 +70,6 @@ enum err sched_place(struct core *c, const struct job *j, struct arena *mem,
 		     struct placement *out, uint32_t *reason, struct err_text *desc);
 /* Partitions of a job in the order they are tried. */
 uint32_t job_parts(const struct core *c, const struct job *j, struct part **part, uint32_t max);
-#define JOB_PARTS_MAX 256
 /* Does it prefer features (--prefer) that a later one of its partitions may have? */
 bool prefers_among_parts(const struct job *j, uint32_t parts);
 /* When and where it could start, considering running jobs' ends (and the

@@ -31,6 +31,7 @@ enum job_string {
 	JS_COUNT
 };
 
+#define JOB_PARTS_MAX 256       /* partitions that a job may name */
 #define GRES_DEVICES_MAX 64     /* of one name on a node; more are only counted */
 
 /* One node's part of an allocation, in node order. */

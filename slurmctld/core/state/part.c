@@ -325,3 +325,18 @@ uint64_t part_most_cpus(const struct part *p)
 		return p->all_cpus;
 	return by_node < p->all_cpus ? by_node : p->all_cpus;
 }
+
+struct part *part_next_named(const struct core *c, const char **names)
+{
+	struct part *p = NULL;
+	char name[256];
+
+	while (!p && *names && **names) {
+		size_t n = strcspn(*names, ",");
+
+		(void)snprintf(name, sizeof(name), "%.*s", (int)n, *names);
+		*names += n + ((*names)[n] == ',');
+		p = part_find(c, name);
+	}
+	return p;
+}

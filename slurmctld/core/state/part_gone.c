@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What the end of a partition means to jobs that name several. */
-#include <stdlib.h>
-
 #include "slurmctld/core/state/records.h"
 #include "wire/base/strbuf.h"
 
@@ -11,22 +9,19 @@ static bool list_drop_gone(const struct core *c, struct job *j, enum job_string 
 {
 	const char *list = job_str(j, which);
 	struct strbuf left = { 0 };
-	char *names, *save = NULL;
+	const struct part *p;
 	bool fewer;
 
 	if (!list || !strchr(list, ','))
 		return false;
-	names = mem_strdup(list);
-	for (char *n = strtok_r(names, ",", &save); n; n = strtok_r(NULL, ",", &save))
-		if (part_find(c, n)) {
-			strbuf_sep(&left, ",");
-			strbuf_add(&left, n);
-		}
+	for (const char *names = list; (p = part_next_named(c, &names)); ) {
+		strbuf_sep(&left, ",");
+		strbuf_add(&left, p->name);
+	}
 	fewer = left.len && left.len < strlen(list);
 	if (fewer)
 		job_str_set(j, which, left.s);
 	strbuf_fini(&left);
-	free(names);
 	return fewer;
 }
 

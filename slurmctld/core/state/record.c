@@ -304,7 +304,7 @@ static void record_job_end(struct core *c, struct job *j, uint32_t state, int64_
 	m.job_id = j->id;
 	m.job_state = state;
 	m.nodes = job_str(j, JS_NODES);
-	m.req_uid = j->run->req_uid;
+	m.req_uid = j->run->req_uid == NO_VAL ? UINT32_MAX : j->run->req_uid;
 	m.start_time = j->run->resize_time ? j->run->resize_time : j->start_time;
 	m.submit_time = record_submit(j);
 	m.end_time = end;

@@ -133,7 +133,9 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_LIFT_NODE BIT64(63)
 /* Another note: the job's association allowed its QOS, so the job waits while it does not. */
 #define JOB_QOS_GRANTED BIT64(59)
-#define JOB_NOTES (JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
+/* And: nobody chose the time limit of this job.  While it waits, that follows the limits of its account and QOS. */
+#define JOB_TIME_USUAL BIT64(58)
+#define JOB_NOTES (JOB_TIME_USUAL | JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
 /* No node could start its script once more (job->batch counts that): is it held now? */
 bool job_launch_failed(const struct core *c, struct job *j);
 /* Write JS_TRES_REQ after the job's size changed. */
@@ -346,6 +348,8 @@ void part_count(struct core *c, struct part *p);
 void part_nodes_index(struct core *c);
 /* The members of a partition's or reservation's groups (EV_GROUPS). */
 void groups_apply(struct core *c, const struct core_event *ev);
+/* The next one of "a,b" that exists, or NULL; *names goes on behind it. */
+struct part *part_next_named(const struct core *c, const char **names);
 /* A job for several partitions goes on with those that are left.  True: some were gone. */
 bool job_drop_gone_parts(struct core *c, struct job *j);
 /* "a,b": is each a partition?  *first is the first one. */

@@ -69,10 +69,17 @@ static enum err find_parts(struct core *c, struct draft *t)
 	return t->part_count ? rc : last;
 }
 
-static enum err part_limits(const struct core *c, const struct part *p, const struct draft *t)
+/* The flags of the QOS that it would have there: some lift limits of partitions. */
+static uint32_t qos_flags(const struct core *c, const struct part *p, const struct draft *t)
 {
 	const struct qos *q = assoc_qos_asked(c, t->uid, t->d->account, p->name, t->d->qos);
-	uint32_t lifted = q ? q->rec->flags : 0;
+
+	return q ? q->rec->flags : 0;
+}
+
+static enum err part_limits(const struct core *c, const struct part *p, const struct draft *t)
+{
+	uint32_t lifted = qos_flags(c, p, t);
 
 	if (!(p->state_up & PARTITION_SCHED))
 		return E_OK;
@@ -176,7 +183,7 @@ static enum err part_times(struct core *c, struct draft *t, uint32_t max_time)
 
 enum err submit_parts(struct core *c, struct draft *t)
 {
-	uint32_t least = INFINITE, most = 1, max_time = 0;
+	uint32_t least = INFINITE, most = 1, max_time = 0, lifted;
 	bool needs_nodes = t->array || !t->d->script || !c->conf->burstbuffertype;
 	enum err rc;
 
@@ -197,12 +204,19 @@ enum err submit_parts(struct core *c, struct draft *t)
 		max_time = t->part[i]->max_time_min > max_time ? t->part[i]->max_time_min :
 			max_time;
 	}
+	lifted = qos_flags(c, t->part[0], t);
+	least = lifted & QOS_PART_MIN_NODES ? 0 : least;
+	most = lifted & QOS_PART_MAX_NODES ? INFINITE : most;
+	max_time = lifted & QOS_PART_TIME ? INFINITE : max_time;
 	if (t->min_nodes > most && c->conf->enforcepartlimits)
 		return E_INVALID_NODE_COUNT;
 	if (t->min_nodes < least && (t->max_nodes == NO_VAL || t->max_nodes >= least))
 		t->min_nodes = least;
 	if (t->max_nodes != NO_VAL && c->conf->enforcepartlimits && t->max_nodes < least)
 		return E_INVALID_NODE_COUNT;
+	if (t->num_tasks && t->num_tasks < least && t->min_nodes >= least &&
+	    wire_version_in(t->ev->caller.version, SINCE(26_05)))
+		return E_BAD_TASK_COUNT;
 	if (t->min_nodes == 0 && needs_nodes)
 		return E_INVALID_NODE_COUNT;
 	return part_times(c, t, max_time);

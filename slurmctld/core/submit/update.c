@@ -139,6 +139,8 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 		d.partition = NULL;
 	if (!d.account)
 		d.account = job_str(j, JS_ACCOUNT);
+	if (!d.qos)
+		d.qos = job_str(j, JS_QOS);
 	if (!d.reservation || !*d.reservation)
 		d.reservation = job_str(j, JS_RESERVATION);
 	rc = submit_parts_choose(c, &t);
@@ -183,6 +185,8 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 	uint32_t least = k->d->time_min != NO_VAL ? k->d->time_min : j->rare->time_min_min;
 	int64_t was;
 
+	if (want != NO_VAL && job_is_running(j) && j->run->preempt_time)        /* its GraceTime runs */
+		return E_JOB_FINISHED;
 	if (want == NO_VAL || want == j->time_limit_min)
 		return E_OK;
 	if (!k->admin && want > j->time_limit_min &&
@@ -193,6 +197,7 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 		return E_INVALID_TIME_MIN_LIMIT;
 	was = j->time_limit_min == INFINITE ? NO_LIMIT_SEC : (int64_t)j->time_limit_min * 60;
 	j->time_limit_min = want;
+	j->bitflags &= ~JOB_TIME_USUAL;
 	update_note_who(j, k, JOB_LIFT_TIME);
 	if (job_is_pending(j))
 		return E_OK;
@@ -219,7 +224,7 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 		update_note_who(j, k, JOB_LIFT_TIME);
 	}
 	if (d->end_time && d->end_time != NO_VAL) {
-		if (!job_is_running(j))
+		if (!job_is_running(j) || j->run->preempt_time)
 			return E_JOB_NOT_RUNNING;
 		if (d->end_time < c->now)
 			return E_INVALID_TIME_VALUE;
@@ -229,6 +234,7 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 			j->time_limit_min = (uint32_t)((int64_t)j->time_limit_min +
 						       (d->end_time - j->run->end_time + 30) / 60);
 		job_run(j)->end_time = d->end_time;
+		j->bitflags &= ~JOB_TIME_USUAL;
 	}
 	if (d->deadline && d->deadline != NO_VAL && !job_is_running(j)) {
 		if (d->deadline < c->now)
