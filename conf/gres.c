@@ -493,6 +493,18 @@ static void node_problem(struct parse *p, const struct conf_node *n,
 			 n->name, n->gres, what);
 }
 
+/* Flags that hold for all of a name on a node, whichever line has them: one beside AutoDetect may have nothing else. */
+static uint32_t name_flags(const struct conf_node *n, const char *name, const struct source *sources, uint32_t count)
+{
+	const uint32_t all = CONF_GRES_EXPLICIT | CONF_GRES_UUID;
+	uint32_t flags = 0;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (sources[i].gres.flags & all & ~flags && source_is_of(&sources[i], n->name, name))
+			flags |= sources[i].gres.flags & all;
+	return flags;
+}
+
 static void node_merge(struct parse *p, struct conf_node *n,
 		       struct source *sources, uint32_t source_count_)
 {
@@ -502,6 +514,7 @@ static void node_merge(struct parse *p, struct conf_node *n,
 
 	for (const char *s = n->gres; *s; s += len + (s[len] == ',')) {
 		struct conf_gres want;
+		uint32_t first, flags;
 
 		len = item_len(s);
 		if (!len)
@@ -515,7 +528,10 @@ static void node_merge(struct parse *p, struct conf_node *n,
 				     "ignored");
 			continue;
 		}
+		first = l.count;
 		item_merge(p, &l, n, &want, sources, source_count_);
+		for (flags = name_flags(n, want.name, sources, source_count_); first < l.count; first++)
+			l.v[first].flags |= flags;
 	}
 	parts_typed(&l);
 	n->gres_list = arena_alloc(mem, (l.count + 1) * sizeof(*l.v));

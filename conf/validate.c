@@ -287,7 +287,8 @@ static void flags_build(struct parse *p)
 	if (c->usepam)
 		f |= CONF_FLAG_PAM;
 	/* Enforcing them is tracking them. */
-	if (c->trackwckey || c->accountingstorageenforce & 0x4)
+	c->trackwckey = c->trackwckey || c->accountingstorageenforce & 0x4;
+	if (c->trackwckey)
 		f |= CONF_FLAG_WCKEY;
 	c->conf_flags = f;
 	c->config_overrides = f & CONF_FLAG_OVERRIDES;

@@ -2,6 +2,7 @@
  *
  * Text to number.  Nothing here allocates or reports. */
 #include "conf/value.h"
+#include "wire/base/words.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -65,9 +66,7 @@ bool value_bool(const char *text, bool *out)
 
 bool value_count(const char *text, uint64_t *out)
 {
-	static const char units[] = "KMGTP";
-	unsigned long long v, unit = 1;
-	const char *u;
+	unsigned long long v, unit;
 	char *end;
 
 	if (!isdigit((unsigned char)text[0]))
@@ -76,13 +75,8 @@ bool value_count(const char *text, uint64_t *out)
 	v = strtoull(text, &end, 10);
 	if (errno)
 		return false;
-	if (*end) {
-		u = strchr(units, toupper((unsigned char)*end));
-		if (!u || end[1])
-			return false;
-		unit = 1ULL << (10 * (u - units + 1));
-	}
-	if (v > UINT64_MAX / unit || v * unit >= CONF_NO_VAL64)
+	unit = words_unit(end, strlen(end));
+	if (!unit || v > UINT64_MAX / unit || v * unit >= CONF_NO_VAL64)
 		return false;
 	*out = v * unit;
 	return true;

@@ -304,6 +304,7 @@ static enum err start_core(struct ctld *c, struct err_text *why)
 		e = journal_load(c->journal, c->core, c->opt.ignore_errors, why);
 	if (e)
 		return e;
+	c->core->cleared = c->opt.clean;
 	c->core->took_over = c->index > 0;
 	c->core->control_index = c->index;
 	core_start(c->core, now, &eff);

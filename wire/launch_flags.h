@@ -15,6 +15,7 @@ enum launch_flag {
 	LAUNCH_OVERCOMMIT = 1 << 7,
 	LAUNCH_NO_SIG_FAIL = 1 << 8,
 	LAUNCH_TASK_SHARING = 1 << 9,   /* tasks are bound to GPUs and not fenced in */
+	LAUNCH_WAIT_FOR_CHILDREN = 1 << 10,
 	LAUNCH_KILL_ON_BAD_EXIT = 1 << 11,
 	LAUNCH_LOCAL_IO = 1 << 12
 };

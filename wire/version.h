@@ -37,6 +37,7 @@ enum wire_version {
 	VS21,           /* steps: who has cancelled them */
 	VS22,           /* reservations: whether their prolog and epilog have run */
 	VS23,           /* nodes: the PowerAction of an order that waits */
+	VS24,           /* jobs: what they asked for before MaxMemPerCPU; nodes: gres that an update has set */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """What is changed in the accounts reaches jobs, reservations and licenses, under our slurmctld and under a stock one."""
+import glob
 import os
 import sys
 
@@ -95,9 +96,42 @@ def runaway_failed():
     ask = f"sacct -nPX -j {jid} -o state"
     wait_for(lambda: run(ask, c=c).out)
     c.kill("slurmctld")
-    c.start_ctld("-c")
+    for path in glob.glob(c.path("state", "sluice.db*")):
+        os.unlink(path)
+    c.write_conf(FirstJobId="5000")
+    c.start_ctld()
     ok(wait_for(lambda: jid in run("sacctmgr -i show runaway set endstate=failed", c=c).out), "a job that slurmctld has forgotten")
     check(ask, "ends as the administrator says", c=c, out="FAILED\n")
+
+
+def minutes_keep_their_names():
+    def used():
+        shown = run("scontrol show assoc_mgr flags=assoc users=alice", c=c).out
+        return [dict(rx(r"license/(\w)=N\((\d+)\)").findall(line)) for line in shown.split() if line.startswith("GrpTRESMins=")]
+
+    def restart(tres):
+        c.kill("slurmctld")
+        c.write_conf(Licenses="a:600,b:600", AccountingStorageTRES=tres)
+        c.start_ctld()
+        wait_for(used)
+    if not OURS:
+        return
+    restart("license/b")
+    check("srun -L b:600 sleep 1", c=c, user="alice", err=None)
+    restart("license/b")
+    before = wait_for(lambda: [u["b"] for u in used() if u["b"] != "0"])
+    ok(before, "what a job has used shortly before a restart counts", used())
+    restart("license/a,license/b")
+    ok(any(u == {"a": "0", "b": b} for u in used() for b in (before[0], str(int(before[0]) - 1))), "and stays with its resource", used())
+
+
+def cold_start():
+    jid = sbatch("-H", wrap="true", c=c, user="alice")
+    ask = f"sacct -nPX -j {jid} -o state"
+    wait_for(lambda: run(ask, c=c).out)
+    c.kill("slurmctld")
+    c.start_ctld("-c")
+    ok(wait_for(lambda: run(ask, c=c).out == "CANCELLED\n"), "slurmctld -c ends the jobs in the accounts, too")
 
 
 def shared_pool():
@@ -146,4 +180,5 @@ def last_limit_goes():
 
 
 main(start, more_and_less, coordinator_adds, new_cluster_has_default_qos, reservation_of_account, shared_pool, without_server,
-     license_per_task, one_partition_alone, relative_to_one, runaway_failed, last_limit_goes)
+     license_per_task, one_partition_alone, relative_to_one, runaway_failed, minutes_keep_their_names, cold_start,
+     last_limit_goes)

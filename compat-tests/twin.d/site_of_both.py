@@ -44,6 +44,8 @@ NodeName=g3 Name=gpu Type=a100 File={dir}/dev/x[0-1] Cores=0-7
 NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3] Cores=8-15
 """,
     ("gres.conf", "shards"): GRES + "NodeName=g[1-2] Name=shard Count=16\n",
+    ("gres.conf", "explicit"): GRES.replace("\n", " Flags=explicit\n"),
+    ("gres.conf", "digits"): GRES.replace("v100", "2080ti"),
     ("gres.conf", "mixed"): GRES + "NodeName=g3 Name=shard Count=16\n",
     ("gres.conf", "mps"): GRES + "NodeName=g[1-2] Name=mps Count=400\n",
     ("topology.conf", "tree"): """\

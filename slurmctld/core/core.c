@@ -220,9 +220,15 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	c->started = true;
 	accounts_settle(c);
 	past_settle(c);
-	if (c->accounts)
+	if (c->accounts) {
 		assoc_recount(c);
+		assoc_catch_up(c);
+	}
+	if (c->cleared)
+		record_jobs_forgotten(c);
 	depend_table_renew(c);
+	for (uint32_t i = 0; i < c->node_count; i++)
+		gres_update_again(c, c->node[i]);
 	sched_nodes_changed(c);
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;

@@ -397,7 +397,8 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	c->last_conf_update = c->last_node_update = c->now;
 	if (c->ping_at == NEVER)
 		c->ping_at = c->now;
-	c->health_at = 0;
+	if (!ev->quiet || c->health_at == NEVER)
+		c->health_at = 0;
 	c->wants_sched = true;
 	c->share_at = c->aging_at = c->now;     /* weights and flags may be others */
 	for (uint32_t i = 0; i < c->part_count; i++)

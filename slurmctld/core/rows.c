@@ -635,6 +635,10 @@ static enum err load_part(struct core *c, struct wire_in *in, uint64_t key, stru
 		return err_set(why, E_FAIL, "partition row %llu is damaged",
 			       (unsigned long long)key);
 	p = part_find(c, r.name);
+	if (!p && r.lines_count) {      /* its line has left slurm.conf */
+		core_row_gone(c, TAB_PART, key);
+		return E_OK;
+	}
 	if (!p)
 		p = part_new(c, r.name);
 	if (p->conf)

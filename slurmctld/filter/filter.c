@@ -171,7 +171,8 @@ static bool memory_suits(const struct part *p, const struct job_desc_msg *j)
 /* Of the partitions that would take the job the first of the highest tier.  In the main thread. */
 static const char *highest_partition(const struct core *c, struct passage *p, const struct job_desc_msg *j)
 {
-	const struct part_user who = { .uid = owner_of(p, j), .admin = p->req->caller.root_or_slurm, .account = j->account,
+	const struct part_user who = { .uid = owner_of(p, j), .gid = caller_gid_for(&p->req->caller, owner_of(p, j)),
+				       .admin = p->req->caller.root_or_slurm, .account = j->account,
 				       .alloc_node = p->req->caller.host, .reservation = j->reservation };
 	const struct part *best = NULL;
 
@@ -215,8 +216,7 @@ static enum err script_ask(struct passage *p, struct job_desc_msg *j, uint32_t i
 		j->user_id = k->uid;
 		j->group_id = p->req->caller.gid;
 	}
-	if (!j->alloc_node)
-		j->alloc_node = arena_strdup(k->mem, p->req->caller.host);
+	j->alloc_node = arena_strdup(k->mem, p->req->caller.host);
 	uname_of(j->user_id, name, sizeof name);
 	k->job = j;
 	k->het_offset = k->record ? 0 : p->jobs > 1 ? i : NO_VAL;
@@ -373,6 +373,17 @@ static void on_job_script(void *arg, struct job_script *s)
 	passage_begin(p);
 }
 
+/* Entries of a crontab are its owner's, whatever they say themselves. */
+static void cron_entries_own(const struct request *r, struct job_desc_msg *job, uint32_t jobs)
+{
+	const struct crontab_update_request_msg *q = r->body;
+
+	for (uint32_t i = 0; r->frame.header.type == REQUEST_UPDATE_CRONTAB && i < jobs; i++) {
+		job[i].user_id = r->caller.root_or_slurm ? q->uid : r->caller.uid;
+		job[i].group_id = r->caller.root_or_slurm ? q->gid : r->caller.gid;
+	}
+}
+
 bool filter_take(struct ctld *c, struct request *r)
 {
 	struct job_desc_msg *job = NULL;
@@ -392,9 +403,12 @@ bool filter_take(struct ctld *c, struct request *r)
 	    !view_prepared(c, VIEW_JOBS, WIRE_VERSION_NEWEST, SHOW_DETAIL, r))
 		return true;            /* it comes again when they are packed */
 	r->filtered = true;
+	cron_entries_own(r, job, jobs);
 	call = shown_new(c, r, job);
 	if (!call)
 		return false;
+	if (r->frame.header.type == REQUEST_UPDATE_CRONTAB)
+		call->uid = job->user_id;
 	p = arena_zalloc(&r->mem, sizeof *p);
 	*p = (struct passage){ .work = { .run = passage_run, .done = passage_done },
 			       .filter = c->filter, .req = r, .call = call, .job = job, .jobs = jobs,
@@ -404,13 +418,14 @@ bool filter_take(struct ctld *c, struct request *r)
 	for (uint32_t i = 0; !call->record && i < jobs && !p->rc; i++) {
 		struct err_text why = { "" };
 
+		job[i].site_factor = NO_VAL;    /* that is for plugins to say */
 		p->rc = submit_rights(&r->caller, &job[i], &why);
 		p->said[i] = why.text[0] ? arena_strdup(&r->mem, why.text) : NULL;
 	}
 	p->highest = arena_zalloc(&r->mem, jobs * sizeof *p->highest);
 	for (uint32_t i = 0; !call->record && filter_has(p->filter, PLUGIN_PARTITION) && i < jobs; i++)
 		p->highest[i] = highest_partition(c->core, p, &job[i]);
-	r->caller.vetted = !call->record;
+	r->caller.vetted = !call->record || job->site_factor == NO_VAL;
 	if (call->record && reads & SCRIPT_READS_SCRIPTS)
 		changed = shown_job(c->core, job);
 	if (changed && changed->batch)

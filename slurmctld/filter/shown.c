@@ -19,13 +19,13 @@
 /* ---- everything there is ------------------------------------------------ */
 
 /* May the user ask for it at all?  Hidden ones are not hidden from scripts. */
-static bool part_is_for(const struct part *p, uint32_t uid, uint32_t sender)
+static bool part_is_for(const struct part *p, uint32_t uid, const struct caller *sender)
 {
 	if (uid == 0)
 		return !(p->flags & PART_FLAG_NO_ROOT);
-	if (p->flags & PART_FLAG_ROOT_ONLY && sender != 0)
+	if (p->flags & PART_FLAG_ROOT_ONLY && sender->uid != 0)
 		return false;
-	return !p->allow_groups || !p->allow_uids || part_groups_have(p, uid);
+	return !p->allow_groups || !p->allow_uids || part_groups_have(p, uid, caller_gid_for(sender, uid));
 }
 
 static void parts_copy(struct ctld *c, struct request *r, uint32_t uid, struct script_call *k)
@@ -37,7 +37,7 @@ static void parts_copy(struct ctld *c, struct request *r, uint32_t uid, struct s
 		const struct part *p = core->part[i];
 		struct partition_info_members m;
 
-		if (!p || p->deleted || !part_is_for(p, uid, r->caller.uid))
+		if (!p || p->deleted || !part_is_for(p, uid, &r->caller))
 			continue;
 		wire_init(&partition_info_members_desc, &m);
 		fill_part(core, p, &m, &r->mem);
@@ -160,6 +160,7 @@ static void job_more(const struct job *j, struct script_call *k)
 		{ "spank_job_env_size", WORD_NUMBER, spanks, NULL, NULL },
 		{ "sluid", WORD_TEXT, 0, sluid_copy(j->sluid, k->mem), NULL },
 		{ "original_sluid", WORD_TEXT, 0, sluid_copy(j->sluid, k->mem), NULL },
+		{ "array_task_cnt", j->array ? WORD_NUMBER : WORD_TEXT, j->array ? bitset_count(j->array->pending) : 0, NULL, NULL },
 		{ "direct_set_prio", WORD_NUMBER, j->direct_prio, NULL, NULL },
 		{ "orig_dependency", WORD_TEXT, 0,
 		  text_or_null(k->mem, job_str(j, JS_ORIG_DEPENDENCY)), NULL },

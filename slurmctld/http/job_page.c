@@ -226,7 +226,7 @@ static bool past_visible(const struct http_call *k, const struct slurmdb_job_rec
 	const struct part *p = r->partition ? part_find(k->ctld->core, r->partition) : NULL;
 
 	return k->trusted || r->uid == k->uid ||
-	       !(page_hides(k, PRIVATE_JOBS) || (p && !part_visible(p, k->uid)));
+	       !(page_hides(k, PRIVATE_JOBS) || (p && !part_visible(p, k->uid, NO_VAL)));
 }
 
 /* ---- the answer -------------------------------------------------------- */

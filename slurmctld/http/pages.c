@@ -204,7 +204,7 @@ void page_cluster(struct http_call *k)
 	put_number(o, "waiting", now.waiting);
 	for (uint32_t i = 0; i < c->part_count; i++)
 		if (c->part[i] && !c->part[i]->deleted && !page_hides(k, PRIVATE_PARTS) &&
-		    (k->trusted || part_visible(c->part[i], k->uid)))
+		    (k->trusted || part_visible(c->part[i], k->uid, NO_VAL)))
 			json_object_array_add(parts, part_json(c, c->part[i]));
 	json_object_object_add(o, "partitions", parts);
 	for (unsigned i = 0; i < HISTORY_MINUTES; i++) {
@@ -302,7 +302,7 @@ enum view_choice queue_choose(const struct core *c, const void *object, void *ar
 	(void)c;
 	if (k->trusted || j->uid == k->uid)
 		return VIEW_SHOW;
-	if (page_hides(k, PRIVATE_JOBS) || (j->part && !part_visible(j->part, k->uid)))
+	if (page_hides(k, PRIVATE_JOBS) || (j->part && !part_visible(j->part, k->uid, NO_VAL)))
 		return VIEW_SKIP;
 	return VIEW_SHOW;
 }

@@ -54,6 +54,15 @@ static void request_refuse(struct request *r, enum wire_refusal what, const stru
 		r->close = true;
 }
 
+static void caller_is(struct request *r, uint32_t uid, uint32_t gid)
+{
+	r->caller.uid = uid;
+	r->caller.gid = gid;
+	r->caller.root_or_slurm = uid == 0 || uid == r->ctld->slurm_uid;
+	r->caller.super = r->caller.root_or_slurm || roles_of(uid) >= ADMIN_SUPER;
+	r->caller.operator_ = r->caller.super || roles_of(uid) >= ADMIN_OPERATOR;
+}
+
 static void request_decide(struct request *r)
 {
 	struct err_text why = { "" }, stock = { "" };
@@ -107,11 +116,7 @@ static void request_decide(struct request *r)
 		return;
 	}
 	r->authentic = true;
-	r->caller.uid = r->id.uid;
-	r->caller.gid = r->id.gid;
-	r->caller.root_or_slurm = r->id.uid == 0 || r->id.uid == r->ctld->slurm_uid;
-	r->caller.super = r->caller.root_or_slurm || roles_of(r->id.uid) >= ADMIN_SUPER;
-	r->caller.operator_ = r->caller.super || roles_of(r->id.uid) >= ADMIN_OPERATOR;
+	caller_is(r, r->id.uid, r->id.gid);
 	r->frame.tokens = auth_cred_tokens(r->ctld->auth);
 	r->frame.loose = true;
 	r->rc = r->ctld->above->admit(r);
@@ -158,6 +163,13 @@ static void request_host(struct request *r)
 			    r->caller.host, sizeof r->caller.host);
 }
 
+/* scontrol --uid: an administrator changes a job with the rights of that user, if these are less than his own. */
+static void request_in_name(struct request *r, uint32_t uid)
+{
+	if (r->caller.super && uid != NO_VAL && uid != AUTH_NOBODY && uid != 0 && uid != r->ctld->slurm_uid)
+		caller_is(r, uid, NO_VAL);
+}
+
 /* Who submits is looked up here: it may take its time. */
 static void request_submitter(struct request *r)
 {
@@ -174,6 +186,7 @@ static void request_submitter(struct request *r)
 		owner = request_owner(r, het->cnt ? het->tmp_msg : NULL);
 		break;
 	case REQUEST_UPDATE_JOB:
+		request_in_name(r, ((const struct job_desc_msg *)r->body)->user_id);
 		uname_of(r->caller.uid, r->caller.user, sizeof r->caller.user);
 		/* fall through */
 	default:

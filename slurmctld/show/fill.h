@@ -27,6 +27,6 @@ void fill_resv(struct ctld *c, struct request *r, const struct resv *v,
 	       struct reserve_info_members *m);
 /* Arrays borrow from c->stats. */
 void fill_stats(struct ctld *c, struct stats_response_msg *m, struct arena *mem);
-bool part_visible(const struct part *p, uint32_t uid);
+bool part_visible(const struct part *p, uint32_t uid, uint32_t gid);
 
 #endif

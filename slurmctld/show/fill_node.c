@@ -356,13 +356,13 @@ const struct view_source view_source_nodes = {
 
 /* ---- partitions -------------------------------------------------------- */
 
-bool part_visible(const struct part *p, uint32_t uid)
+bool part_visible(const struct part *p, uint32_t uid, uint32_t gid)
 {
 	if (p->flags & PART_FLAG_HIDDEN)
 		return false;
 	if (!p->allow_groups || !p->allow_uids)
 		return true;
-	return uid == 0 || part_groups_have(p, uid);
+	return uid == 0 || part_groups_have(p, uid, gid);
 }
 
 /* "DefCpuPerGPU=1,DefMemPerGPU=2"; the type is the wire's number. */

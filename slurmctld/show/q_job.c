@@ -16,7 +16,7 @@
 
 /* What a caller may see and asked for. */
 struct wanted {
-	uint32_t uid;                   /* who asks */
+	uint32_t uid, gid;              /* who asks */
 	uint32_t only_uid;              /* NO_VAL: everybody's */
 	bool hide_parts, hide_others;
 	bool by_label;                  /* others' are hidden by their MCS label */
@@ -32,6 +32,16 @@ static int by_number(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+static bool any_part_visible(const struct core *c, const struct job *j, const struct wanted *w)
+{
+	const char *names = job_str(j, JS_PARTITION);
+
+	for (const struct part *p = j->part; p; p = part_next_named(c, &names))
+		if (part_visible(p, w->uid, w->gid))
+			return true;
+	return false;
+}
+
 static enum view_choice choose(const struct core *c, const void *object, void *arg)
 {
 	const struct job *j = object;
@@ -45,7 +55,7 @@ static enum view_choice choose(const struct core *c, const void *object, void *a
 	    !(w->by_label ? assoc_opens_job(c, j, w->uid, w->labels) :
 	      account_coordinates(c, w->uid, job_str(j, JS_ACCOUNT))))
 		return VIEW_SKIP;
-	if (w->hide_parts && j->part && !part_visible(j->part, w->uid))
+	if (w->hide_parts && j->part && !any_part_visible(c, j, w))
 		return VIEW_SKIP;
 	return VIEW_SHOW;
 }
@@ -63,6 +73,7 @@ static void wanted_init(struct ctld *c, const struct request *r, uint16_t flags,
 			struct wanted *w)
 {
 	w->uid = r->caller.uid;
+	w->gid = r->caller.gid;
 	w->only_uid = NO_VAL;
 	w->hide_parts = !r->caller.operator_ && !(flags & SHOW_ALL) && parts_hidden(c->core);
 	w->hide_others = rpc_private(c, r, PRIVATE_JOBS);
@@ -179,6 +190,11 @@ void rpc_q_jobs_user(struct ctld *c, struct request *r)
 	answer_all(c, r, q->show_flags, &w);
 }
 
+static int highest_id_first(const void *a, const void *b)
+{
+	return by_number(&(*(struct job *const *)b)->id, &(*(struct job *const *)a)->id);
+}
+
 /* A job, or all records of an array or of a heterogeneous job. */
 static uint32_t records_of(const struct core *c, uint32_t id, struct job **v, uint32_t most)
 {
@@ -200,14 +216,14 @@ static uint32_t records_of(const struct core *c, uint32_t id, struct job **v, ui
 	if (j)
 		v[n++] = j;
 	if (j && !j->array_job_id) {
-		for (struct job *k = j->next; k && n < most; k = k->next)
-			if (k->rare->het_job_id == id)
-				v[n++] = k;
+		for (struct job *k = j->ties->het_next; k && n < most; k = k->ties->het_next)
+			v[n++] = k;
 		return n;
 	}
-	for (struct job *k = c->job_last; k && k->id >= id && n < most; k = k->prev)
-		if (k->array_job_id == id && k != j)
+	for (struct job *k = job_array_first(c, id); k && n < most; k = job_array_next(k))
+		if (k != j)
 			v[n++] = k;
+	qsort(v + (j != NULL), n - (j != NULL), sizeof *v, highest_id_first);
 	return n;
 }
 
@@ -301,7 +317,7 @@ void rpc_q_job_state(struct ctld *c, struct request *r)
 	struct wanted w;
 
 	wire_init(&job_state_response_msg_desc, &m);
-	wanted_init(c, r, 0, &w);
+	wanted_init(c, r, SHOW_ALL, &w);
 	m.jobs = arena_zalloc(&r->mem, (c->core->job_count + 1) * sizeof *m.jobs);
 	if (q->count)
 		qsort(q->items, q->count, sizeof *q->items, item_cmp);

@@ -17,7 +17,7 @@ struct hiding {
 	bool blank;                     /* the release wants a place holder */
 };
 
-static bool node_hidden(const struct core *c, const struct node *n, uint32_t uid)
+static bool node_hidden(const struct core *c, const struct node *n, const struct caller *who)
 {
 	bool any = false;
 
@@ -27,7 +27,7 @@ static bool node_hidden(const struct core *c, const struct node *n, uint32_t uid
 		if (!p || p->deleted || !p->nodes || !bitset_test(p->nodes, n->index))
 			continue;
 		any = true;
-		if (part_visible(p, uid))
+		if (part_visible(p, who->uid, who->gid))
 			return false;
 	}
 	return any;
@@ -48,7 +48,7 @@ static struct bitset *hidden_nodes(struct ctld *c, struct request *r, uint16_t f
 			 !(flags & SHOW_FUTURE))
 			bitset_set(b, i);
 		else if (!(flags & SHOW_ALL) && !r->caller.operator_ &&
-			 node_hidden(k, n, r->caller.uid))
+			 node_hidden(k, n, &r->caller))
 			bitset_set(b, i);
 	}
 	return b;
@@ -146,7 +146,7 @@ void rpc_q_node(struct ctld *c, struct request *r)
 	n = q->node_name ? node_find(c->core, q->node_name) : NULL;
 	m.last_update = clock_wall_usec() / 1000000;
 	if (n && !(q->show_flags & SHOW_ALL) && !r->caller.operator_ &&
-	    node_hidden(c->core, n, r->caller.uid))
+	    node_hidden(c->core, n, &r->caller))
 		n = NULL;
 	m.node_array = arena_zalloc(&r->mem, sizeof *m.node_array);
 	m.hidden_nodes = arena_zalloc(&r->mem, bitset_sizeof(1));
@@ -184,7 +184,7 @@ void rpc_q_parts(struct ctld *c, struct request *r)
 		if (!p || p->deleted)
 			continue;
 		if (!(q->show_flags & SHOW_ALL) && !r->caller.operator_ &&
-		    !part_visible(p, r->caller.uid))
+		    !part_visible(p, r->caller.uid, r->caller.gid))
 			continue;
 		wire_init(&partition_info_members_desc, &m.partition_array[m.record_count]);
 		fill_part(k, p, &m.partition_array[m.record_count++], &r->mem);

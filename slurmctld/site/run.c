@@ -117,6 +117,7 @@ struct group_work {
 	uint32_t part, resv_id;
 	char *groups;
 	uint32_t *uids, count;
+	uint32_t *gids, gid_count;
 };
 
 static void add_members(struct group_work *k, const char *name)
@@ -133,13 +134,26 @@ static void add_members(struct group_work *k, const char *name)
 	free(uids);
 }
 
+static void add_gid(struct group_work *k, const char *name)
+{
+	struct group *gr = people_group_named(name);
+
+	if (!gr)
+		return;
+	k->gids = mem_realloc(k->gids, (k->gid_count + 1) * sizeof *k->gids);
+	k->gids[k->gid_count++] = gr->gr_gid;
+	free(gr);
+}
+
 static void group_run(struct work *w)
 {
 	struct group_work *k = (struct group_work *)w;
 	char *save = NULL;
 
-	for (char *p = strtok_r(k->groups, ",", &save); p; p = strtok_r(NULL, ",", &save))
+	for (char *p = strtok_r(k->groups, ",", &save); p; p = strtok_r(NULL, ",", &save)) {
 		add_members(k, p);
+		add_gid(k, p);
+	}
 }
 
 static void group_done(struct work *w)
@@ -152,11 +166,14 @@ static void group_done(struct work *w)
 		.resv_id = k->resv_id,
 		.uids = k->uids ? k->uids : &none,
 		.uid_count = k->count,
+		.gids = k->gids,
+		.gid_count = k->gid_count,
 	};
 
 	commit_run(k->ctld, &ev, NULL);
 	free(k->groups);
 	free(k->uids);
+	free(k->gids);
 	free(k);
 }
 

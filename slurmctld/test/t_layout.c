@@ -45,6 +45,7 @@ static const uint64_t sums[] = {
 	0xfec6e0eb386d65a0,
 	0xe98817706cf7650d,
 	0xd37449993e7fbe53,
+	0xf9ce2465330a3b66,
 };
 
 static const struct { const struct wire_desc *row; enum wire_version since; } rows[] = {

@@ -5,6 +5,7 @@
 #define WIRE_BASE_WORDS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
 #include <strings.h>
 
@@ -56,6 +57,20 @@ static inline const char *words_value(const char *list, const char *word)
 			return p[n] == '=' ? p + n + 1 : "";
 	}
 	return NULL;
+}
+
+/* The factor that the letters behind a count stand for: "k" and "KiB" 1024, "KB" 1000, and so on to "P".  1 for none, 0 for others. */
+static inline uint64_t words_unit(const char *s, size_t len)
+{
+	const char *all = "kmgtp", *last = len ? strchr(all, *s | 0x20) : NULL;
+	bool decimal = len == 2 && !strncasecmp(s + 1, "b", 1);
+	uint64_t unit = 1;
+
+	if (!last || !(len == 1 || decimal || (len == 3 && !strncasecmp(s + 1, "ib", 2))))
+		return !len;
+	for (; all <= last; all++)
+		unit *= decimal ? 1000 : 1024;
+	return unit;
 }
 
 #endif

@@ -638,7 +638,7 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	c->last_conf_update = c->now;   /* licenses may be others, too */
 }
 
-static void sum_put(struct core *c, struct effects *out, uint64_t key, struct usage_sum *s)
+static void sum_put(struct core *c, struct effects *out, uint64_t key, struct usage_sum *s, uint64_t *names)
 {
 	struct slurmdb_assoc_usage r;
 
@@ -650,17 +650,22 @@ static void sum_put(struct core *c, struct effects *out, uint64_t key, struct us
 	r.grp_used_wall = s->wall;
 	r.usage_tres_raw = s->tres;
 	r.usage_tres_raw_count = s->tres ? c->tres_count : 0;
+	r.grp_used_tres = names;        /* in a row: the name_key() of each resource beyond the fixed ones */
+	r.grp_used_tres_count = s->tres ? c->tres_count - TRES_FIXED : 0;
 	accounts_put(c, out, key, &slurmdb_assoc_usage_desc, &r, NULL);
 }
 
 void accounts_put_sums(struct core *c, struct effects *out)
 {
 	struct accounts *a = c->accounts;
+	uint64_t *names = arena_alloc(&out->mem, c->tres_count * sizeof(*names));
 
+	for (uint32_t t = TRES_FIXED; t < c->tres_count; t++)
+		names[t - TRES_FIXED] = name_key(c->tres[t]);
 	for (uint32_t i = 0; a && i < a->assoc_count; i++)
-		sum_put(c, out, ROW_SUM + a->assoc[i].rec->id, &a->assoc[i].sum);
+		sum_put(c, out, ROW_SUM + a->assoc[i].rec->id, &a->assoc[i].sum, names);
 	for (uint32_t i = 0; a && i < a->qos_count; i++)
-		sum_put(c, out, ROW_QOS_SUM + a->qos[i].rec->id, &a->qos[i].sum);
+		sum_put(c, out, ROW_QOS_SUM + a->qos[i].rec->id, &a->qos[i].sum, names);
 }
 
 /* Rows come one by one; the lists wait in c->accounts_rows for the last of them. */
@@ -724,13 +729,20 @@ static void sum_take(const struct core *c, struct usage_sum *s, const struct slu
 
 	s->raw = u->usage_raw;
 	s->wall = u->grp_used_wall;
-	/* with another AccountingStorageTRES only the fixed ones are where they were */
-	if (n != c->tres_count)
+	/* with another AccountingStorageTRES only the fixed ones are where they were; older rows name none */
+	if (n != c->tres_count || u->grp_used_tres_count)
 		n = n < TRES_FIXED ? n : TRES_FIXED;
 	if (!n)
 		return;
 	s->tres = mem_zalloc(c->tres_count * sizeof(*s->tres));
 	memcpy(s->tres, u->usage_tres_raw, n * sizeof(*s->tres));
+	for (uint32_t t = TRES_FIXED; t < c->tres_count; t++) {
+		uint64_t name = name_key(c->tres[t]);
+
+		for (uint32_t i = 0; i < u->grp_used_tres_count && TRES_FIXED + i < u->usage_tres_raw_count; i++)
+			if (u->grp_used_tres[i] == name)
+				s->tres[t] = u->usage_tres_raw[TRES_FIXED + i];
+	}
 }
 
 void accounts_settle(struct core *c)

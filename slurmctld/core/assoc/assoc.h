@@ -212,6 +212,8 @@ uint32_t charge_submitted(const struct core *c, const struct job *j, const struc
 void assoc_parts_follow(struct core *c);
 /* Count everything anew. */
 void assoc_recount(struct core *c);
+/* At a start: the saved sums are of the last PriorityCalcPeriod, and jobs have run since. */
+void assoc_catch_up(struct core *c);
 /* The clock is set back: minutes that are left are counted from now. */
 void assoc_clock_back(struct core *c, int64_t now);
 /* Resource seconds that running jobs may still use. */

@@ -72,7 +72,7 @@ void assoc_part_words(const struct core *c, const struct job *j, const struct pa
 		err_set(desc, E_OK, "Job's QOS not permitted to use this partition (%s %s %s %s %s)", p->name,
 			allow ? "allows" : "denies", allow ? allow : p->deny_qos, allow ? "not" : "including",
 			q ? q->rec->name : "normal");
-	else if (!wait && !part_user_allowed(c, p, j->uid))
+	else if (!wait && !part_user_allowed(c, p, j->uid, j->gid))
 		err_set(desc, E_OK, "uid %u not in group permitted to use this partition (%s). groups allowed: %s",
 			j->uid, p->name, p->allow_groups);
 }
@@ -107,7 +107,7 @@ static struct qos *qos_default(const struct core *c, const struct assoc *a)
 	struct qos *only = NULL;
 	uint32_t n = 0;
 
-	if (a && a->rec->def_qos_id && a->rec->def_qos_id != NO_VAL)
+	if (a && a->rec->def_qos_id && a->rec->def_qos_id != NO_VAL && assoc_allows_qos(a, a->rec->def_qos_id))
 		return qos_find(c, a->rec->def_qos_id);
 	for (uint32_t i = 0; a && i < c->accounts->qos_count; i++) {
 		if (!assoc_allows_qos(a, c->accounts->qos[i].rec->id))
@@ -254,7 +254,12 @@ static uint32_t time_by_limits(const struct core *c, const struct job *j)
 	}
 	if (most == NO_VAL)
 		most = assoc_lifts(c, j, QOS_PART_TIME) ? INFINITE : j->part->max_time_min;
-	return least == INFINITE ? NO_VAL : least < most ? least : most;
+	if (least == INFINITE)
+		return NO_VAL;
+	/* where less is allowed than it needs, it waits */
+	most = least < most ? least : most;
+	least = j->rare->time_min_min && j->rare->time_min_min != NO_VAL ? j->rare->time_min_min : 1;
+	return most > least ? most : least;
 }
 
 bool assoc_time_follow(const struct core *c, struct job *j)
@@ -333,6 +338,8 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 	a = assoc_of_user(c, j->uid, job_str(j, JS_ACCOUNT), part);
 	if (!a && enforces(c, ENFORCE_ASSOCS))
 		return E_INVALID_ACCOUNT;
+	if (!a)         /* it is not his: the job goes to the one that is */
+		a = assoc_of_user(c, j->uid, NULL, part);
 	if (a && enforces(c, ENFORCE_ASSOCS) && !holds_in_all_parts(c, j, a))
 		return E_PARTITION_ASSOC;
 	j->assoc_id = a ? a->rec->id : 0;

@@ -301,6 +301,10 @@ static uint64_t would_use(const struct gate *g, enum limit kind, const struct us
 	struct fellows_use more = fellows_in(g->c, u, t);
 	uint64_t now;
 
+	/* UsageFactor=0: what others have spent is not its concern */
+	if (g->own && g->own->rec->usage_factor == 0 &&
+	    (kind == LIMIT_GRP_MINS || kind == LIMIT_GRP_RUN_MINS || kind == LIMIT_ACCT_RUN_MINS))
+		return kind == LIMIT_GRP_MINS && !g->safe ? g->minutes != 0 : want_minutes(g, w, t);
 	u = u && !g->alone ? u : &none;
 	switch (kind) {
 	case LIMIT_GRP: case LIMIT_ACCT: case LIMIT_USER:
@@ -338,6 +342,17 @@ static bool is_lifted(const struct job *j, uint32_t tres)
 	return j->bitflags & bit;
 }
 
+/* Would it have less of that on a node if it had more nodes? */
+static bool may_spread(const struct gate *g, uint32_t t)
+{
+	const struct job *j = g->j;
+	bool tasks = j->num_tasks != NO_VAL && j->num_tasks > j->min_nodes;
+
+	if (t >= TRES_FIXED)
+		return job_str(j, JS_TRES_PER_JOB) || (tasks && job_str(j, JS_TRES_PER_TASK));
+	return tasks && (t != TRES_MEM || j->pn_min_memory & MEM_PER_CPU);
+}
+
 /* The first resource beyond a limit, or NO_VAL. */
 static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 			     const struct used *u, const struct usage_sum *s, const struct want *w,
@@ -351,6 +366,9 @@ static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *li
 
 		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && (!limit[t] || w->least)) ||
 		    limit_hidden(g, kind, limit, t) || is_lifted(g->j, t))
+			continue;
+		/* on how many nodes it will lie is still open */
+		if (kind == LIMIT_NODE && w->least && g->j->max_nodes != g->j->min_nodes && may_spread(g, t))
 			continue;
 		/* who does not want any of it is not stopped by those who did */
 		if (kind != LIMIT_MIN && !w->tres[t])
@@ -501,6 +519,8 @@ static uint32_t gate_ask(struct gate *g)
 	/* whole nodes are more than it may have asked for */
 	if (part_gives_whole_nodes(g->p, j) && v[TRES_CPU] < v[TRES_NODE] * g->p->least_cpus)
 		v[TRES_CPU] = v[TRES_NODE] * g->p->least_cpus;
+	if (g->p != j->part)
+		v[TRES_BILLING] = tres_billing(g->c, g->p, v);
 	reason = gate_have_least(g, &(struct want){ .tres = v, .least = true });
 	arena_fini(&mem);
 	return reason;
@@ -694,7 +714,7 @@ bool assoc_is_used_up(const struct core *c, const struct job *j, struct err_text
 		if (g.qos[i] && sum_is_used(&g, g.qos[i]->limit[LIMIT_GRP_MINS], g.qos[i]->rec->grp_wall, &g.qos[i]->sum,
 					    true, &no_wall, "QOS", g.qos[i]->rec->name, why))
 			return true;
-	for (const struct assoc *a = g.assoc; a; a = a->parent)
+	for (const struct assoc *a = g.assoc; a && a != c->accounts->root; a = a->parent)
 		if (sum_is_used(&g, a->limit[LIMIT_GRP_MINS], a->rec->grp_wall, &a->sum, false, &no_wall,
 				a->rec->user ? "the user in account" : "account", a->rec->acct, why))
 			return true;

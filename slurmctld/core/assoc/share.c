@@ -112,8 +112,8 @@ void rpc_usage_set(struct core *c, const struct core_event *ev, struct effects *
 {
 	const struct accounting_update_msg *m = ev->body;
 
-	for (struct job *j = c->job_first; j; j = j->next)      /* until now */
-		share_count_job(c, j);
+	c->share_at = c->now;           /* until now */
+	(void)share_run(c, out);
 	for (uint32_t i = 0; c->accounts && i < m->count; i++) {
 		const struct slurmdb_update_object *o = &m->objects[i];
 
@@ -134,7 +134,7 @@ void rpc_usage_set(struct core *c, const struct core_event *ev, struct effects *
 			q->sum.dirty = true;
 		}
 	}
-	accounts_put_sums(c, out);
+	c->share_at = c->now;           /* the sums are saved with their time */
 	(void)share_run(c, out);
 	effect_reply_rc(out, ev, E_OK);
 }

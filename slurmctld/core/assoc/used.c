@@ -21,6 +21,7 @@ struct job_charge {
 	int64_t end;                    /* by its time limit */
 	int64_t counted;                /* its usage is up to here */
 	double factor;                  /* of its QOS */
+	double cost;                    /* its billing, not rounded */
 	struct bitset *nodes;           /* behind tres; NULL: not running */
 	uint32_t *more_qos, more_count; /* there, too: of the other partitions that it waits in */
 	uint64_t tres[];
@@ -250,6 +251,14 @@ static bool charge_is_right(const struct core *c, const struct job *j)
 	       (!k->running || (k->end == j->run->end_time && bitset_count(k->nodes) == j->run->total_nodes));
 }
 
+static void charge_price(const struct core *c, const struct job *j, struct job_charge *k)
+{
+	tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, k->tres);
+	k->cost = tres_cost(c, j->part, k->tres);
+	if ((uint64_t)k->cost != k->tres[TRES_BILLING])         /* the weights were others at its start */
+		k->cost = (double)k->tres[TRES_BILLING];
+}
+
 /* One block, so that the job's record can be freed without knowing what is in it. */
 static void charge_new(struct core *c, struct job *j)
 {
@@ -271,7 +280,7 @@ static void charge_new(struct core *c, struct job *j)
 	if (k->running) {
 		k->end = j->run->end_time;
 		k->nodes = memcpy(&k->tres[c->tres_count], j->alloc->nodes, nodes);
-		tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, k->tres);
+		charge_price(c, j, k);
 	}
 	j->charge = k;
 }
@@ -280,6 +289,12 @@ static void charge_new(struct core *c, struct job *j)
 static bool kept_back(const struct job *j)
 {
 	return j->bitflags & JOB_DEPENDENT || (!j->priority && j->reason != FAIL_BAD_CONSTRAINTS);
+}
+
+/* It loses that with a move to another account or QOS. */
+static bool has_place_to_age(const struct job *j)
+{
+	return j->charge && j->charge->aging && j->charge->assoc_id == j->assoc_id && j->charge->qos_id == j->qos_id;
 }
 
 /* As in stock, a job's age begins anew only where limits are enforced. */
@@ -294,7 +309,7 @@ void assoc_job_age(struct core *c, struct job *j)
 		j->accrue_time = 0;
 	else if (j->rare->begin_time > c->now)
 		j->accrue_time = limited ? 0 : j->rare->begin_time;
-	else if (limited && !(j->charge && j->charge->aging) &&
+	else if (limited && !has_place_to_age(j) &&
 		 assoc_room_to_age(c, j) < (j->array ? bitset_count(j->array->pending) : 1))
 		j->accrue_time = 0;
 	else if (!j->accrue_time || j->accrue_time > c->now)
@@ -382,24 +397,20 @@ static void sum_add(const struct core *c, struct usage_sum *s, const struct job_
 		s->tres = mem_zalloc(c->tres_count * sizeof(*s->tres));
 	for (uint32_t i = 0; i < c->tres_count; i++)
 		s->tres[i] += (long double)((double)k->tres[i] * sec);
-	s->raw += (long double)((double)k->tres[TRES_BILLING] * sec);
+	s->raw += (long double)(k->cost * sec);
 	s->wall += sec;
 	s->dirty = true;
 }
 
-void share_count_job(struct core *c, struct job *j)
+/* A job whose nodes had to boot starts when they are up. */
+static void charge_until(struct core *c, const struct job *j, int64_t until)
 {
 	struct job_charge *k = j->charge;
-	int64_t until = job_base(j) == JOB_SUSPENDED && j->run->suspend_time < c->now ? j->run->suspend_time :
-		c->now;
+	double sec = (double)(until - (k->counted > j->start_time ? k->counted : j->start_time)) * k->factor;
 	struct qos *q, *p;
-	double sec;
 
-	if (!k || !k->running)
-		return;
-	sec = until > k->counted ? (double)(until - k->counted) * k->factor : 0;
 	k->counted = c->now;
-	if (sec <= 0)
+	if (sec <= 0 || j->state & JOB_POWER_UP_NODE)
 		return;
 	q = qos_find(c, k->qos_id);
 	p = k->part_qos_id != k->qos_id ? qos_find(c, k->part_qos_id) : NULL;
@@ -409,4 +420,25 @@ void share_count_job(struct core *c, struct job *j)
 		sum_add(c, &p->sum, k, sec);
 	for (struct assoc *a = assoc_find(c, k->assoc_id); a; a = a->parent)
 		sum_add(c, &a->sum, k, sec);
+}
+
+void share_count_job(struct core *c, struct job *j)
+{
+	if (j->charge && j->charge->running)
+		charge_until(c, j, job_base(j) == JOB_SUSPENDED && j->run->suspend_time < c->now ? j->run->suspend_time : c->now);
+}
+
+void assoc_catch_up(struct core *c)
+{
+	for (struct job *j = c->job_first; j && c->share_last; j = j->next) {
+		if (j->charge) {
+			j->charge->counted = c->share_last;
+		} else if (j->run->end_time > c->share_last && job_str(j, JS_TRES_ALLOC)) {
+			charge_new(c, j);
+			charge_price(c, j, j->charge);
+			j->charge->counted = c->share_last;
+			charge_until(c, j, j->run->end_time);
+			charge_drop(j);
+		}
+	}
 }

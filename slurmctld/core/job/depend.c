@@ -109,15 +109,12 @@ static enum depend_result one_job(struct core *c, const struct cond *d, const st
 	}
 }
 
-/* Did a task fail that has no record any more?  An array of before may have had its number. */
+/* Did a task fail that has no record any more? */
 static bool failed_and_gone(const struct core *c, const struct cond *d)
 {
 	const struct past *p = past_of_array(c, d->job_id);
-	int64_t since = NEVER;
 
-	for (const struct job *t = p ? job_array_first(c, d->job_id) : NULL; t; t = job_array_next(t))
-		since = t->submit_time < since ? t->submit_time : since;
-	return p && p->failed && p->last >= since;
+	return p && p->failed && job_array_first(c, d->job_id);
 }
 
 static bool array_ended_ok(struct core *c, const struct cond *d)

@@ -512,6 +512,8 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	if (j->bitflags & JOB_TIME_USUAL)       /* the next run may be in another partition */
 		j->time_limit_min = NO_VAL;
 	assoc_time_follow(c, j);
+	if (job_str(j, JS_PARTITIONS) || (job_str(j, JS_PARTITION) && strchr(job_str(j, JS_PARTITION), ',')))
+		mem_limit_undo(j);
 	job_dirty(c, j);
 	if (j->listed)
 		sched_job_changed(c, j);

@@ -158,7 +158,7 @@ enum err job_targets_of(struct core *c, const char *text, const struct step_id_m
 {
 	struct job *j = text && *text ? NULL : job_find(c, id->job_id);
 
-	if (!j || !j->array_job_id || j->sluid != id->sluid)
+	if (!j || !j->array_job_id)
 		return job_targets_find(c, text, id->job_id, mem, t);
 	memset(t, 0, sizeof(*t));
 	add(t, mem, j, NO_VAL);

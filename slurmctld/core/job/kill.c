@@ -196,12 +196,11 @@ void rpc_kill_job(struct core *c, const struct core_event *ev, struct effects *o
 	struct job_targets t;
 	enum err rc = job_targets_of(c, m->sjob_id, &m->step_id, &mem, &t);
 
-	if (rc == E_OK && m->flags & KILL_ARRAY_TASK && !m->sjob_id && !t.v[0].j->rare->het_job_id) {
-		/* The number is meant as a job id, not as an array's. */
-		t.v[0] = (struct job_target){ job_find(c, m->step_id.job_id), NO_VAL };
+	/* A node daemon means the last task, not its array.  For 22.05 the flag says the opposite. */
+	if (rc == E_OK && m->flags & KILL_ARRAY_TASK && wire_version_in(ev->caller.version, SINCE(23_02)) && t.array &&
+	    m->sjob_id && !strchr(m->sjob_id, '_') && job_find(c, t.id) && !job_find(c, t.id)->array) {
+		t.v[0] = (struct job_target){ job_find(c, t.id), NO_VAL };
 		t.count = 1;
-		if (!t.v[0].j)
-			rc = E_INVALID_JOB_ID;
 	}
 	/* who may not touch the array is not told which tasks it has */
 	if (rc == E_INVALID_JOB_ID && t.missing && job_array_first(c, t.id) && !job_may_act(c, ev, job_array_first(c, t.id)))

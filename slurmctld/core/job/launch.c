@@ -380,6 +380,7 @@ void job_tres_note(struct core *c, struct job *j)
 			gres[t] += c->node[sh->node]->gres[t].no_consume ? 0 : sh->gres[t];
 	}
 	s = tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres, 0);
+	s = licenses_tres(c, licenses_taken(j), s);
 	job_str_set(j, JS_TRES_ALLOC, s);
 	free(s);
 	s = tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres,

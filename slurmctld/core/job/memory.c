@@ -22,6 +22,7 @@ void job_memory_follow(struct core *c, const struct part *p, uint64_t was)
 	for (struct job *j = now == was ? NULL : c->job_first; j; j = j->next) {
 		if (!job_is_pending(j) || j->part != p || j->bitflags & JOB_MEM_SET || j->pn_min_memory != was)
 			continue;
+		mem_limit_undo(j);
 		j->pn_min_memory = now;
 		mem_limit_apply(c, p, j);
 		job_note_tres(c, j);

@@ -59,9 +59,8 @@ static void preempt_now(struct core *c, struct job *j, struct effects *out)
 bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t mode,
 		 struct effects *out)
 {
-	struct preempt_rank r;
+	uint32_t grace = preempt_grace(c, j, by);
 
-	preempt_rank_of(c, j, NULL, &r);
 	effect_log(out, 3, "JobId=%u makes room for JobId=%u", j->id, by->id);
 	if (mode == PREEMPT_MODE_SUSPEND) {
 		for (struct job *k = j; k; k = k->ties->het_next)
@@ -72,13 +71,13 @@ bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t m
 	}
 	for (struct job *k = j; k; k = k->ties->het_next) {
 		job_run(k)->preempt_time = c->now;
-		if (c->now + r.grace_sec < k->run->end_time)
-			job_run(k)->end_time = c->now + r.grace_sec;
+		if (c->now + grace < k->run->end_time)
+			job_run(k)->end_time = c->now + grace;
 		job_dirty(c, k);
-		if ((r.grace_sec || has_own_signal(c, k)) && k->alloc)
+		if ((grace || has_own_signal(c, k)) && k->alloc)
 			preempt_warn(c, k, out);
 	}
-	if (!r.grace_sec)
+	if (!grace)
 		preempt_now(c, j, out);
 	return false;
 }

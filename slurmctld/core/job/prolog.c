@@ -62,31 +62,22 @@ static uint8_t start_all(struct core *c, struct job *j, enum run_kind kind,
 
 static bool nodes_ready(const struct core *c, const struct job *j)
 {
-	/* The script's node will do when the others are on their way. */
-	bool all = !j->batch || j->rare->wait_all_nodes || job_str(j, JS_BATCH_FEATURES) ||
-		job_wants_prolog(c);
-
-	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
-		const struct node *n = c->node[j->alloc->share[i].node];
-
-		if (n->state & (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN))
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		if (c->node[j->alloc->share[i].node]->state & NODE_POWER_AWAY)
 			return false;
-		if (n->state & NODE_STATE_POWERING_UP &&
-		    (all || !i || n->state & NODE_STATE_CLOUD))
-			return false;
-	}
 	return true;
 }
 
-/* Are nodes to be powered up for it? */
-static bool wakes_nodes(struct core *c, const struct job *j)
+/* Its time begins now, and so does that of components which have waited for it. */
+static void limits_begin(struct core *c, struct job *j)
 {
-	for (uint32_t i = 0; i < j->alloc->node_count; i++)
-		if (c->node[j->alloc->share[i].node]->state & NODE_STATE_POWERED_DOWN) {
-			power_wanted(c);
-			return true;
+	struct job *leader = het_leader(c, j);
+
+	for (struct job *k = leader ? leader : j; k; k = k->ties->het_next)
+		if (job_is_running(k) && k->time_limit_min != INFINITE && (k == j || !k->run->preempt_time)) {
+			job_run(k)->end_time = c->now + (int64_t)k->time_limit_min * 60;
+			job_dirty(c, k);
 		}
-	return false;
 }
 
 static void prolog_configured(struct core *c, struct job *j, struct effects *out)
@@ -97,8 +88,7 @@ static void prolog_configured(struct core *c, struct job *j, struct effects *out
 		j->start_time = c->now;
 	else
 		job_run(j)->tot_sus_sec = took;
-	if (j->time_limit_min != INFINITE)
-		job_run(j)->end_time = c->now + (int64_t)j->time_limit_min * 60;
+	limits_begin(c, j);
 	if (took)
 		effect_log(out, 3, "Configuration for JobId=%u is complete, after %lld seconds",
 			   j->id, (long long)took);
@@ -116,16 +106,21 @@ void prep_check(struct core *c, struct job *j, struct effects *out)
 
 void prep_begin(struct core *c, struct job *j, struct effects *out)
 {
+	bool ready = nodes_ready(c, j);
+
+	if (j->rare->reboot)
+		effect_log(out, 2, "JobId=%u: --reboot is not served, its nodes are not rebooted", j->id);
 	job_run(j)->prep_failed = false;
 	job_run(j)->prolog_ctld = 0;
 	if (c->conf->prologslurmctld.count)
 		job_run(j)->prolog_ctld = start_all(c, j, RUN_PROLOG, &c->conf->prologslurmctld, out);
-	if (!j->run->prolog_ctld && nodes_ready(c, j)) {
+	if (!j->run->prolog_ctld && ready) {
 		job_launch(c, j, out);
 		return;
 	}
-	job_move(c, j, j->state | JOB_CONFIGURING |
-		 (wakes_nodes(c, j) ? JOB_POWER_UP_NODE : 0));
+	if (!ready)
+		power_wanted(c);
+	job_move(c, j, j->state | JOB_CONFIGURING | (ready ? 0 : JOB_POWER_UP_NODE));
 }
 
 static void tell_owner(struct core *c, struct job *j, const char *text, struct effects *out)

@@ -91,6 +91,7 @@ static bool with_more_memory(struct core *c, struct job *j, uint32_t status, str
 		       (unsigned long long)was, mem & MEM_PER_CPU ? " per CPU" : "",
 		       (unsigned long long)(mem & ~MEM_PER_CPU), j->run->retried_oom, most);
 	tell(j, out, text);
+	job_rare(j)->asked_cpus = 0;            /* mem is for the CPUs that it has now */
 	run_again(c, j, JOB_OOM, status, out);
 	j->pn_min_memory = mem;
 	j->bitflags |= JOB_MEM_SET;

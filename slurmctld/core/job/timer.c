@@ -20,6 +20,15 @@ static int64_t timer_sooner(int64_t a, int64_t b)
 	return b && b < a ? b : a;
 }
 
+/* A component waits for the nodes of the others. */
+static bool waits_for_component(const struct core *c, const struct job *j)
+{
+	for (const struct job *k = het_leader(c, j); k; k = k->ties->het_next)
+		if (job_is_running(k) && k->state & JOB_CONFIGURING)
+			return true;
+	return false;
+}
+
 static int64_t running_due(const struct core *c, const struct job *j)
 {
 	int64_t t;
@@ -189,7 +198,7 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 	} else if (job_is_pending(j)) {
 		pending_due(c, j, out);
 	} else if (job_is_running(j)) {
-		bool configuring = j->state & JOB_CONFIGURING;
+		bool configuring = j->state & JOB_CONFIGURING || waits_for_component(c, j);
 
 		if (!configuring) {
 			running_warn(c, j, out);

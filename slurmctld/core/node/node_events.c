@@ -283,6 +283,11 @@ static void ping_node(struct core *c, struct node *n, struct bitset *ask, struct
 {
 	if (!node_worth_asking(n))
 		return;
+	if (!c->conf->slurmdtimeout) {  /* none is given up, and only the silent ones are asked */
+		if (n->state & NODE_STATE_NO_RESPOND)
+			bitset_set(ask, n->index);
+		return;
+	}
 	if (base(n) != NODE_STATE_DOWN && n->state & NODE_STATE_NO_RESPOND &&
 	    (n->last_response > c->mute_at ? n->last_response : c->mute_at) +
 	    c->conf->slurmdtimeout <= c->now) {
@@ -329,18 +334,16 @@ static int64_t ask_again(struct core *c, struct effects *out)
 	return next;
 }
 
+#define NO_TIMEOUT_ROUND_SEC 100
+
 void ping_run(struct core *c, struct effects *out)
 {
-	int64_t every = c->conf->slurmdtimeout / 3, next;
+	int64_t every = c->conf->slurmdtimeout ? c->conf->slurmdtimeout / 3 : NO_TIMEOUT_ROUND_SEC, next;
 	struct bitset *ask, *ping, *lost;
 
 	if (c->now < c->ping_at || c->shutting_down)
 		return;
 	next = ask_again(c, out);
-	if (!c->conf->slurmdtimeout) {
-		c->ping_at = next;
-		return;
-	}
 	c->ping_at = c->now + (every > 0 ? every : 1);
 	if (c->ping_at > next)
 		c->ping_at = next;
@@ -453,7 +456,7 @@ static void reboot_overdue(struct core *c)
 
 		c->reboots_over &= !(n->state & NODE_STATE_REBOOT_ISSUED);
 		if (!(n->state & NODE_STATE_REBOOT_ISSUED) || !n->reboot_time ||
-		    c->now < n->reboot_time + c->conf->resumetimeout)
+		    c->now < n->reboot_time + power_timeout(c, n, true))
 			continue;
 		n->reboot_time = 0;
 		n->next_state = NO_VAL;

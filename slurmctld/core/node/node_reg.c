@@ -11,6 +11,7 @@
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
+#include "wire/addr.h"
 #include "wire/base/words.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
@@ -99,12 +100,14 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 {
 	bool changed = false;
 	int64_t boot = m->up_time <= c->now ? c->now - m->up_time : n->boot_time;
+	/* what an administrator has set since the daemon began stays */
+	bool anew = n->slurmd_start_time != m->slurmd_start_time;
 
-	if (m->extra)
+	if (m->extra && (anew || !n->extra))
 		note_str(&n->extra, m->extra, &changed);
-	if (m->instance_id)
+	if (m->instance_id && (anew || !n->instance_id))
 		note_str(&n->instance_id, m->instance_id, &changed);
-	if (m->instance_type)
+	if (m->instance_type && (anew || !n->instance_type))
 		note_str(&n->instance_type, m->instance_type, &changed);
 	if (changed)
 		record_instance(c, n);
@@ -177,6 +180,8 @@ static void abort_there(struct core *c, struct node *n, const struct job *j, uin
 	e->job_id = job_id;
 }
 
+#define NO_ALLOC_FIRST_ID 0xffff0000u   /* srun --no-allocate makes up its own */
+
 static void check_reported(struct core *c, struct node *n, const registration *m,
 			   struct effects *out)
 {
@@ -187,7 +192,7 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 
 		for (uint32_t k = 0; k < i && !seen; k++)
 			seen = m->step_id[k].job_id == id;
-		if (seen)
+		if (seen || id >= NO_ALLOC_FIRST_ID)
 			continue;
 		here = j && j->alloc && bitset_test(j->alloc->nodes, n->index);
 		if (!j || (!here && !job_is_finished(j))) {
@@ -308,11 +313,12 @@ static void come_up(struct core *c, struct node *n, bool rebooted, bool drained,
 		else
 			n->last_busy = c->now;
 		n->next_state = NO_VAL;
+		n->resume_after = 0;
 		effect_log(out, 3, "node %s returned to service", n->name);
 		if (!(flags & (NODE_STATE_DRAIN | NODE_STATE_FAIL)) && base != NODE_STATE_DOWN)
 			node_reason(c, n, NULL, NO_VAL, 0);
 		node_dirty(c, n);
-	} else if (rebooted && base != NODE_STATE_DOWN && c->conf->returntoservice != 2 &&
+	} else if (rebooted && c->conf->returntoservice != 2 &&
 		   !(flags & (NODE_STATE_MAINT | NODE_STATE_REBOOT_ISSUED)) && !drained) {
 		bool asked = flags & NODE_STATE_REBOOT_REQUESTED;
 
@@ -438,16 +444,20 @@ static struct node *future_take(struct core *c, const struct core_event *ev, con
 	return n;
 }
 
-/* Where a node of the cloud is, only it can tell. */
-static void cloud_place(struct node *n, const struct core_event *ev, const registration *m,
-			struct effects *out)
+/* Where a node of the cloud is, only it can tell; so it is with a dynamic one that names no address. */
+static void note_place(struct core *c, struct node *n, const struct core_event *ev, const registration *m)
 {
-	const uint8_t *ip = ev->caller.peer.ip;
+	bool roams = m->dynamic_type && n->state & (NODE_STATE_DYNAMIC_NORM | NODE_STATE_DYNAMIC_FUTURE) &&
+		     !(m->dynamic_conf && strcasestr(m->dynamic_conf, "NodeAddr="));
+	char ip[WIRE_ADDR_TEXT];
+	bool changed = false;
 
-	node_set_str(&n->hostname, m->hostname);
-	if (ev->caller.peer.family == 2)
-		node_set_str(&n->addr, arena_printf(&out->mem, "%u.%u.%u.%u", ip[0], ip[1], ip[2],
-						    ip[3]));
+	if (n->state & NODE_STATE_CLOUD)
+		note_str(&n->hostname, m->hostname, &changed);
+	if ((roams || n->state & NODE_STATE_CLOUD) && ev->caller.peer.family)
+		note_str(&n->addr, wire_addr_ip(&ev->caller.peer, ip), &changed);
+	if (changed)
+		node_dirty(c, n);
 }
 
 /* It was off: jobs may wait for it. */
@@ -504,8 +514,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 		   !(n->state & NODE_STATE_POWERING_UP);
 	away = n->state & NODE_POWER_AWAY;
 	drained = n->state & NODE_STATE_DRAIN && !n->run_jobs && !n->comp_jobs;
-	if (n->state & NODE_STATE_CLOUD)
-		cloud_place(n, ev, m, out);
+	note_place(c, n, ev, m);
 	check_jobs(c, n, m, out);
 	node_devices_follow(c, n, out);
 	find_faults(c, n, m, why, sizeof(why));

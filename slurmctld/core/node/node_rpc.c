@@ -80,6 +80,7 @@ void node_resume(struct core *c, struct node *n)
 
 	make_available(c, n, base, NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_REBOOT_REQUESTED |
 		       NODE_STATE_REBOOT_ISSUED);
+	n->next_state = NO_VAL;
 	if (n->state & NODE_STATE_POWERING_DOWN)
 		power_is_down(c, n);
 }
@@ -162,44 +163,23 @@ static enum err change_features(struct core *c, struct node *n,
 	return E_OK;
 }
 
-/* Counts of gres can be changed, devices cannot: there are as many as the node has.
- * units: what the text says of each type; 0 leaves a type as it is. */
-static bool gres_may_become(const struct core *c, const struct node *n, const uint64_t *units)
-{
-	for (uint32_t t = 0; t < c->gres_type_count; t++)
-		if (units[t] && units[t] != n->gres[t].total &&
-		    (streq(c->gres_name[t], "gpu") || n->gres[t].devs))
-			return false;
-	return true;
-}
-
-/* All nodes of the message or none: a refused change leaves no trace in any of them.
- * Names that are no gres of this cluster are only shown. */
+/* All nodes of the message or none: a refused change leaves no trace in any of them. */
 static enum err change_gres(struct core *c, char **names, uint32_t count, const char *text)
 {
-	uint64_t *units = arena_alloc(&c->scratch, (c->gres_type_count + 1) * sizeof(*units));
+	const uint64_t *units = gres_update_read(c, text);
+	enum err rc = E_OK;
 
-	if (!text)
-		return E_OK;
-	memset(units, 0, (c->gres_type_count + 1) * sizeof(*units));
-	if (gres_parse(c, text, units, NULL) != E_OK)
-		memset(units, 0, (c->gres_type_count + 1) * sizeof(*units));
-	for (uint32_t i = 0; i < count; i++)
-		if (!gres_may_become(c, node_find(c, names[i]), units))
-			return E_INVALID_GRES;
-	for (uint32_t i = 0; i < count; i++) {
+	for (uint32_t i = 0; text && rc == E_OK && i < count; i++)
+		rc = gres_update_check(c, node_find(c, names[i]), units);
+	for (uint32_t i = 0; text && rc == E_OK && i < count; i++) {
 		struct node *n = node_find(c, names[i]);
 
-		for (uint32_t t = 0; t < c->gres_type_count; t++) {
-			/* "shard:8" means the node's shards, which may have the type of its GPUs */
-			bool untyped = conf_gres_shared(c->gres_name[t]) && gres_is_bare(c, t);
-
-			if (units[t])
-				n->gres[untyped ? gres_type_on(c, n, t, 0) : t].total = units[t];
-		}
+		gres_update_apply(c, n, units);
 		node_set_str(&n->gres_text, text);
+		n->gres_updated = true;
+		sched_nodes_changed(c);
 	}
-	return E_OK;
+	return rc;
 }
 
 /* What the message has for each of its nodes: NULL where it has none. */

@@ -57,6 +57,8 @@ void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_
 
 /* Are there programs to suspend and resume nodes with? */
 bool power_enabled(const struct core *c);
+/* ResumeTimeout or SuspendTimeout of a node, in seconds. */
+int64_t power_timeout(const struct core *c, const struct node *n, bool resume);
 /* After the configuration, or a partition, changed. */
 void power_setup(struct core *c, bool keep);    /* keep: SuspendExc* stay as scontrol set them */
 void power_free(struct core *c);
@@ -71,6 +73,16 @@ void power_change(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 
 core_rpc rpc_node_register, rpc_update_node, rpc_reboot_nodes, rpc_suspend_exc;
 core_rpc rpc_create_part, rpc_update_part, rpc_delete_part;
+
+/* ---- gres_update.c: all in c->scratch ---------------------------------- */
+
+/* What a node's Gres= says of each type. */
+uint64_t *gres_update_read(struct core *c, const char *text);
+/* E_INVALID_GRES: another number of devices.  E_NODES_BUSY: jobs have what is to go. */
+enum err gres_update_check(struct core *c, const struct node *n, const uint64_t *units);
+void gres_update_apply(struct core *c, struct node *n, const uint64_t *units);
+/* At a start: the journal has the text of an update alone. */
+void gres_update_again(struct core *c, struct node *n);
 
 /* ---- power_action.c ---------------------------------------------------- */
 

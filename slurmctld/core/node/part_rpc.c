@@ -353,6 +353,9 @@ static bool in_use(const struct core *c, const struct part *p)
 	for (const struct job *j = c->job_first; j; j = j->next)
 		if ((!job_is_finished(j) || (job_is_completing(j) && j->bitflags & CRON_JOB)) && j->part == p)
 			return true;
+	for (const struct resv *v = c->resv_first; v; v = v->next)
+		if (streq(v->partition, p->name))
+			return true;
 	return false;
 }
 

@@ -17,6 +17,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/state/node_names.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/node.h"
 
@@ -49,7 +50,7 @@ int64_t power_idle_limit(const struct core *c, const struct node *n)
 	return t == NO_VAL ? c->conf->suspendtime : t;
 }
 
-static int64_t timeout_of(const struct core *c, const struct node *n, bool resume)
+int64_t power_timeout(const struct core *c, const struct node *n, bool resume)
 {
 	uint16_t t = NO_VAL16;
 
@@ -76,6 +77,8 @@ static uint32_t program_timeout(const struct core *c)
 
 		if (p && !p->deleted && p->resume_timeout != NO_VAL16 && p->resume_timeout > t)
 			t = p->resume_timeout;
+		if (p && !p->deleted && p->suspend_timeout != NO_VAL16 && p->suspend_timeout > t)
+			t = p->suspend_timeout;
 	}
 	return t;
 }
@@ -126,15 +129,21 @@ static bool word_is(const char *p, size_t len, const char *name)
 	return strlen(name) == len && strncasecmp(p, name, len) == 0;
 }
 
+/* "maint" and "drained" will do. */
+static bool state_is(const char *p, size_t len, const char *name)
+{
+	return len && strncasecmp(p, name, len < strlen(name) ? len : strlen(name)) == 0;
+}
+
 static bool state_excluded(const struct core *c, const struct node *n)
 {
 	for (const char *p = c->power.exc_states; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		size_t len = strcspn(p, ",");
 
-		if (word_is(p, len, "DOWN") && (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
+		if (state_is(p, len, "DOWN") && (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
 			return true;
 		for (size_t i = 0; i < sizeof(exc_states) / sizeof(*exc_states); i++)
-			if (n->state & exc_states[i].flag && word_is(p, len, exc_states[i].name))
+			if (n->state & exc_states[i].flag && state_is(p, len, exc_states[i].name))
 				return true;
 	}
 	return false;
@@ -195,6 +204,13 @@ static size_t item_len(const char *p)
 	return n;
 }
 
+/* A node that is gone does not stop the others. */
+static void nodes_or_sets(struct core *c, const char *text, struct bitset *out)
+{
+	if (node_names_parse(c, text, out, NULL, NULL) != E_OK)
+		nodes_parse(c, text, out, NULL);
+}
+
 static void keep_nodes(struct core *c, struct bitset *keep)
 {
 	const char *p = c->power.exc_nodes;
@@ -211,7 +227,7 @@ static void keep_nodes(struct core *c, struct bitset *keep)
 			want = strtol(colon + 1, NULL, 10);
 			*colon = '\0';
 		}
-		nodes_parse(c, item, of, NULL);
+		nodes_or_sets(c, item, of);
 		keep_some(c, of, want ? want : INT64_MAX, keep);
 		p += len;
 		p += *p == ',';
@@ -360,7 +376,7 @@ void power_is_down(struct core *c, struct node *n)
 static void resume_failed(struct core *c, struct node *n, struct effects *out)
 {
 	effect_log(out, 3, "node %s not resumed by ResumeTimeout(%lld), setting DOWN and "
-		   "POWERED_DOWN", n->name, (long long)timeout_of(c, n, true));
+		   "POWERED_DOWN", n->name, (long long)power_timeout(c, n, true));
 	node_move(c, n, (n->state & ~(uint32_t)(NODE_STATE_DRAIN | NODE_STATE_POWER_DOWN |
 						NODE_STATE_POWERING_UP |
 						NODE_STATE_NO_RESPOND)) |
@@ -432,7 +448,7 @@ static void look_at(struct look *l, struct node *n, struct effects *out)
 	try_wake(l, n);
 	try_rest(l, n);
 	if (n->state & NODE_STATE_POWERING_DOWN) {
-		end = n->power_time + timeout_of(l->c, n, false) + 1;
+		end = n->power_time + power_timeout(l->c, n, false) + 1;
 		if (end <= l->c->now)
 			power_is_down(l->c, n);
 		else
@@ -440,7 +456,7 @@ static void look_at(struct look *l, struct node *n, struct effects *out)
 	}
 	if (n->state & NODE_STATE_POWERING_UP && n->state & NODE_STATE_NO_RESPOND &&
 	    n->power_time) {
-		end = n->power_time + timeout_of(l->c, n, true) + 1;
+		end = n->power_time + power_timeout(l->c, n, true) + 1;
 		if (end <= l->c->now) {
 			resume_failed(l->c, n, out);
 			bitset_set(l->failed, n->index);
@@ -592,8 +608,8 @@ static void nodes_change(struct core *c, struct effects *out, char **where, cons
 	struct bitset *named = effects_bitset(out, c->node_count);
 
 	if (*where)
-		nodes_parse(c, *where, have, NULL);
-	nodes_parse(c, text, named, NULL);
+		nodes_or_sets(c, *where, have);
+	nodes_or_sets(c, text, named);
 	if (mode == UPDATE_ADD)
 		bitset_or(have, named);
 	else

@@ -15,7 +15,7 @@ static bool made_alike(const struct node *a, const struct node *b)
 	       a->cores_per_socket == b->cores_per_socket && a->threads == b->threads &&
 	       a->cores == b->cores && a->real_memory_mb == b->real_memory_mb &&
 	       a->mem_spec_limit_mb == b->mem_spec_limit_mb && a->tmp_disk_mb == b->tmp_disk_mb &&
-	       a->weight == b->weight && !((a->state ^ b->state) & NODE_STATE_POWERED_DOWN);
+	       a->weight == b->weight && !((a->state ^ b->state) & (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_UP));
 }
 
 static bool shared_alike(const struct node *a, const struct node *b)

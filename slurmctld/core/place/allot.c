@@ -207,7 +207,9 @@ static uint64_t whole_gres(const struct core *c, const struct requirements *r, c
 {
 	const struct node_gres *g = &n->gres[t];
 
-	if (g->shared || g->explicit_only || g->away)
+	if (g->explicit_only && !g->shared)     /* share_gres() gives that */
+		return 0;
+	if (g->shared || g->away)
 		return want;
 	return streq(c->gres_name[t], "gpu") && wants_parts(c, r) ? 0 : g->total;
 }
@@ -266,6 +268,17 @@ static void share_whole(const struct core *c, const struct requirements *r, cons
 	}
 }
 
+/* Has the job all of that kind there with the node?  Not where a type of it must be asked for. */
+static bool comes_with_node(const struct core *c, const struct requirements *r, const struct job_share *s, uint32_t t)
+{
+	const struct node_gres *g = c->node[s->node]->gres;
+
+	for (uint32_t k = 0; r->whole && k < c->gres_type_count; k++)
+		if (g[k].explicit_only && !g[k].shared && gres_asked_by(c, k, t))
+			return false;
+	return r->whole;
+}
+
 /* left: what the whole job still wants, by kind. */
 static void share_gres(struct core *c, const struct requirements *r, const struct offers *of,
 		       const struct bitset *cores, struct job_share *s, const struct gres_view *v,
@@ -281,10 +294,11 @@ static void share_gres(struct core *c, const struct requirements *r, const struc
 		const struct gres_need *g = &of->need[k];
 		uint32_t t = of->type[k];
 		uint64_t want = gres_on_node(g, s->tasks, r->cfg_sockets), got;
+		bool all = comes_with_node(c, r, s, t);
 
-		if (!r->whole && !want)
+		if (!all && !want)
 			want = part_of_job(of, k, s, left[k], later);
-		got = r->whole ? gres_asked_sum(c, t, s->gres) :
+		got = all ? gres_asked_sum(c, t, s->gres) :
 			gres_give(c, r, of, k, want, v, cores, s, false);
 		left[k] -= got < left[k] ? got : left[k];
 		for (uint32_t own = 0; !s->split && own < c->gres_type_count; own++)
@@ -298,11 +312,13 @@ static void share_rest(struct core *c, struct requirements *r, const struct offe
 		       enum fit_view view, const struct bitset *cores, struct job_share *share,
 		       uint32_t count, uint64_t *left)
 {
-	for (uint32_t k = 0; of && !r->whole && k < of->count; k++)
+	for (uint32_t k = 0; of && k < of->count; k++)
 		for (uint32_t i = 0; i < count && left[k] && !of->need[k].task; i++) {
 			struct core_view v;
 			uint64_t got;
 
+			if (comes_with_node(c, r, &share[i], of->type[k]))
+				continue;
 			node_view(c, r, c->node[share[i].node], view, &v);
 			got = gres_give(c, r, of, k, left[k], &v.gres, cores, &share[i], true);
 			left[k] -= got < left[k] ? got : left[k];

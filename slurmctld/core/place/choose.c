@@ -14,10 +14,11 @@
 /* A job of a reservation with the flag FLEX goes beyond it only for what it does not find there. */
 #define OUTSIDE_WEIGHT (UINT64_C(1) << 47)
 /* Nodes that are up come first, whatever their weight. */
-#define BOOT_WEIGHT (UINT64_C(1) << 48)
+#define BOOTING_WEIGHT (UINT64_C(1) << 48)
+#define BOOT_WEIGHT (UINT64_C(1) << 49)
 /* For a start in the future those in use now come first: what is free now is of use
  * to others until then, and beyond. */
-#define IDLE_WEIGHT (UINT64_C(1) << 49)
+#define IDLE_WEIGHT (UINT64_C(1) << 50)
 #define CLOSE_BITS 8            /* of a weight: how few GPUs are near free cores */
 
 /* ---- gres -------------------------------------------------------------- */
@@ -255,7 +256,7 @@ uint64_t attempt_weight(const struct attempt *a, uint32_t i)
 		weight |= OUTSIDE_WEIGHT;
 	if (a->view == FIT_LOAD && a->c->placer->busy_first && fit_is_idle(a->c, i))
 		return weight | IDLE_WEIGHT;
-	return weight | (n->state & NODE_STATE_POWERED_DOWN ? BOOT_WEIGHT : 0);
+	return weight | (n->state & NODE_STATE_POWERED_DOWN ? BOOT_WEIGHT : n->state & NODE_STATE_POWERING_UP ? BOOTING_WEIGHT : 0);
 }
 
 /* The last node from i on that is like it for this request (alike.c). */

@@ -354,12 +354,14 @@ static enum err fit_sized(struct core *c, struct requirements *r, enum fit_view 
 	return E_NODES_BUSY;
 }
 
-/* What a limit counts of a type: a job that names none is not held by the type it would get. */
+/* What a limit counts of a type: a job that names none is not held by the type it would get, unless types
+ * alone are counted. */
 static uint32_t limited_as(const struct core *c, const struct requirements *r, uint32_t t)
 {
 	const struct gres_need *g = r->gres ? &r->gres[t] : NULL;
+	uint32_t bare = gres_bare(c, t);
 
-	return r->whole || (g && (g->node || g->task || g->socket || g->job)) ? t : gres_bare(c, t);
+	return r->whole || (g && (g->node || g->task || g->socket || g->job)) || tres_of_gres(c, c->gres_name[t]) == NO_VAL ? t : bare;
 }
 
 /* May its association and QOS have that much, and may so many nodes be up?  r->limit
@@ -394,7 +396,7 @@ static enum err fit_limits(struct core *c, struct requirements *r, struct arena 
 
 		v[TRES_MEM] += s->mem_mb;
 		for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++)
-			if (!c->node[s->node]->gres[t].no_consume)
+			if (s->gres[t] && !c->node[s->node]->gres[t].no_consume)
 				tres_add_gres(c, limited_as(c, r, t), s->gres[t], v);
 	}
 	v[TRES_BILLING] = tres_billing(c, r->part, v);

@@ -210,6 +210,14 @@ void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
 	}
 	if (!ask_raised(c, p, j, &a))
 		return;
+	if (!j->rare->asked_cpus) {
+		struct job_rare *r = job_rare(j);
+
+		r->asked_mem = j->pn_min_memory;
+		r->asked_cpus = j->min_cpus;
+		r->asked_task_cpus = j->cpus_per_task;
+		r->asked_node_cpus = j->pn_min_cpus;
+	}
 	j->pn_min_memory = a.mem;
 	j->cpus_per_task = (uint16_t)a.cpt;
 	j->pn_min_cpus = (uint16_t)a.pn_cpus;
@@ -218,4 +226,19 @@ void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
 		j->max_cpus = a.max_cpus;
 	if (a.cpt != cpt)
 		tell_cpus(j, a.cpt);
+}
+
+bool mem_limit_undo(struct job *j)
+{
+	const struct job_rare *r = j->rare;
+
+	if (!r->asked_cpus)
+		return false;
+	j->pn_min_memory = r->asked_mem;
+	j->min_cpus = r->asked_cpus;
+	j->cpus_per_task = r->asked_task_cpus;
+	j->pn_min_cpus = r->asked_node_cpus;
+	tell_cpus(j, value_or16(j->cpus_per_task, 1));
+	job_rare(j)->asked_cpus = 0;
+	return true;
 }

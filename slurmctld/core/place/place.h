@@ -77,6 +77,7 @@ struct requirements {
 	struct gres_need *gres;         /* per gres type */
 	uint32_t gres_types;
 	const struct bitset *cand;      /* nodes that match in name, features, partition */
+	bool full_time;                 /* reservations must leave it all its time, whatever --time-min says */
 	const struct resv *own;         /* the reservation it would run in, or NULL */
 	const struct bitset *closed;    /* reserved for others (window.c), or NULL */
 	struct bitset **blocked_cores;           /* cores of other nodes that are, per node; or NULL */
@@ -313,7 +314,7 @@ const char *node_lacks(const struct job *j, const struct node *n);
  * it cannot start then. */
 bool window_set(struct core *c, struct requirements *r, int64_t at);
 /* Seconds the job is wanted for at least. */
-int64_t window_length_sec(const struct core *c, const struct job *j, const struct part *p);
+int64_t window_length_sec(const struct core *c, const struct requirements *r);
 #define NODES_MAINTAINED_TEXT "ReqNodeNotAvail, Reserved for maintenance"
 /* The same for now: 0, or why it waits. */
 uint32_t window_now(struct core *c, struct requirements *r, struct err_text *desc);
@@ -350,6 +351,8 @@ uint64_t mem_default(const struct core *c, const struct part *p);
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);
 /* A job that wants more per CPU gets more CPUs. */
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j);
+/* It asks for what it did before that.  False: it had got none. */
+bool mem_limit_undo(struct job *j);
 /* Gives a request with memory by node the CPUs that MaxMemPerCPU demands.  The record of a job for several partitions
  * gets them only when the job starts. */
 void mem_limit_request(const struct core *c, struct requirements *r);

@@ -665,6 +665,9 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 			break;
 		if (q->gpu_cpus && q->gpus * q->gpu_cpus > cpus)
 			cpus = (uint32_t)(q->gpus * q->gpu_cpus);
+		/* --cpus-per-gpu: tasks are bound to as many as each has on every node */
+		if (q->gpu_cpus && !q->cpt && out->tasks[i] && (!i || cpus / out->tasks[i] < out->cpus_per_task))
+			out->cpus_per_task = (uint16_t)(cpus / out->tasks[i]);
 		if (q->whole || all)
 			cpus = s->cpus;
 		if (q->overcommit && cpus > s->cpus)

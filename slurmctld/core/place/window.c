@@ -6,12 +6,15 @@
 
 #define YEAR_MIN (365 * 1440)
 
-int64_t window_length_sec(const struct core *c, const struct job *j, const struct part *p)
+int64_t window_length_sec(const struct core *c, const struct requirements *r)
 {
-	uint32_t m = j->rare->time_min_min && j->rare->time_min_min != NO_VAL ? j->rare->time_min_min :
-		request_limit_min(c, j, p);
+	uint32_t least = r->full_time ? 0 : r->job->rare->time_min_min;
+	int64_t m = least && least != NO_VAL ? least : request_limit_min(c, r->job, r->part);
 
-	return (int64_t)(m > YEAR_MIN ? YEAR_MIN : m) * 60;
+	/* who takes turns with others is there so many times as long */
+	if (c->conf->preemptmode & PREEMPT_MODE_GANG && r->part->max_share & ~SHARED_FORCE)
+		m *= r->part->max_share & ~SHARED_FORCE;
+	return (m > YEAR_MIN ? YEAR_MIN : m) * 60;
 }
 
 static void blocked_begin(struct core *c, struct requirements *r, struct resv_blocked *s)
@@ -103,7 +106,7 @@ static void window_gres(struct core *c, struct requirements *r, int64_t from, in
 	if (!r->any_gres && !r->whole)
 		return;
 	for (const struct resv *v = c->resv_first; v; v = v->next)
-		if (v != own && v->gres && v->nodes && resv_start(c, v) < to &&
+		if (!resv_goes_over(own, v) && v->gres && v->nodes && resv_start(c, v) < to &&
 		    resv_end(c, v) > from)
 			gres_keep_all(c, r, v, from);
 	if (own && own->gres && own->nodes && !(own->flags & RESV_FLEX))
@@ -122,11 +125,11 @@ static enum resv_answer window_ask(struct core *c, struct requirements *r, int64
 		return RESV_FREE;
 	blocked_begin(c, r, &s);
 	a = resv_window(c, r->job, r->part, r->own, at,
-			at + window_length_sec(c, r->job, r->part), &s);
+			at + window_length_sec(c, r), &s);
 	if (a == RESV_CLOSED) {
 		r->closed = s.nodes;
 		r->blocked_cores = s.cores;
-		window_gres(c, r, at, at + window_length_sec(c, r->job, r->part));
+		window_gres(c, r, at, at + window_length_sec(c, r));
 	}
 	return a;
 }

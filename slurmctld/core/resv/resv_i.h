@@ -21,6 +21,7 @@ struct change {
 	const uint32_t *core_each;      /* cores of each node named, in order, or NULL */
 	uint32_t each_count;
 	const char *gres;               /* "gpu:tesla:2,qpu:1", or NULL */
+	const char *tres_licenses;      /* those that TRES= names, or NULL */
 	uint64_t flags;
 	struct err_text *why;
 	struct effects *out;

@@ -91,7 +91,8 @@ static bool resv_replace_replace(struct core *c, struct resv *r, struct effects 
 		return false;
 	}
 	k.r = resv_copy(r);
-	k.r->flags &= ~RESV_IGN_JOBS;
+	if (r->flags & RESV_REPLACE)    /* it is after idle nodes */
+		k.r->flags &= ~RESV_IGN_JOBS;
 	rc = r->core_text ? other_cores(&k) : other_nodes(&k, keep);
 	k.r->flags = r->flags;
 	bitset_free(keep);

@@ -13,6 +13,7 @@
 #include "wire/base/strbuf.h"
 #include "wire/proto/resv.h"
 
+#define NEW_PAST_SEC 600        /* so long ago a new one may have begun */
 #define PAST_SEC 60             /* clocks and typing may be that slow */
 #define PURGE_SEC 300
 #define KNOWN (RESV_MAINT | RESV_FLEX | RESV_OVERLAP | RESV_IGN_JOBS | RESV_REPEATS | RESV_STATIC | \
@@ -116,7 +117,8 @@ static enum err read_tres(struct change *k, char *p)
 					       "TRES=license/<name>=<num> and "
 				      "Licenses=<name>:<num> are mutually exclusive");
 		p[8 + strcspn(p + 8, "=")] = ':';
-		node_set_str(&k->r->licenses, p + 8);
+		k->tres_licenses = k->tres_licenses ? arena_printf(&k->out->mem, "%s,%s", k->tres_licenses, p + 8) : p + 8;
+		node_set_str(&k->r->licenses, k->tres_licenses);
 	} else if (strncasecmp(p, "gres/", 5) == 0) {
 		return read_gres(k, p + 5, n);
 	}
@@ -162,7 +164,7 @@ static bool licenses_suffice(const struct change *k, const char *text)
 	if (strchr(text, '|'))
 		return false;
 	strbuf_add(&all, text);
-	for (const struct resv *o = k->m->licenses ? k->c->resv_first : NULL; o; o = o->next)
+	for (const struct resv *o = k->m->licenses || k->tres_licenses ? k->c->resv_first : NULL; o; o = o->next)
 		if (o->licenses && !streq(o->name, k->r->name) && resv_start(k->c, o) < end &&
 		    resv_end(k->c, o) > start)
 			strbuf_printf(&all, ",%s", o->licenses);
@@ -228,11 +230,11 @@ static enum err first_times(struct change *k)
 	if (r->flags & RESV_TIME_FLOAT && r->start < now)
 		r->start = now;
 	if (r->start + (r->flags & RESV_FORCE_START ? (int64_t)m->duration * 60 : 0) <
-	    now - PAST_SEC)
+	    now - NEW_PAST_SEC)
 		return E_INVALID_TIME_VALUE;
 	r->duration_min = m->duration;
 	if (m->end_time != (int64_t)NO_VAL) {
-		if (m->end_time < now - PAST_SEC)
+		if (m->end_time < now - NEW_PAST_SEC)
 			return E_INVALID_TIME_VALUE;
 		r->end = m->end_time;
 	} else if (m->duration == INFINITE || m->duration == NO_VAL) {

@@ -4,10 +4,13 @@
 #include <stdlib.h>
 
 #include "conf/topo.h"
+#include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "wire/base/hostlist.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/foresee.h"
+#include "wire/proto/assoc.h"
 
 #define TRIES_MAX 50            /* times tried one by one */
 #define FAR_SEC   (10LL * 365 * 86400)
@@ -264,12 +267,12 @@ int64_t plan_gap_sec(struct core *c, struct plan *p, struct requirements *r, int
 }
 
 /* --time-min: place the request now though others are in its way later, for as long as
- * they leave it.  E_NODES_BUSY: not even for that. */
+ * they leave it.  E_NODES_BUSY: not even for that, or it has a deadline, which alone shortens it. */
 static enum err plan_shorter(struct core *c, struct plan *p, struct requirements *r,
 			     int64_t *limit_sec, struct placement *out)
 {
 	uint32_t least = r->job->rare->time_min_min;
-	int64_t can = least && least != NO_VAL ?
+	int64_t can = least && least != NO_VAL && !r->job->rare->deadline ?
 		plan_gap_sec(c, p, r, (int64_t)least * 60, *limit_sec) : 0;
 
 	if (!can || plan_now(c, p, r, can, out))
@@ -277,6 +280,12 @@ static enum err plan_shorter(struct core *c, struct plan *p, struct requirements
 	*limit_sec = can;
 	out->limit_min = (uint32_t)(can / 60);
 	return E_OK;
+}
+
+/* NoReserve: it is there to be preempted, so it may start on what is promised to others. */
+static bool fills_gaps(const struct core *c, const struct job *j)
+{
+	return assoc_lifts(c, j, QOS_NO_RESERVE) && preempt_enabled(c);
 }
 
 static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
@@ -298,7 +307,7 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 		arena_reset(&c->placer->mem);
 		if (request_build(c, j, part[i], &r, NULL))
 			continue;
-		if (!wait && (plan_now(c, p, &r, limit, &pl) == E_OK ||
+		if (!wait && (plan_now(c, p, &r, fills_gaps(c, j) ? 60 : limit, &pl) == E_OK ||
 			      plan_shorter(c, p, &r, &limit, &pl) == E_OK)) {
 			*out = (struct plan_answer){c->now, limit, pl};
 			return E_OK;

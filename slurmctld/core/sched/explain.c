@@ -103,7 +103,7 @@ static void explain_say(struct sched *s, const char *fmt, ...)
  * gets in before a window that comes again. */
 static void say_reserved(const struct core *c, struct sched *s, const struct requirements *r)
 {
-	int64_t length = window_length_sec(c, r->job, r->part);
+	int64_t length = window_length_sec(c, r);
 	const char *sep = " (";
 
 	for (const struct resv *v = c->resv_first; v; v = v->next) {

@@ -248,10 +248,10 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	return t->plan ? E_NODES_BUSY : why_no_nodes(c, r, t);
 }
 
-enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t)
+static enum err gate_place_any(struct core *c, struct requirements *r, struct gate_ask *t)
 {
 	const struct resv *first = r->own;
-	int64_t length = window_length_sec(c, r->job, r->part);
+	int64_t length = window_length_sec(c, r);
 	enum err e = E_RESERVATION_BUSY;        /* where none lets it in, it keeps no nodes from others */
 
 	t->reason = WAIT_RESERVATION;
@@ -263,4 +263,23 @@ enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t)
 	}
 	r->own = first;
 	return e;
+}
+
+/* Nodes where it has all its time come before those that a reservation takes earlier. */
+enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t)
+{
+	if (c->resv_first && gate_number(r->job->rare->time_min_min)) {
+		struct gate_ask full = *t;
+		struct err_text unsaid = { "" };
+		enum err e;
+
+		full.desc = &unsaid;
+		r->full_time = true;
+		e = gate_place_any(c, r, &full);
+		r->full_time = false;
+		t->reason = full.reason;
+		if (e == E_OK)
+			return e;
+	}
+	return gate_place_any(c, r, t);
 }

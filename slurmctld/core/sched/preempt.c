@@ -111,7 +111,7 @@ static bool may_take(const struct core *c, const struct preempt_rank *mine, cons
 		struct preempt_rank r;
 
 		preempt_rank_of(c, k, NULL, &r);
-		if (!r.mode || !preempt_allowed(c, mine, j->priority, &r, k->priority) ||
+		if (!r.mode || !(preempt_allowed(c, mine, j->priority, &r, k->priority) || preempt_borrows(c, k, j)) ||
 		    is_exempt(c, k, &r))
 			return false;
 	}
@@ -160,6 +160,8 @@ static void candidates_find(struct trial *t)
 		t->v[t->all++] = (struct candidate){
 			.job = k, .rank = youngest ? 0 : r.rank, .mode = preempt_mode_of(c, k),
 			.nodes = youngest ? 0 : k->alloc->node_count, .start = k->start_time};
+		if (k->ties->het_next || k->rare->warn_flags & KILL_JOB_RESV)
+			r.grace_sec = preempt_grace(c, k, t->job);
 		if (r.grace_sec + CLEAN_SEC > t->leave_sec &&
 		    t->v[t->all - 1].mode != PREEMPT_MODE_SUSPEND)
 			t->leave_sec = r.grace_sec + CLEAN_SEC;
@@ -543,12 +545,11 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 	}
 	out->job = arena_alloc(&c->sched->preempt_mem, (n + 1) * sizeof(*out->job));
 	for (uint32_t i = 0; i < n; i++) {
-		struct preempt_rank r;
+		uint32_t grace = preempt_grace(c, t.v[i].job, j);
 
 		out->job[i] = t.v[i].job;
-		preempt_rank_of(c, t.v[i].job, NULL, &r);
-		if (r.grace_sec > out->grace_sec && t.v[i].mode != PREEMPT_MODE_SUSPEND)
-			out->grace_sec = r.grace_sec;
+		if (grace > out->grace_sec && t.v[i].mode != PREEMPT_MODE_SUSPEND)
+			out->grace_sec = grace;
 	}
 	out->count = n;
 	out->going = t.going;

@@ -36,6 +36,10 @@ bool preempt_by_qos(const struct core *c);
 uint16_t preempt_mode_of(const struct core *c, const struct job *j);
 /* Is the running job on its way out, by itself or since it was told? */
 bool preempt_is_going(const struct job *j);
+/* Does k run on nodes that the other's reservation has lent (--signal=R)?  It gives way, whatever its standing. */
+bool preempt_borrows(const struct core *c, const struct job *k, const struct job *from);
+/* Seconds between the warning and the end: the longest that a component has. */
+uint32_t preempt_grace(const struct core *c, const struct job *k, const struct job *by);
 /* Is there anybody whom such a job in p might have give way? */
 bool preempt_has_below(const struct core *c, const struct job *j, const struct part *p);
 

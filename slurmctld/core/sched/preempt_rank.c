@@ -6,6 +6,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/state/resv.h"
 #include "wire/proto/assoc.h"
 
 bool preempt_enabled(const struct core *c)
@@ -71,7 +72,7 @@ void preempt_rank_of(const struct core *c, const struct job *j, const struct par
 	out->flags = mode & (PREEMPT_MODE_PRIORITY | PREEMPT_MODE_WITHIN);
 	out->mode = mode & (PREEMPT_MODE_SUSPEND | PREEMPT_MODE_REQUEUE | PREEMPT_MODE_CANCEL);
 	/* --signal=R: it is told and leaves, so that it can be told again */
-	if (out->mode && j->rare->warn_flags & KILL_JOB_RESV && out->mode != PREEMPT_MODE_REQUEUE)
+	if (j->rare->warn_flags & KILL_JOB_RESV && out->mode != PREEMPT_MODE_REQUEUE)
 		out->mode = PREEMPT_MODE_CANCEL;
 }
 
@@ -107,10 +108,43 @@ uint16_t preempt_mode_of(const struct core *c, const struct job *j)
 	return r.mode;
 }
 
+/* The job's reservation, if that lends its nodes (MaxStartDelay). */
+static const struct resv *lender_of(const struct core *c, const struct job *j)
+{
+	const struct resv *v = resv_of_job(c, j);
+
+	return v && v->max_start_delay && v->nodes ? v : NULL;
+}
+
+bool preempt_borrows(const struct core *c, const struct job *k, const struct job *from)
+{
+	const struct resv *v = k->rare->warn_flags & KILL_JOB_RESV ? lender_of(c, from) : NULL;
+
+	return v && v != resv_of_job(c, k) && k->rare->warn_time <= v->max_start_delay && k->alloc &&
+	       bitset_overlap(k->alloc->nodes, v->nodes);
+}
+
+uint32_t preempt_grace(const struct core *c, const struct job *k, const struct job *by)
+{
+	uint32_t most = 0;
+
+	for (; k; k = k->ties->het_next) {
+		struct preempt_rank r;
+
+		preempt_rank_of(c, k, NULL, &r);
+		if (preempt_borrows(c, k, by))
+			r.grace_sec = k->rare->warn_time;
+		most = r.grace_sec > most ? r.grace_sec : most;
+	}
+	return most;
+}
+
 bool preempt_has_below(const struct core *c, const struct job *j, const struct part *p)
 {
 	struct preempt_rank r;
 
+	if (lender_of(c, j))
+		return true;
 	preempt_rank_of(c, j, p, &r);
 	if (preempt_by_qos(c))
 		return r.flags & PREEMPT_MODE_WITHIN ||

@@ -209,13 +209,13 @@ static double factor_part(const struct core *c, const struct job *j)
 	return max ? (double)j->part->priority_job_factor / max : 0;
 }
 
-static double tres_weight(const char *list, const char *name)
+static double weight_in(const char *list, const char *name, uint32_t tres)
 {
 	size_t n = strlen(name);
 
 	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
 		if (strncasecmp(p, name, n) == 0 && p[n] == '=')
-			return strtod(p + n + 1, NULL);
+			return tres_weight(p + n + 1, tres);
 	return 0;
 }
 
@@ -256,7 +256,7 @@ double sched_factor_tres(const struct core *c, const struct job *j, double *each
 	want = arena_zalloc(&mem, c->tres_count * sizeof(*want));
 	tres_parse(c, job_str(j, JS_TRES_REQ), 0, want);
 	for (uint32_t t = 0; t < c->tres_count; t++) {
-		double part = (double)want[t], w = want[t] || each ? tres_weight(weights, c->tres[t]) : 0;
+		double part = (double)want[t], w = want[t] || each ? weight_in(weights, c->tres[t], t) : 0;
 
 		if (!(c->conf->priorityflags & NO_NORMAL_TRES))
 			part = has[t] ? part / (double)has[t] : 0;

@@ -47,6 +47,12 @@ struct caller {
 					 * owner of the job that is submitted or changed; NULL none */
 };
 
+/* The group of that user if it is he who calls, else NO_VAL. */
+static inline uint32_t caller_gid_for(const struct caller *k, uint32_t uid)
+{
+	return k->uid == uid ? k->gid : NO_VAL;
+}
+
 /* A user or group named in a request, as the shell found it. */
 struct event_name {
 	const char *name;               /* without a sign before it */
@@ -97,8 +103,8 @@ struct core_event {
 	const char *text;               /* EV_REMARK, of job_id */
 	/* EV_GROUPS */
 	uint32_t part, resv_id;         /* of a reservation: part is the group's place */
-	const uint32_t *uids;
-	uint32_t uid_count;
+	const uint32_t *uids, *gids;
+	uint32_t uid_count, gid_count;
 };
 
 enum effect_kind {

@@ -10,6 +10,7 @@
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/tres.h"
 #include "wire/base/strbuf.h"
+#include "wire/base/words.h"
 
 /* Index of "name" or "name:type"; UINT32_MAX when nobody has it. */
 static uint32_t type_find(const struct core *c, const char *name, size_t len)
@@ -36,7 +37,7 @@ static bool name_known(const struct core *c, const char *name, size_t len)
 /* "4", "2k", "1M" ...; false when it is no number. */
 static bool count_parse(const char *s, size_t len, uint64_t *out)
 {
-	uint64_t v = 0;
+	uint64_t v = 0, unit;
 	size_t i = 0;
 
 	while (i < len && s[i] >= '0' && s[i] <= '9') {
@@ -44,21 +45,10 @@ static bool count_parse(const char *s, size_t len, uint64_t *out)
 			return false;
 		v = v * 10 + (uint64_t)(s[i++] - '0');
 	}
-	if (!i)
+	unit = words_unit(s + i, len - i);
+	if (!i || !unit || v > UINT64_MAX / unit)
 		return false;
-	if (i < len) {
-		static const char mult[] = "kmgtp";
-		const char *m = strchr(mult, s[i] | 0x20);
-
-		if (!m || !*m || i + 1 != len)
-			return false;
-		for (const char *k = mult; k <= m; k++) {
-			if (v > UINT64_MAX / 1024)
-				return false;
-			v *= 1024;
-		}
-	}
-	*out = v;
+	*out = v * unit;
 	return true;
 }
 
@@ -76,7 +66,7 @@ static enum err item_parse(const struct core *c, const char *item, size_t len,
 			cut = p;
 	if (cut && count_parse(cut + 1, (size_t)(end - cut - 1), &count))
 		name_len = (size_t)(cut - item);
-	else if (cut && (*cut == '=' || (cut[1] >= '0' && cut[1] <= '9')))
+	else if (cut && (*cut == '=' || (cut[1] >= '0' && cut[1] <= '9' && type_find(c, item, len) == UINT32_MAX)))
 		return err_set(why, E_INVALID_GRES, "%.*s: no such count", (int)len, item);
 	if (!count)             /* nothing of it, whatever it is */
 		return E_OK;

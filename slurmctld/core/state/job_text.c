@@ -210,6 +210,7 @@ void job_note_tres(struct core *c, struct job *j)
 	mem = mem_per_gres(c, j, units, mem);
 	if (j->part && j->part->billing_weights) {
 		s = tres_format(c, j->min_cpus, mem, j->min_nodes, units, 0);
+		s = licenses_tres(c, job_str(j, JS_LICENSES), s);
 		billing = tres_billing_of(c, j->part, s);
 		free(s);
 	}

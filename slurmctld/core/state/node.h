@@ -89,6 +89,7 @@ struct node {
 	char *version_text, *arch, *os, *features, *features_active, *gres_text, *comment,
 	     *extra, *instance_id, *instance_type, *reason, *mcs_label, *cpu_spec_list,
 	     *topology;                 /* "name:unit,...": slurm.conf's or an admin's; NULL: the network's */
+	uint8_t gres_updated;           /* gres_text is all that it has; updates of older versions left the rest alone */
 	char *up_action, *down_action, *reboot_action;  /* PowerAction of an order that stands; NULL: the usual one */
 	uint32_t reason_uid, cpu_load /* x100 */, tmp_disk_found;
 	uint64_t free_mem_mb;           /* NO_VAL64 unknown */
@@ -154,6 +155,7 @@ struct part {
 	uint32_t least_cpus;            /* that jobs get with any of its nodes */
 	uint32_t *allow_uids;           /* of AllowGroups, sorted; the shell has resolved them; NULL: all */
 	uint32_t allow_uid_count;
+	uint32_t *allow_gids, allow_gid_count;  /* those groups themselves; looked at only beside allow_uids */
 	uint32_t gen;
 	bool deleted;
 	bool dirty;
@@ -167,9 +169,11 @@ bool part_gives_whole_nodes(const struct part *p, const struct job *j);
 /* CPUs that one job could have: all, or what MaxCPUsPerNode leaves of them. */
 uint64_t part_most_cpus(const struct part *p);
 /* Was he found in one of AllowGroups? */
-bool part_groups_have(const struct part *p, uint32_t uid);
+bool part_groups_have(const struct part *p, uint32_t uid, uint32_t gid);
 /* AllowGroups: everybody, or the users found in those groups. */
-bool part_user_allowed(const struct core *c, const struct part *p, uint32_t uid);
+bool part_user_allowed(const struct core *c, const struct part *p, uint32_t uid, uint32_t gid);
+/* The next one of "a,b" that exists, or NULL; *names goes on behind it. */
+struct part *part_next_named(const struct core *c, const char **names);
 
 /* A daemon of ours speaks every release. */
 bool node_is_ours(const struct node *n);

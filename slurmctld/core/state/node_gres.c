@@ -242,7 +242,8 @@ void node_gres_apply(struct core *c, struct node *n)
 
 		if (t == UINT32_MAX)
 			continue;
-		n->gres[t].explicit_only |= (r->config_flags & CONF_GRES_EXPLICIT) != 0;
+		for (uint32_t k = 0; r->config_flags & CONF_GRES_EXPLICIT && k < c->gres_type_count; k++)
+			n->gres[k].explicit_only |= streq(c->gres_name[k], c->gres_name[t]);
 		if (!(r->config_flags & CONF_GRES_FILE))
 			continue;
 		while (!streq(c->gres_name[name], c->gres_name[t]))

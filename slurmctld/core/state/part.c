@@ -171,6 +171,7 @@ void part_free(struct part *p)
 	free(p->job_defaults);
 	free(p->nodesets);
 	bitset_free(p->nodes);
+	free(p->allow_gids);
 	free(p->allow_uids);
 	free(p);
 }
@@ -247,19 +248,23 @@ static int uid_cmp(const void *a, const void *b)
 }
 
 /* Asked for each job of a queue, of groups that may have thousands of members. */
-bool part_groups_have(const struct part *p, uint32_t uid)
+bool part_groups_have(const struct part *p, uint32_t uid, uint32_t gid)
 {
+	/* a directory service need not tell whose primary group it is */
+	for (uint32_t i = 0; p->allow_uids && i < p->allow_gid_count; i++)
+		if (p->allow_gids[i] == gid)
+			return true;
 	return p->allow_uid_count && bsearch(&uid, p->allow_uids, p->allow_uid_count,
 					     sizeof uid, uid_cmp);
 }
 
-bool part_user_allowed(const struct core *c, const struct part *p, uint32_t uid)
+bool part_user_allowed(const struct core *c, const struct part *p, uint32_t uid, uint32_t gid)
 {
 	if (!p->allow_groups || strcasecmp(p->allow_groups, "ALL") == 0)
 		return true;
 	if (uid == 0 || uid == c->conf->slurm_uid)
 		return true;
-	return part_groups_have(p, uid);
+	return part_groups_have(p, uid, gid);
 }
 
 void groups_apply(struct core *c, const struct core_event *ev)
@@ -282,9 +287,13 @@ void groups_apply(struct core *c, const struct core_event *ev)
 		p->gen++;
 		c->node_gen++;          /* the scheduler looks at its queue again */
 	}
+	free(p->allow_gids);
 	free(p->allow_uids);
 	p->allow_uids = uids;
 	p->allow_uid_count = ev->uid_count;
+	p->allow_gids = mem_alloc((ev->gid_count + 1) * sizeof(*ev->gids));
+	for (p->allow_gid_count = 0; p->allow_gid_count < ev->gid_count; p->allow_gid_count++)
+		p->allow_gids[p->allow_gid_count] = ev->gids[p->allow_gid_count];
 	c->wants_sched = true;
 }
 

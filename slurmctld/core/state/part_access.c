@@ -53,7 +53,7 @@ enum err part_may_use(const struct core *c, const struct part *p, const struct p
 		return E_USER_ID_MISSING;
 	if (!host_allowed(p, u->alloc_node))
 		return E_ACCESS_DENIED;
-	if (!part_user_allowed(c, p, u->uid))
+	if (!part_user_allowed(c, p, u->uid, u->gid))
 		return E_JOB_MISSING_REQUIRED_PARTITION_GROUP;
 	return c->conf->enforcepartlimits && !account_allowed(c, p, u->account) ?
 		E_INVALID_ACCOUNT : E_OK;
@@ -62,7 +62,7 @@ enum err part_may_use(const struct core *c, const struct part *p, const struct p
 enum err part_job_may_use(const struct core *c, const struct part *p, const struct job *j)
 {
 	struct part_user u = {
-		.uid = j->uid, .admin = j->uid == 0 || j->uid == c->conf->slurm_uid,
+		.uid = j->uid, .gid = j->gid, .admin = j->uid == 0 || j->uid == c->conf->slurm_uid,
 		.alloc_node = job_str(j, JS_ALLOC_NODE), .account = job_str(j, JS_ACCOUNT),
 		.reservation = job_str(j, JS_RESERVATION),
 	};

@@ -19,7 +19,7 @@ enum { ENFORCE_NO, ENFORCE_ALL, ENFORCE_ANY };
 
 /* What the rights of a job rest on; strings are borrowed and may be NULL. */
 struct part_user {
-	uint32_t uid;                   /* the job's owner */
+	uint32_t uid, gid;              /* the job's owner */
 	bool admin;                     /* root or SlurmUser asks, whoever the owner is */
 	const char *alloc_node;         /* host the job was submitted from */
 	const char *account;

@@ -183,6 +183,12 @@ void past_task_cancelled(struct core *c, const struct job *j, uint32_t task)
 	past_changed(c, p, size);
 }
 
+void past_array_forget(struct core *c, uint32_t array_id)
+{
+	if (past_of_array(c, array_id))
+		past_drop(c, *place_of(c->past, array_id));
+}
+
 void past_task_failed(struct core *c, const struct job *j)
 {
 	past_task_cancelled(c, j, j->array_task_id);

@@ -368,6 +368,8 @@ void record_job_moved(struct core *c, struct job *j, uint32_t from)
 			 c->alloc_reply_job == j->id ? DB_SUBMIT : DB_SCHED);
 	if (!c->records || from == to)
 		return;
+	if (from == JOB_SUSPENDED && to != JOB_RUNNING)         /* the pause ends with it */
+		record_suspend(c, j);
 	if (to == JOB_RUNNING && from == JOB_PENDING) {
 		job_run(j)->own_steps = 0;
 		record_job_start(c, j);
@@ -382,6 +384,14 @@ void record_job_moved(struct core *c, struct job *j, uint32_t from)
 			record_job_start(c, j);
 		record_job_end(c, j, to, j->run->end_time);
 	}
+}
+
+void record_jobs_forgotten(struct core *c)
+{
+	const struct dbd_cluster_tres m = { .event_time = c->now };
+
+	if (c->records)
+		record_put(c, DBD_FLUSH_JOBS, &m);
 }
 
 void record_job_resizing(struct core *c, struct job *j)
@@ -458,7 +468,8 @@ static void step_end_put(struct core *c, const struct job *j, struct dbd_step_co
 
 	m->assoc_id = j->assoc_id;
 	m->db_index = earlier ? j->sluid : record_index(j);
-	m->end_time = c->now;
+	/* the last pause of a job that ends suspended counts as none */
+	m->end_time = j->run->suspend_time > m->start_time && j->run->end_time == j->run->suspend_time ? j->run->end_time : c->now;
 	if (usage)
 		m->jobacct = *usage;
 	m->job_submit_time = earlier ? j->submit_time : record_submit(j);

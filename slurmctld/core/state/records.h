@@ -348,8 +348,6 @@ void part_count(struct core *c, struct part *p);
 void part_nodes_index(struct core *c);
 /* The members of a partition's or reservation's groups (EV_GROUPS). */
 void groups_apply(struct core *c, const struct core_event *ev);
-/* The next one of "a,b" that exists, or NULL; *names goes on behind it. */
-struct part *part_next_named(const struct core *c, const char **names);
 /* A job for several partitions goes on with those that are left.  True: some were gone. */
 bool job_drop_gone_parts(struct core *c, struct job *j);
 /* "a,b": is each a partition?  *first is the first one. */

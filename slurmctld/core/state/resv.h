@@ -190,6 +190,11 @@ bool resv_leads_to(const struct core *c, const struct job *j, const struct resv 
 		   const struct part *p);
 /* It was drawn into this one, or runs again: then it is in none. */
 void resv_draw_in(struct core *c, struct job *j, uint32_t id);
+/* May jobs of own (NULL: of none) have what r holds? */
+bool resv_goes_over(const struct resv *own, const struct resv *r);
+/* A magnetic reservation takes in jobs that did not ask for it, if they end
+ * before it does. */
+bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t limit_sec);
 /* The reservation where the job runs; all that it named while it has no nodes. */
 const char *resv_name_at(const struct core *c, const struct job *j);
 /* Next moment after t at which an answer of resv_window may change. */

@@ -133,10 +133,10 @@ bool resv_leads_to(const struct core *c, const struct job *j, const struct resv 
 		      allows_in(c, r, j, p->name, job_str(j, JS_QOS)));
 }
 
-/* Of several that one which is there now, else the first. */
+/* Of several that one in which it runs, else one that is there now, else the first. */
 struct resv *resv_of_job_in(const struct core *c, const struct job *j, const struct part *p)
 {
-	const char *names = c->resv_first ? job_str(j, JS_RESERVATION) : NULL;
+	const char *names = c->resv_first ? resv_name_at(c, j) : NULL;
 	struct resv *first = NULL;
 
 	for (struct resv *r = c->resv_first; names && r; r = r->next) {
@@ -162,10 +162,7 @@ bool resv_is_to_come(const struct core *c, const struct job *j)
 	return r && !(r->flags & RESV_FLEX) && resv_start(c, r) > c->now;
 }
 
-/* A magnetic reservation takes in jobs that did not ask for it, if they end
- * before it does. */
-static bool resv_draws(const struct core *c, const struct resv *r, const struct job *j,
-		  int64_t limit_sec)
+bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t limit_sec)
 {
 	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id &&
 		resv_is_active(c, r) && resv_admits(c, r, j, NULL) &&
@@ -210,7 +207,8 @@ const char *resv_name_at(const struct core *c, const struct job *j)
 	if (!names || !strchr(names, ',') || !j->alloc)
 		return names;
 	for (const struct resv *r = c->resv_first; r; r = r->next)
-		if (r->nodes && resv_listed(names, r->name) && bitset_overlap(r->nodes, j->alloc->nodes))
+		if (r->nodes && resv_listed(names, r->name) && resv_start(c, r) <= c->now && r->end > j->start_time &&
+		    bitset_overlap(r->nodes, j->alloc->nodes))
 			return r->name;
 	for (const struct resv *r = c->resv_first; r; r = r->next)      /* it may run beside these */
 		if (r->flags & (RESV_FLEX | RESV_ANY_NODES) && resv_listed(names, r->name))
@@ -238,6 +236,9 @@ int64_t resv_job_end(const struct core *c, const struct job *j)
 	const struct resv *r = resv_of_job(c, j);
 	uint16_t over = c->conf->resvoverrun;
 
+	for (const struct resv *o = r && strchr(job_str(j, JS_RESERVATION), ',') ? c->resv_first : NULL; o; o = o->next)
+		if (o->end > r->end && resv_is_active(c, o) && resv_listed(job_str(j, JS_RESERVATION), o->name))
+			r = o;          /* of several it has the longest, wherever it runs */
 	if (!r || r->flags & RESV_FLEX || over == INFINITE16)
 		return NEVER;
 	return r->end + (int64_t)over * 60;

@@ -39,6 +39,11 @@ static void block_resv(const struct core *c, struct resv_blocked *s, const struc
 			block_cores(c, s, i, resv_cores_of(r, i), all_but);
 }
 
+bool resv_goes_over(const struct resv *own, const struct resv *r)
+{
+	return own && (r == own || own->flags & RESV_MAINT || (own->flags & RESV_OVERLAP && !(r->flags & RESV_MAINT)));
+}
+
 static enum resv_answer window_own(const struct core *c, const struct job *j, const struct part *p,
 				   const struct resv *own, int64_t from, int64_t to,
 				   struct resv_blocked *s)
@@ -58,8 +63,7 @@ static enum resv_answer window_own(const struct core *c, const struct job *j, co
 		}
 	}
 	for (const struct resv *r = c->resv_first; r; r = r->next) {
-		if (r == own || own->flags & RESV_MAINT || !resv_overlaps(c, r, from, to) ||
-		    (own->flags & RESV_OVERLAP && !(r->flags & RESV_MAINT)))
+		if (resv_goes_over(own, r) || !resv_overlaps(c, r, from, to))
 			continue;
 		if (!r->core_text)
 			bitset_or(s->nodes, r->nodes);

@@ -107,44 +107,51 @@ const char *tres_numbers(const struct core *c, const uint64_t *v, bool zeros, st
 	return text;
 }
 
-void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v)
+uint32_t tres_of_gres(const struct core *c, const char *gres)
 {
 	char name[256];
+
+	(void)snprintf(name, sizeof(name), "gres/%s", gres);
+	return tres_find(c, name, strlen(name));
+}
+
+void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v)
+{
 	uint32_t i;
 
 	if (!units)
 		return;
-	i = tres_find(c, name, (size_t)snprintf(name, sizeof(name), "gres/%s", c->gres_type[type]));
+	i = tres_of_gres(c, c->gres_type[type]);
 	if (i != NO_VAL)
 		v[i] += units;
 	if (streq(c->gres_type[type], c->gres_name[type]))
 		return;
-	i = tres_find(c, name, (size_t)snprintf(name, sizeof(name), "gres/%s", c->gres_name[type]));
+	i = tres_of_gres(c, c->gres_name[type]);
 	if (i != NO_VAL)
 		v[i] += units;
 }
 
-/* A weight of memory is per megabyte, or with a unit per as much as that. */
-static double tres_weight(const char *p, bool memory)
+double tres_weight(const char *text, uint32_t tres)
 {
-	static const char unit[] = "MGTPE";
 	char *end;
-	double w = strtod(p, &end);
-	const char *u = *end && memory ? strchr(unit, *end) : NULL;
+	double w = strtod(text, &end);
+	const char *unit = "KMGTPE", *u = *end >= 'A' ? strchr(unit, *end >= 'a' ? *end - 'a' + 'A' : *end) : NULL;
 
-	for (; u && u > unit; u--)
+	if (u && tres == TRES_MEM)      /* it is counted in megabytes */
+		w *= 1024 * 1024;
+	for (; u && unit <= u; unit++)
 		w /= 1024;
 	return w;
 }
 
-uint64_t tres_billing(const struct core *c, const struct part *p, const uint64_t *v)
+double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 {
 	const char *list = p ? p->billing_weights : NULL;
 	uint32_t flags = c->conf->priorityflags;
 	double most = 0, sum = 0;
 
 	if (!list || !*list)
-		return v[TRES_CPU];
+		return (double)v[TRES_CPU];
 	for (; *list; list += strcspn(list, ","), list += *list == ',') {
 		size_t len = strcspn(list, "=,");
 		uint32_t i = tres_find(c, list, len);
@@ -152,7 +159,7 @@ uint64_t tres_billing(const struct core *c, const struct part *p, const uint64_t
 
 		if (i == NO_VAL || i == TRES_BILLING || list[len] != '=')
 			continue;
-		cost = (double)v[i] * tres_weight(list + len + 1, i == TRES_MEM);
+		cost = (double)v[i] * tres_weight(list + len + 1, i);
 		/* of a node's own resources the dearest, if so configured, with its gres or without */
 		if ((flags & (MAX_TRES | MAX_TRES_GRES) &&
 		     (i == TRES_CPU || i == TRES_MEM || i == TRES_NODE)) ||
@@ -161,7 +168,12 @@ uint64_t tres_billing(const struct core *c, const struct part *p, const uint64_t
 		else
 			sum += cost;
 	}
-	return (uint64_t)(most + sum);
+	return most + sum;
+}
+
+uint64_t tres_billing(const struct core *c, const struct part *p, const uint64_t *v)
+{
+	return (uint64_t)tres_cost(c, p, v);
 }
 
 uint64_t tres_billing_of(struct core *c, const struct part *p, const char *text)

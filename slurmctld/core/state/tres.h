@@ -50,9 +50,15 @@ void tres_of_node(const struct core *c, const struct node *n, bool used, uint64_
 /* What the nodes in set have together, and the cluster's licenses; p, whose nodes these may be,
  * has its own price. */
 void tres_of_nodes(const struct core *c, const struct bitset *set, const struct part *p, uint64_t *v);
+/* Where "gpu" or "gpu:a100" is counted; NO_VAL: nowhere. */
+uint32_t tres_of_gres(const struct core *c, const char *gres);
 /* Units of a gres type (index in core->gres_type) into v, for it and for its bare name. */
 void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v);
+/* The weight of one unit of a resource: "0.25G" is that of 1024 megabytes. */
+double tres_weight(const char *text, uint32_t tres);
 /* What v costs under TRESBillingWeights of a partition; its CPUs where there are no weights. */
+double tres_cost(const struct core *c, const struct part *p, const uint64_t *v);
+/* That as the resource "billing" has it, rounded down. */
 uint64_t tres_billing(const struct core *c, const struct part *p, const uint64_t *v);
 /* The same of a list as text. */
 uint64_t tres_billing_of(struct core *c, const struct part *p, const char *text);

@@ -546,7 +546,6 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 		return;
 	}
-	/* The owner may only shorten. */
 	if (!job_may_act(c, ev, j)) {
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 		return;
@@ -556,11 +555,6 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 			continue;
 		if (m->time_limit == NO_VAL)
 			continue;
-		if (!ev->caller.operator_ && !ev->caller.root_or_slurm &&
-		    m->time_limit > s->time_limit_min) {
-			effect_reply_rc(out, ev, E_ACCESS_DENIED);
-			return;
-		}
 		s->time_limit_min = m->time_limit;
 		step_limit_follow(c, j, s);
 		if (s->recorded)

@@ -244,6 +244,7 @@ void rpc_alloc_het(struct core *c, const struct core_event *ev, struct effects *
 		leader = submit_all(c, &t);
 		het_response(c, out, leader, effect_reply(out, ev, RESPONSE_HET_JOB_ALLOCATION));
 		effect_log(out, 3, "sched: HetJobId=%u components=%u queued", leader->id, t.count);
+		depend_all(c, &t, out);
 	}
 	submit_fini(&t, rc != E_OK);
 }

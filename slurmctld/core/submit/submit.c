@@ -598,6 +598,8 @@ static void copy_scalars(struct core *c, struct job *j, const struct draft *t)
 		BACKFILL_SCHED | JOB_NOTES);
 	j->priority = t->priority;
 	j->nice = t->nice;
+	if (t->ev->caller.vetted && d->site_factor != NO_VAL)
+		rare->site_factor = d->site_factor;
 	j->time_limit_min = t->time_limit;
 	rare->time_min_min = d->time_min && d->time_min != NO_VAL ? d->time_min : NO_VAL;
 	/* With a deadline and no limit of its own it may be given any time. */

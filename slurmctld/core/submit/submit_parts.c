@@ -95,7 +95,7 @@ static enum err part_limits(const struct core *c, const struct part *p, const st
 static enum err part_access(struct core *c, const struct part *p, const struct draft *t)
 {
 	const struct part_user user = {
-		.uid = t->uid, .admin = t->ev->caller.root_or_slurm, .alloc_node = t->alloc_node,
+		.uid = t->uid, .gid = t->gid, .admin = t->ev->caller.root_or_slurm, .alloc_node = t->alloc_node,
 		.account = t->d->account, .reservation = t->d->reservation,
 	};
 	enum err rc = part_may_use(c, p, &user), limits;
@@ -127,6 +127,8 @@ static enum err parts_access(struct core *c, struct draft *t)
 			any = true;
 			continue;
 		}
+		if (enforce == ENFORCE_ALL)
+			return rc;
 		fail = rc;
 		/* Who may not use it at all is told so; of a list the others are left, where limits of
 		 * partitions are not enforced. */

@@ -7,6 +7,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/state/past.h"
 #include "slurmctld/core/submit/advice.h"
 #include "slurmctld/core/submit/submit_i.h"
 #include "wire/proto/alloc.h"
@@ -144,8 +145,10 @@ void submit_enter(struct core *c, const struct job_desc_msg *d, struct job *j,
 {
 	j->id = d->step_id.job_id != NO_VAL ? d->step_id.job_id : job_next_id(c);
 	j->sluid = job_next_sluid(c);
-	if (j->array)
+	if (j->array) {
 		j->array_job_id = j->id;
+		past_array_forget(c, j->id);
+	}
 	if (leader) {
 		job_rare(j)->het_job_id = leader->id;
 		if (!job_str(j, JS_DEPENDENCY))
@@ -322,6 +325,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 	m->error_code = (uint32_t)waiting_code(j, ev->caller.version, later);
 	effect_log(out, 3, "sched: JobId=%u %s NodeList=%s", j->id,
 		   j->alloc ? "allocated" : "queued", m->node_list ? m->node_list : "(null)");
+	depend_refresh(c, j, out);
 }
 
 /* Others might have to go for it: then it starts at once, or after their GraceTime. */

@@ -139,6 +139,8 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 		d.partition = NULL;
 	if (!d.account)
 		d.account = job_str(j, JS_ACCOUNT);
+	if (k->admin)                   /* he may move it to where it has to wait */
+		t.min_nodes = t.max_nodes = t.time_limit = NO_VAL;
 	if (!d.qos)
 		d.qos = job_str(j, JS_QOS);
 	if (!d.reservation || !*d.reservation)
@@ -307,7 +309,7 @@ static enum err change_absent(const struct job *j, const struct change *k)
 
 	if (d->clusters || d->cluster_features)
 		return E_FAIL;
-	if (d->site_factor != NO_VAL && !k->admin)
+	if (d->site_factor != NO_VAL && !k->admin && !k->ev->caller.vetted)
 		return E_ACCESS_DENIED;
 	if (d->bitflags & RESET_ACCRUE_TIME && !job_is_pending(j))
 		return E_JOB_NOT_PENDING;
@@ -468,6 +470,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		.ev = ev, .d = ev->body,
 		.admin = ev->caller.operator_ || ev->caller.root_or_slurm,
 	};
+	bool raised;
 	enum err rc;
 
 	if (k.d->burst_buffer || k.d->bitflags & EXPEDITED_REQUEUE)
@@ -486,6 +489,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		return E_ACCESS_DENIED;
 	if (k.d->wckey && job_is_pending(j) && !assoc_wckey_open(c, j->uid, k.d->wckey))
 		return E_INVALID_WCKEY;
+	raised = job_is_pending(j) && mem_limit_undo(j);
 	rc = change_label(c, j, &k);
 	if (rc == E_OK)
 		rc = change_absent(j, &k);
@@ -528,6 +532,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		rc = update_fits_part(c, j);
 	if (rc == E_OK)
 		update_note_tres(c, j, k.d);
+	if (raised && j->part && !strchr(job_str(j, JS_PARTITION), ','))
+		mem_limit_apply(c, j->part, j);
 	update_weigh(c, j);
 	j->updated = true;
 	job_dirty(c, j);

@@ -107,6 +107,8 @@ static enum err size_allowed(const struct core *c, const struct job *j, const st
 void update_note_who(struct job *j, const struct change *k, uint64_t what)
 {
 	j->bitflags = k->admin ? j->bitflags | what : j->bitflags & ~what;
+	if (j->bitflags & JOB_LIFT_TIME)        /* there are no limits to follow any more */
+		j->bitflags &= ~JOB_TIME_USUAL;
 }
 
 /* A task on each node at least; where the nodes are told, too, there will be as many tasks.

@@ -688,6 +688,28 @@ static void test_clock_back(struct world *w, struct lists *l)
 	ok(!used_run_secs(w->c, u, TRES_CPU), "and nothing in the end");
 }
 
+static void test_types_alone(struct world *w, struct lists *l)
+{
+	char *text = mem_printf("%sAccountingStorageTRES=gres/gpu:a100\n", conf_text);
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	world_begin(w, text);
+	free(text);
+	register_all(w);
+	lists_init(l);
+	l->q[0].grp_tres = "gres/gpu:a100=3";
+	lists_load(w, l);
+	for (int i = 0; i < 2; i++) {
+		d = desc(w, true);
+		d->tres_per_node = "gres/gpu:2";
+		id = submit(w, d);
+		sched(w);
+		ok(id && job_is_running(job_find(w->c, id)) == !i, "where only the type is counted its limit holds every job (%d)", i);
+	}
+	world_end(w);
+}
+
 int main(void)
 {
 	struct lists l;
@@ -718,5 +740,6 @@ int main(void)
 	lists_init(&l);
 	test_more_nodes(&w, &l);
 	world_end(&w);
+	test_types_alone(&w, &l);
 	return tap_done();
 }

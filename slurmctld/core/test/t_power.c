@@ -234,6 +234,79 @@ static void rates(void)
 	world_end(&w);
 }
 
+static void sets_are_kept(void)
+{
+	struct world w;
+
+	begin(&w, "NodeSet=keep Nodes=c[1-2]\nSuspendExcNodes=keep,q1\nPartitionName=slow Nodes=c4 SuspendTimeout=600\n");
+	tick(&w, 102);
+	ok(streq(given(&w, "/s"), "c[3-4]"), "SuspendExcNodes names a NodeSet: %s", given(&w, "/s"));
+	ok(find_effect(&w, EFF_RUN, 0)->timeout_sec == 600, "the program has the longest SuspendTimeout");
+	world_end(&w);
+}
+
+/* Without a SuspendTime, and c1 is on its way up. */
+static void begin_booting(struct world *w)
+{
+	begin(w, "SuspendTime=INFINITE\nResumeTimeout=600\nSlurmdTimeout=0\n");
+	ask(w, "c1", NODE_STATE_POWER_DOWN);
+	tick(w, 1);
+	ok(streq(given(w, "/s"), "c1"), "orders switch nodes without a SuspendTime");
+	tick(w, 12);
+	ask(w, "c1", NODE_STATE_POWER_UP);
+	tick(w, 1);
+}
+
+static void one_boots(void)
+{
+	struct job_desc_msg *d;
+	struct world w;
+	uint32_t id;
+
+	begin_booting(&w);
+	id = submit(&w, desc(&w, true));
+	sched(&w);
+	ok(state_of(&w, id) == JOB_RUNNING, "a node that is up comes before one that boots");
+	ask(&w, "c4", NODE_STATE_POWER_DOWN);
+	tick(&w, 1);
+	tick(&w, 12);
+	d = desc(&w, true);
+	d->min_nodes = d->min_cpus = 4;
+	id = submit(&w, d);
+	sched(&w);
+	tick(&w, 1);
+	boot(&w, "c1");
+	ok(state_of(&w, id) & JOB_CONFIGURING, "a script does not start while another of its nodes boots");
+	boot(&w, "c4");
+	ok(state_of(&w, id) == JOB_RUNNING, "but then");
+	world_end(&w);
+}
+
+static void component_boots(void)
+{
+	struct job_desc_msg part[2];
+	struct job_desc_list_msg m = { .cnt = 2, .tmp_msg = part };
+	struct world w;
+	uint32_t id;
+
+	begin_booting(&w);
+	for (int i = 0; i < 2; i++) {
+		part[i] = *desc(&w, true);
+		part[i].req_nodes = i ? "c1" : "c2";
+		part[i].time_limit = 2;
+	}
+	rpc_as(&w, w.uid, REQUEST_SUBMIT_BATCH_HET_JOB, &m);
+	id = w.c->job_first->id;
+	sched(&w);
+	tick(&w, 180);
+	boot(&w, "c1");
+	tick(&w, 110);
+	ok(state_of(&w, id) == JOB_RUNNING, "a component's time begins when the nodes of all are up");
+	tick(&w, 20);
+	ok((state_of(&w, id) & JOB_STATE_BASE) == JOB_TIMEOUT, "and ends");
+	world_end(&w);
+}
+
 int main(void)
 {
 	life();
@@ -244,5 +317,8 @@ int main(void)
 	excluded_after_reconfigure("SuspendExcNodes=c1\nReconfigFlags=KeepPowerSaveSettings\n", "c2");
 	idle_asleep();
 	rates();
+	sets_are_kept();
+	one_boots();
+	component_boots();
 	return tap_done();
 }

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * What follows from what is told of nodes and groups, where a second setting has a say. */
+#include "slurmctld/core/test/world.h"
+#include "wire/proto/node.h"
+
+static struct world W;
+
+static void begin(const char *lines)
+{
+	char *text = mem_printf("%s%s", world_conf, lines);
+
+	world_begin(&W, text);
+	free(text);
+	register_all(&W);
+	tick(&W, 1);
+}
+
+static bool was_sent(uint16_t type)
+{
+	return find_effect(&W, EFF_NODES, type);
+}
+
+static void crashed(void)
+{
+	begin("");
+	node_answer(&W, "c1", REQUEST_PING, 0, E_COMMUNICATIONS_CONNECTION_ERROR, 0);
+	tick(&W, 400);
+	ok(base(&W, "c1") == NODE_STATE_DOWN, "a silent node is DOWN");
+	register_node(&W, "c1", 10, NULL, 0);
+	tick(&W, 100);
+	register_node(&W, "c1", 110, NULL, 0);
+	ok(base(&W, "c1") == NODE_STATE_DOWN && streq(node_find(W.c, "c1")->reason, "Node unexpectedly rebooted"),
+	   "ReturnToService=1: and stays so when it has booted meanwhile");
+	world_end(&W);
+}
+
+static void without_timeout(void)
+{
+	begin("SlurmdTimeout=0\n");
+	tick(&W, 200);
+	ok(!was_sent(0), "SlurmdTimeout=0: nobody is pinged");
+	node_answer(&W, "c1", REQUEST_HEALTH_CHECK, 0, E_COMMUNICATIONS_CONNECTION_ERROR, 0);
+	tick(&W, 200);
+	ok(was_sent(REQUEST_NODE_REGISTRATION_STATUS) && base(&W, "c1") == NODE_STATE_IDLE, "but a silent node is asked again");
+	world_end(&W);
+}
+
+static void without_allocation(void)
+{
+	const struct step_id_members id = { .job_id = 0xffff0007 };
+
+	begin("");
+	register_node(&W, "c1", 5001, &id, 1);
+	ok(!was_sent(REQUEST_ABORT_JOB), "a step of srun --no-allocate is no orphan");
+	world_end(&W);
+}
+
+static void slow_reboot(void)
+{
+	const struct reboot_msg m = { .node_list = "c1", .next_state = NODE_RESUME };
+
+	begin("RebootProgram=/r\nPartitionName=slow Nodes=c1 ResumeTimeout=900\n");
+	rpc_as(&W, 0, REQUEST_REBOOT_NODES, &m);
+	tick(&W, 300);
+	register_node(&W, "c1", 10, NULL, 0);
+	ok(base(&W, "c1") == NODE_STATE_IDLE, "a reboot may take its partition's ResumeTimeout");
+	world_end(&W);
+}
+
+static void fails_everywhere(void)
+{
+	uint32_t id;
+
+	begin("MaxBatchRequeue=2\n");
+	id = submit(&W, desc(&W, true));
+	for (int i = 0; i < 2; i++) {
+		struct complete_batch_script_msg m = { .step_id.job_id = id, .job_rc = 1, .slurm_rc = E_D_CREATE_BATCH_DIR_ERROR };
+
+		sched(&W);
+		m.node_name = i ? "c2" : "c1";
+		rpc_as(&W, 0, REQUEST_COMPLETE_BATCH_SCRIPT, &m);
+		clean(&W, id);
+		tick(&W, 130);
+	}
+	ok(job_find(W.c, id)->reason == WAIT_MAX_REQUEUE, "a job that drains node after node is held at MaxBatchRequeue");
+	world_end(&W);
+}
+
+static bool offers_after(const char *gres)
+{
+	struct job_desc_msg *d = desc(&W, true);
+	struct update_node_msg m;
+
+	wire_init(&update_node_msg_desc, &m);
+	m.node_names = "g1";
+	m.node_state = m.weight = m.resume_after = NO_VAL;
+	m.gres = gres;
+	rpc_as(&W, 0, REQUEST_UPDATE_NODE, &m);
+	d->tres_per_node = "gres/gpu:2";
+	return submit(&W, d);
+}
+
+static void gres_withdrawn(void)
+{
+	begin("GresTypes=gpu,qpu\nNodeName=g1 Gres=gpu:a:2,qpu:1\nPartitionName=g Nodes=g1 Default=YES\n");
+	ok(!offers_after("qpu:no_consume:3"), "GPUs that an update leaves out are gone");
+	world_restart(&W);
+	ok(!offers_after(NULL), "also after a restart");
+	ok(!offers_after("gpu:3"), "they cannot become more");
+	ok(offers_after("gpu:b:2(S:0,1),qpu:1"), "but come back");
+	register_all(&W);
+	sched(&W);
+	ok(offers_after("gpu:0"), "and stay while a job has them");
+	world_end(&W);
+}
+
+static void primary_group(void)
+{
+	const uint32_t listed = 7, gid = 1000;
+	struct core_event ev = { .kind = EV_GROUPS, .part = 2, .uids = &listed, .uid_count = 1, .gids = &gid, .gid_count = 1 };
+
+	begin("EnforcePartLimits=ALL\nPartitionName=some Nodes=c1 AllowGroups=g Default=YES\n");
+	step(&W, &ev);
+	ok(submit(&W, desc(&W, true)), "AllowGroups: a user whose own group it is, though no list has him");
+	W.uid = 1001;
+	ok(!submit(&W, desc(&W, true)), "and no other");
+	world_end(&W);
+}
+
+int main(void)
+{
+	crashed();
+	without_timeout();
+	without_allocation();
+	slow_reboot();
+	fails_everywhere();
+	gres_withdrawn();
+	primary_group();
+	return tap_done();
+}
