@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A job's own /tmp and /dev/shm (JobContainerType, NamespaceType), and nodes that may not make them."""
 import os
+import socket
+import struct
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
@@ -81,12 +83,24 @@ cat /tmp/{TAG}
         os.unlink(f"/tmp/{TAG}")
 
 
+def namespaces(node, j):
+    """How many the job has; the kind of the first, and whether a descriptor came for it."""
+    with socket.socket(socket.AF_UNIX) as s:
+        if s.connect_ex(C.path("spool", node, f"{node}_{j}.4294967292")):
+            return None
+        for word in (45 << 8, 28):
+            s.sendall(struct.pack("i", word))
+            told = list(struct.unpack("i", s.recv(4)))
+        return told + [struct.unpack("i", s.recv(4))[0], bool(socket.recv_fds(s, 1, 1)[1])] if told[0] else told
+
+
 def scripts():
     """Programs of the site's around it."""
     if not OUR_NODE:
         return
     start(nodes=[])
-    for name, line in (("init", "init $SLURM_JOB_ID $SLURM_JOB_USER"), ("clone", "clone $(nsenter --mount=$SLURM_NS stat -c %U /tmp)"),
+    for name, line in (("init", "init $SLURM_JOB_ID $SLURM_JOB_USER $(mkdir $SLURM_JOB_MOUNTPOINT_SRC 2>&1)"),
+                       ("clone", "clone $(nsenter --mount=$SLURM_NS stat -c %U /tmp)"),
                        ("last", "last $(nsenter --mount=$SLURM_NS cat /tmp/x)")):
         with open(shared(name, C), "w") as f:
             f.write(f"#!/bin/sh\necho {line} >> {shared('told', C)}\n")
@@ -99,6 +113,10 @@ def scripts():
     same(wait_end(j, 40, C), "COMPLETED", "a job between scripts of the site", job(j, C))
     ok(wait_for(lambda: "last" in slurp(shared("told", C)), 20), "all have run")
     same(slurp(shared("told", C)), f"init {j} alice\nclone alice\nlast left\n", "and may enter the job's namespace")
+    for node, want in (("c1", [1, 0x20000, True]), ("c2", [0])):
+        j = sbatch(f"-p normal -w {node} -n1 -o /dev/null", wrap="sleep 100", c=C, user="alice")
+        same(wait_for(lambda: namespaces(node, j), 20), want, f"what pam_slurm_adopt of 26.05 is told on {node}")
+        run(f"scancel {j}", c=C)
     r = run("srun -p normal -w c2 stat -c %a /tmp", c=C, user="alice")
     same(r.out, "1777\n", "BasePath=none: jobs have the node's", r)
 

@@ -103,6 +103,12 @@ def new_home():
     same(slurp(shared("homes/new/out0", C)), "good\n", "output goes to a directory that PAM has made", r)
 
 
+def own_umask():
+    service("pam_umask.so umask=022")
+    r = run("sh -c 'umask 077; srun -p normal -w c1 sh -c umask'", c=C, user="alice")
+    same(r.out, "0077\n", "the user's umask holds beside that of PAM", r)
+
+
 def refused():
     service("pam_deny.so")
     r = run("srun -p normal -w c1 echo runs", c=C, user="alice")
@@ -131,4 +137,4 @@ def bad_gres():
     ok(wait_for(lambda: not c.pid("c2"), 20), "the neighbour's slurmd ends", slurp(c.path("out", "c2"))[-400:])
 
 
-main(up, limits, without_memory, long_variable, edited, names, said, new_home, refused, no_step_daemon, bad_gres)
+main(up, limits, without_memory, long_variable, edited, names, said, new_home, own_umask, refused, no_step_daemon, bad_gres)

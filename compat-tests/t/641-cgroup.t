@@ -44,6 +44,10 @@ cores = re.findall(r"list: (\S+)", r.out)
 ok(len(cores) == 2 and cores[0] == cores[1], "a task cannot take cores that are not its own", r)
 ok("/job_" in r.out and "/step_0" in r.out, "its group is named as people look for it", r)
 ok(wait_for(lambda: not job_groups("c1", c), 10), "no group is left", job_groups("c1", c))
+if OURS:        # and Slurm since 23.02
+    c = new_cluster(conf={"TaskPlugin": "task/cgroup", "SelectTypeParameters": "CR_CPU"},
+                    node_lines=slcluster.NODE_LINES.replace("RealMemory=1000", "RealMemory=200"))
+    same(eat(100).out, "300\n", "memory that is not counted is not constrained")
 
 
 def forbidden(plugin):

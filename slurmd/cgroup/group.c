@@ -14,8 +14,10 @@
 #include <unistd.h>
 
 #include "conf/conf.h"
+#include "conf/names.h"
 #include "daemon/process.h"
 #include "slurmd/core/step_name.h"
+#include "wire/base/log.h"
 #include "wire/base/mem.h"
 #include "wire/consts.h"
 
@@ -37,8 +39,10 @@ uint32_t cgroup_wanted(const struct conf *c)
 		want |= 1u << CG_FREEZER;
 	if (!c->taskplugin || !strstr(c->taskplugin, "cgroup"))
 		return want;
-	if (g->constrainramspace || g->constrainswapspace)
+	if ((g->constrainramspace || g->constrainswapspace) && c->selecttypeparameters & CONF_SELECT_MEMORY)
 		want |= 1u << CG_MEMORY;
+	else if (g->constrainramspace || g->constrainswapspace)
+		log_info("cgroup.conf: memory is not constrained, since SelectTypeParameters does not count it (CR_Core_Memory)");
 	if (g->constraincores)
 		want |= 1u << CG_CPUSET;
 	if (g->constraindevices)

@@ -372,7 +372,7 @@ static void paths_find(struct prep *p, const struct conf_strings *list)
 		glob_t g;
 
 		if (glob(text, GLOB_ERR, NULL, &g) == 0) {
-			for (size_t i = 0; i < g.gl_pathc; i++)
+			for (size_t i = g.gl_pathc; i-- > 0;)   /* from z to a, as in Slurm */
 				paths_add(p, g.gl_pathv[i]);
 			globfree(&g);
 		} else {

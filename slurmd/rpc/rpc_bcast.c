@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <event2/event.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/magic.h>
 #include <lz4.h>
 #include <malloc.h>
@@ -40,6 +41,7 @@
 #define COMPRESS_LZ4  2
 #define BLOCK_MAX (UINT32_C(512) << 20) /* after unpacking */
 #define STALLED_SEC 300
+#define PROGRAMS_KEPT 256
 
 struct file {
 	struct file *next;
@@ -52,6 +54,9 @@ struct file {
 
 struct bcast {
 	struct file *files;
+	/* Clients before 24.05 do not say which program a library belongs to: the last that its step has sent. */
+	struct file programs[PROGRAMS_KEPT];
+	uint32_t programs_seen;
 	bool watched;                   /* on_watch will come */
 };
 
@@ -87,32 +92,57 @@ void node_rpc_bcast_check(struct req *q)
 	req_answer_rc(q, E_D_INVALID_JOB_CREDENTIAL);
 }
 
+static bool is_of_sender(const struct file *f, const struct req *q)
+{
+	const struct step_id_members *id = &((const struct file_bcast *)q->body)->cred.cred.step_id;
+
+	return f->uid == q->who.uid && f->job_id == id->job_id && f->step_id == id->step_id;
+}
+
+static void program_note(struct bcast *b, const struct file *f)
+{
+	struct file *kept = &b->programs[b->programs_seen++ % PROGRAMS_KEPT];
+
+	free(kept->name);
+	*kept = (struct file){ .uid = f->uid, .job_id = f->job_id, .step_id = f->step_id, .name = mem_strndup(f->name, strnlen(f->name, PATH_MAX)) };
+}
+
+static const char *program_of(const struct req *q, const struct file_bcast *m)
+{
+	const struct bcast *b = bcast_of(q->d);
+
+	for (uint32_t back = 1; !m->exe_fname && back <= PROGRAMS_KEPT; back++) {
+		const struct file *f = &b->programs[(b->programs_seen - back) % PROGRAMS_KEPT];
+
+		if (is_of_sender(f, q))
+			return f->name;
+	}
+	return m->exe_fname;
+}
+
 /* Where the file goes. */
 static const char *file_name(struct req *q, const struct file_bcast *m)
 {
 	const struct sbcast_cred *c = &m->cred.cred;
-	const char *name = m->fname;
+	const char *name = m->flags & BCAST_SO ? program_of(q, m) : m->fname;
 
 	if (!name || !*name)
 		return NULL;
-	if (m->flags & BCAST_SO) {
-		if (!m->exe_fname || strchr(name, '/'))
-			return NULL;
-		name = arena_printf(&q->mem, "%s_libs/%s", m->exe_fname, name);
-	} else if (name[strlen(name) - 1] == '/') {
+	if (name[strlen(name) - 1] == '/')
 		name = arena_printf(&q->mem, "%sslurm_bcast_%u.%u_%s", name,
 				    c->step_id.job_id, c->step_id.step_id, q->site->name);
+	if (m->flags & BCAST_SO) {
+		if (!m->fname || !*m->fname || strchr(m->fname, '/'))
+			return NULL;
+		name = arena_printf(&q->mem, "%s_libs/%s", name, m->fname);
 	}
 	return *name == '/' ? name : NULL;
 }
 
 static struct file *file_find(struct daemon *d, const struct req *q, const char *name)
 {
-	const struct file_bcast *m = q->body;
-
 	for (struct file *f = bcast_of(d)->files; f; f = f->next)
-		if (f->uid == q->who.uid && f->job_id == m->cred.cred.step_id.job_id &&
-		    f->step_id == m->cred.cred.step_id.step_id && streq(f->name, name))
+		if (is_of_sender(f, q) && streq(f->name, name))
 			return f;
 	return NULL;
 }
@@ -209,9 +239,13 @@ static uint32_t file_open(struct block *b, const struct file_bcast *m)
 		code = EACCES;
 	} else if (m->flags & BCAST_EXE) {
 		char *libs = mem_printf("%s_libs", b->file->name);
+		char *mark = mem_printf(BCAST_LIBS_MARK, b->file->name, b->file->job_id);
 
 		if (mkdir(libs, 0700) && (errno != EEXIST || !(m->flags & BCAST_FORCE)))
 			code = (uint32_t)errno;
+		else if (mknod(mark, S_IFREG | 0600, 0) && errno != EEXIST)
+			code = (uint32_t)errno;
+		free(mark);
 		free(libs);
 	}
 	if (code)
@@ -365,6 +399,8 @@ void node_rpc_bcast(struct req *q)
 	if (!f && m->block_no == 1) {
 		f = file_new(q, name);
 		files_watch(d);
+		if (f && m->flags & BCAST_EXE)
+			program_note(bcast_of(d), f);
 	}
 	if (!f || f->busy) {
 		log_error("No registered file transfer for uid %u file `%s`.", q->who.uid, name);

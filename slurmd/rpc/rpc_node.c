@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "conf/suboptions.h"
@@ -152,14 +153,18 @@ static void reboot_done(void *arg, const struct script_result *r)
 		d->above->stop(d);
 }
 
-/* Of a PowerAction that is for nodes to run; NULL, and the log says so: there is none. */
-static const char *action_program(const struct req *q, const char *name)
+/* Of a PowerAction that is for nodes to run, as root; NULL: there is none, and the log says why. */
+static const char *action_program(struct req *q, const char *name)
 {
 	const struct conf_power_action *a = conf_power_action(q->site->conf, name);
+	struct stat st;
 
-	if (a && !a->on_slurmctld)
+	if (!a || a->on_slurmctld)
+		log_error("slurm.conf of this node has no PowerAction=%s with Location=slurmd", name ? name : "");
+	else if (!stat(conf_power_argv(a->program, NULL, NULL, &q->mem)[0], &st) && st.st_mode & (S_IWGRP | S_IWOTH))
+		log_error("PowerAction=%s is not run: others than its owner may write its program", name);
+	else
 		return a->program;
-	log_error("slurm.conf of this node has no PowerAction=%s with Location=slurmd", name ? name : "");
 	return NULL;
 }
 

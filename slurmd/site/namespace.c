@@ -248,11 +248,10 @@ static bool dir_of_user(const char *path, uid_t uid)
 
 static bool files_make(const struct namespaces *n, const struct namespace_job *j)
 {
-	char *job = mem_printf("%s/%u", n->base, j->job_id), *own = mem_printf("%s/.%u", job, j->job_id);
-	bool good = (mkdir(job, 0700) == 0 || errno == EEXIST) && dir_of_user(own, j->uid);
+	char *own = mem_printf("%s/%u/.%u", n->base, j->job_id, j->job_id);
+	bool good = dir_of_user(own, j->uid);
 
 	free(own);
-	free(job);
 	FOR_EACH_DIR(d, n, len) {
 		char *path = source_path(n, j->job_id, d, len);
 
@@ -333,13 +332,15 @@ enum err namespace_make(const struct namespaces *n, const struct namespace_job *
 {
 	const struct site_script first = { "InitScript", n->conf->initscript, INIT_SCRIPT_SEC },
 		after = { "CloneNSScript", n->conf->clonensscript, n->conf->clonensscript_wait };
-	enum err e = E_OK;
+	char *job = mem_printf("%s/%u", n->base, j->job_id);
+	bool good = mkdir(job, 0700) == 0 || errno == EEXIST;
+	enum err e = good ? site_script_run(n, j, &first, why) : E_OK;  /* it may mount what is to hold the files */
 
-	if (!files_make(n, j))
-		return err_set(why, E_D_PROLOG_FAILED, "%s/%u: %s", n->base, j->job_id, strerror(errno));
-	e = site_script_run(n, j, &first, why);
+	free(job);
 	if (e)
 		return e;
+	if (!good || !files_make(n, j))
+		return err_set(why, E_D_PROLOG_FAILED, "%s/%u: %s", n->base, j->job_id, strerror(errno));
 	held = namespace_new(n, j->job_id);
 	if (held < 0 || !link_set(n, j->job_id, held)) {
 		held = 0;

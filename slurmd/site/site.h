@@ -65,4 +65,7 @@ bool site_trusts(const struct site *s, uid_t uid);
 enum err site_node_addr(const struct site *s, const char *node, bool bcast,
 			struct wire_addr *out);
 
+/* --send-libs: this file, of a program's path and a job's id, tells its tasks that the libraries beside it are for them. */
+#define BCAST_LIBS_MARK "%s_libs/.job%u"
+
 #endif

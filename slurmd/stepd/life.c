@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -61,6 +62,7 @@ static struct life {
 	struct event *sigchld, *exits, *phase_timer, *kill_timer, *stop_timer, *stuck_timer,
 		*sample;
 	bool phase_over;                /* its time limit passed */
+	bool killed;            /* SIGKILL was ordered */
 	bool terminating;               /* extern: asked to end */
 	bool debug_told;                /* srun knows that the tasks have stopped */
 	unsigned kill_tries;
@@ -167,6 +169,7 @@ int life_signal(struct step *s, int sig, bool by_command)
 		if (s->state < STATE_CANCELLED)
 			s->state = STATE_CANCELLED;
 		life.terminating = true;
+		life.killed |= sig == SIGKILL;
 	}
 	log_verbose("sent signal %d", sig);
 	return rc;
@@ -508,11 +511,19 @@ static void life_enter(enum phase p)
 	event_del(life.phase_timer);
 }
 
+/* --wait-for-children: what tasks have left behind goes on, until the step is killed. */
+static bool waits_for_children(const struct step *s)
+{
+	if (!(s->flags & LAUNCH_WAIT_FOR_CHILDREN) || life.killed || s->setup_rc)
+		return false;
+	return !(s->flags & LAUNCH_KILL_ON_BAD_EXIT && exit_code(s)) && proc_any();
+}
+
 static bool run_over(struct step *s)
 {
 	if (s->kind == KIND_EXTERN)
 		return life.terminating;
-	return s->task_alive == 0;
+	return s->task_alive == 0 && !waits_for_children(s);
 }
 
 static bool kill_over(struct step *s)
@@ -632,6 +643,8 @@ static void report_end(struct step *s)
 void life_check(struct step *s)
 {
 	if (life.phase == PHASE_RUN && run_over(s)) {
+		if (s->kind == KIND_EXTERN)     /* of logins that it has adopted */
+			out_of_memory_check(s);
 		manage_over();
 		s->state = STATE_ENDING;
 		event_del(life.sample);
@@ -720,8 +733,11 @@ static void gpu_freq_tell(const struct step *s)
 static enum err files_open(struct step *s)
 {
 	enum err plugins = plugins_begin(s), session = plugins == E_OK ? step_session_open(s) : E_OK;
-	enum err e = io_setup(s);
+	enum err e;
 
+	if (s->have_umask)      /* PAM may have set another */
+		umask(s->umask);
+	e = io_setup(s);
 	if (e == E_OK)
 		stderr_open(s);
 	if (session != E_OK)
@@ -823,7 +839,7 @@ void life_start(struct step *s)
 	long sec = sample_sec(s);
 
 	/* All types of tracking but linuxproc keep orphans. */
-	if (!track || !strstr(track, "linuxproc"))
+	if (!track || !strstr(track, "linuxproc") || s->flags & LAUNCH_WAIT_FOR_CHILDREN)
 		(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 	life.sigchld = evsignal_new(s->base, SIGCHLD, on_sigchld, s);
 	event_add(life.sigchld, NULL);

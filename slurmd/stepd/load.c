@@ -10,6 +10,7 @@
 #include "conf/auth.h"
 #include "slurmd/site/site.h"
 #include "slurmd/core/step_name.h"
+#include "slurmd/stepd/given/bind.h"
 #include "slurmd/stepd/given/node.h"
 #include "slurmd/stepd/io/pattern.h"
 #include "slurmd/stepd/step.h"
@@ -137,6 +138,17 @@ static void task_init(struct task *t, uint32_t ltid, uint32_t gtid)
 			    .err_fd = -1, .go_fd = -1, .status = -1 };
 }
 
+/* With --cpus-per-gpu only the controller knows, and srun says 1. */
+static uint16_t cpus_per_task_at(const struct launch_tasks_request_msg *m, uint32_t node_id)
+{
+	for (uint32_t i = 0; m->cpus_per_task <= 1 && i < m->cpt_compact_array_count && i < m->cpt_compact_reps_count; i++) {
+		if (node_id < m->cpt_compact_reps[i])
+			return m->cpt_compact_array[i];
+		node_id -= m->cpt_compact_reps[i];
+	}
+	return m->cpus_per_task;
+}
+
 static enum err load_tasks(struct step *s, struct err_text *why)
 {
 	const struct launch_tasks_request_msg *m = s->launch;
@@ -160,6 +172,7 @@ static enum err load_tasks(struct step *s, struct err_text *why)
 			       s->start.node_name,
 			       m->complete_nodelist ? m->complete_nodelist : "(null)");
 	s->node_count = m->nnodes;
+	s->cpus_per_task = cpus_per_task_at(m, s->node_id);
 	nt = &m->node_tasks[s->node_id];
 	if (nt->count > nt->gtids_count || !nt->count)
 		return err_set(why, E_D_INVALID_JOB_CREDENTIAL, "no tasks for this node");
@@ -261,6 +274,16 @@ static void load_extern(struct step *s)
 		s->node_id = 0;
 }
 
+/* mpirun's daemons bind what they start by themselves, whatever SLURM_CPU_BIND they have inherited. */
+static void launcher_unbind(struct launch_tasks_request_msg *m)
+{
+	if (!(m->flags & LAUNCH_EXT_LAUNCHER))
+		return;
+	m->cpu_bind_type = CPU_BIND_NONE;
+	m->mem_bind_type = 0;
+	m->cpu_bind = m->mem_bind = NULL;
+}
+
 static enum err load_decode(struct step *s, struct err_text *why)
 {
 	const struct wire_type *t = wire_type_find(s->start.type, s->version);
@@ -278,6 +301,7 @@ static enum err load_decode(struct step *s, struct err_text *why)
 			       t->name);
 	switch (s->start.type) {
 	case REQUEST_LAUNCH_TASKS:
+		launcher_unbind(body);
 		s->launch = body;
 		s->cred = &s->launch->cred.cred;
 		s->kind = KIND_TASKS;

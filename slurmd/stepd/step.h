@@ -101,6 +101,7 @@ struct step {
 	struct rpc_ctld ctld;
 	struct event_base *base;
 	const struct launch_tasks_request_msg *launch;
+	uint16_t cpus_per_task;         /* of those tasks, on this node */
 	const struct batch_job_launch_msg *batch;
 	const struct prolog_launch_msg *prolog;
 	const struct cred *cred;

@@ -12,6 +12,7 @@
 #include <errno.h>
 #include <event2/event.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,7 +38,7 @@ enum question {
 	ASK_SLUID = 1, ASK_SIGNAL = 4, ASK_STATE, ASK_PID_IN_STEP = 8, ASK_DAEMON_PID,
 	ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE, ASK_TASKS = 14, ASK_PIDS, ASK_RECONFIGURE,
 	ASK_COMPLETION = 18, ASK_MEMORY, ASK_UID, ASK_NODE_ID, ASK_ADOPT, ASK_X11_DISPLAY,
-	ASK_USER, ASK_GROUPS, ASK_NAMESPACE, ASK_HOST,
+	ASK_USER, ASK_GROUPS, ASK_NAMESPACE, ASK_HOST, ASK_NAMESPACES,
 	ASK_NOTIFY = REQUEST_JOB_NOTIFY
 };
 
@@ -358,6 +359,14 @@ static bool answer_namespace(int fd)
 	return stock_put(fd, &ns, sizeof ns) && (!ns || stepd_pass_fd(fd, ns, NULL));
 }
 
+/* The same since 25.11: how many there are, and the kind of each before it. */
+static bool answer_namespaces(int fd)
+{
+	const int ns = namespace_held(), count = ns != 0, kind = CLONE_NEWNS;
+
+	return stock_put(fd, &count, sizeof count) && (!ns || (stock_put(fd, &kind, sizeof kind) && stepd_pass_fd(fd, ns, NULL)));
+}
+
 /* Is who asks a process of this step? */
 static bool caller_in_step(const struct caller *c)
 {
@@ -377,7 +386,7 @@ static bool caller_in_step(const struct caller *c)
 
 /* Whom nss_slurm wants to know: who is named, if he asks from within the step; the
  * step's own, whoever asks; the step's own, if he asks from within it.  A group that is
- * named is told to everybody, as by Slurm's own step daemons. */
+ * named is told to everybody before 26.05, as by Slurm's own step daemons. */
 enum match { MATCH_NAMED, MATCH_ALWAYS, MATCH_CALLER };
 
 /* The user of the step as the credential has him. */
@@ -414,7 +423,7 @@ static bool answer_groups(const struct caller *c)
 	struct strbuf b = { 0 };
 	int found;
 
-	if (end != id->gids_count)
+	if (end != id->gids_count || (w[1] == MATCH_NAMED && wire_version_in(c->version, SINCE(26_05)) && !caller_in_step(c)))
 		end = 0;
 	if (w[1] == MATCH_NAMED) {
 		while (first < end && (uint32_t)w[2] != id->gids[first] &&
@@ -519,6 +528,8 @@ static bool stock_answer(struct caller *c)
 		return answer_display(fd);
 	case ASK_NAMESPACE:
 		return answer_namespace(fd);
+	case ASK_NAMESPACES:
+		return answer_namespaces(fd);
 	case ASK_NOTIFY:
 		return take_notify(c);
 	default:
@@ -544,7 +555,7 @@ void stock_serve(struct step *s, int fd)
 
 /* ---- users -------------------------------------------------------------- */
 
-#define VISITORS_MAX 16
+#define VISITORS_MAX 16         /* beside one for each task: they all look up their user at once */
 #define VISIT_SEC    5
 
 struct visitor {
@@ -613,7 +624,7 @@ void stock_visit(struct step *s, int fd)
 	static const struct timeval limit = { .tv_sec = VISIT_SEC };
 	struct visitor *v;
 
-	if (visitors >= VISITORS_MAX) {
+	if (visitors >= VISITORS_MAX + s->task_count) {
 		close(fd);
 		return;
 	}

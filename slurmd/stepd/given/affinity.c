@@ -245,7 +245,7 @@ static enum err bind_by_layout(struct step *s, const struct place *p, struct err
 	const struct launch_tasks_request_msg *m = s->launch;
 	uint16_t tpc = m->threads_per_core;
 	struct layout_step l = {
-		.tasks = s->task_count, .cpus_per_task = m->cpus_per_task,
+		.tasks = s->task_count, .cpus_per_task = s->cpus_per_task,
 		.per_core = m->ntasks_per_core, .per_socket = m->ntasks_per_socket,
 		.threads_per_core = tpc == NO_VAL16 ? 0 : tpc, .dist = m->task_dist,
 		.bind = s->cpu_bind_type,
@@ -276,7 +276,7 @@ static enum err bind_by_layout(struct step *s, const struct place *p, struct err
 
 static enum err affinity_decide(struct step *s, const struct place *p, struct err_text *why)
 {
-	uint32_t cpt = s->launch->cpus_per_task ? s->launch->cpus_per_task : 1;
+	uint32_t cpt = s->cpus_per_task ? s->cpus_per_task : 1;
 	uint16_t modes = MODE;
 
 	if (wire_version_in(s->release, UNTIL(24_11)))

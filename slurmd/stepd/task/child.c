@@ -183,6 +183,20 @@ static void exec_failed(const char *path, int rc)
 	_exit(rc);
 }
 
+/* Their directory must be the user's own: the program may lie where others can write. */
+static void sent_libraries_find(const struct step *s, const char *path, struct envv *e)
+{
+	char *mark = mem_printf(BCAST_LIBS_MARK, path, s->id.job_id), *dir = mem_printf("%s_libs", path);
+	char *before = mem_strdup(envv_get(e, "LD_LIBRARY_PATH"));
+	struct stat st;
+
+	if (!lstat(dir, &st) && S_ISDIR(st.st_mode) && st.st_uid == s->uid && !access(mark, F_OK))
+		envv_set(e, "LD_LIBRARY_PATH", "%s%s%s", dir, before && *before ? ":" : "", before ? before : "");
+	free(before);
+	free(dir);
+	free(mark);
+}
+
 void child_exec(struct step *s, struct task *t)
 {
 	struct envv e;
@@ -228,6 +242,7 @@ void child_exec(struct step *s, struct task *t)
 	if (*path && path[strlen(path) - 1] == '/')
 		path = mem_printf("%sslurm_bcast_%u.%u_%s", path, s->id.job_id,
 				  s->id.step_id, s->start.node_name);
+	sent_libraries_find(s, path, &e);
 	(void)setrlimit(RLIMIT_NOFILE, &s->nofile);
 	step_limits(s, &e);
 	if (t->argv[0][0] != '/')

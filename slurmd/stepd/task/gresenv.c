@@ -72,9 +72,12 @@ static void variables_set(const struct step *s, const char *gres, struct envv *e
 	struct conf_gres_var *var;
 	uint32_t n = conf_gres_variables(&s->here, gres, &mem, &var);
 	char *ids = h && !strcasecmp(gres, "gpu") ? gpu_ids(s, h->v, h->count) : NULL;
+	bool has = false;
 
+	for (uint32_t i = 0; i < s->here.gres_count; i++)
+		has |= !strcasecmp(s->here.gres_list[i].name, gres);
 	for (uint32_t i = 0; i < n; i++)
-		if (!h)
+		if (!h && (var[i].wanted || !has))      /* those that Flags= leave out are the user's */
 			envv_unset(e, var[i].name);
 		else if (var[i].wanted && ids)
 			envv_set(e, var[i].name, "%s", ids);

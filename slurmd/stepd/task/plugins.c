@@ -86,7 +86,7 @@ static void share_fill(struct step *s, struct plugstack_job *j)
 static void view_fill(struct step *s)
 {
 	struct plugstack_job *j = &view.job;
-	uint16_t per_task = s->launch ? s->launch->cpus_per_task :
+	uint16_t per_task = s->launch ? s->cpus_per_task :
 			    s->batch ? s->batch->cpus_per_task : 0;
 
 	view.step = s;

@@ -20,6 +20,7 @@
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/task/plugins.h"
 #include "slurmd/stepd/track/cgroup.h"
+#include "slurmd/stepd/track/proc.h"
 #include "wire/base/log.h"
 #include "wire/proto/step.h"
 
@@ -137,6 +138,7 @@ enum err step_spawn(struct step *s)
 		log_verbose("task %u (%d) started", t->gtid, (int)t->pid);
 		t->go_fd = go[1];
 		s->task_alive++;
+		proc_is_task(t->pid);
 		cgroup_add_task(s, t);  /* first: it resets the affinity */
 		step_bind(s, t);
 		if (i == 0)

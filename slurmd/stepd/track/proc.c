@@ -267,14 +267,24 @@ bool proc_any(void)
 	return any;
 }
 
+static struct pid_list tasks;   /* orphans become our children, too */
+
+void proc_is_task(pid_t pid)
+{
+	list_add(&tasks, pid);
+}
+
 /* proctrack/cgroup sends signals to the tasks alone, and what must reach everybody to
  * everybody; SignalChildrenProcesses=yes sends all of them to all. */
 static bool reaches(pid_t pid, int sig, bool children)
 {
-	struct proc_stat st;
+	bool task = false;
 
-	return !cgroup_tracks() || children || sig == SIGKILL ||
-	       (proc_stat_read(pid, &st) && st.ppid == getpid());
+	if (!cgroup_tracks() || children || sig == SIGKILL)
+		return true;
+	for (uint32_t i = 0; i < tasks.n && !task; i++)
+		task = tasks.v[i] == pid;
+	return task;
 }
 
 /* Processes of one group get a signal together, as from stock's killpg: one after the other, a shell

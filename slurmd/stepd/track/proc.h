@@ -11,6 +11,8 @@
 /* This child of ours serves the step and is none of its processes: it is not listed,
  * signalled or waited for. */
 void proc_spare(pid_t pid);
+/* This child of ours is one of the step's tasks. */
+void proc_is_task(pid_t pid);
 /* One of our children was reaped: its number may come again. */
 void proc_gone(pid_t pid);
 
