@@ -170,7 +170,7 @@ static void test_values(void)
 		ok(!value_seconds(bad[i], &v), "no time: '%s'", bad[i]);
 	ok(value_minutes("0:01", &v) && v == 1, "minutes round up");
 	ok(value_count("2K", &n) && n == 2048 && value_count("1g", &n) &&
-	   n == 1 << 30 && !value_count("1KB", &n) && !value_count("K", &n) &&
+	   n == 1 << 30 && value_count("1KB", &n) && n == 1000 && !value_count("1Ki", &n) && !value_count("K", &n) &&
 	   !value_count("-1", &n) &&
 	   !value_count("18446744073709551615P", &n), "counts");
 	ok(!value_number("65535", 65535, &n) && n == 65535 &&
