@@ -83,8 +83,6 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TABLE: tuple[Known, ...] = (
     Known(ANY, "gres=gpu:0", r"^partition \S+ TRES$", r".*gres/gpu=.*", ANY, "stock goes on counting GPUs that a node offers no more"),
     Known(ANY, "RequeueExit", r"^sacct \S+ [^.]+$", r".*\|REQUEUED\|.*", r".*\|TIMEOUT\|.*", "ours keeps how that run has ended"),
-    Known(ANY, "DenyOnLimit", "^command err$", r".*QOS policy.*: (QOS|Assoc)\w+", r".*QOS policy.*: (QOS|Assoc)\w+",
-          "both refuse a job that is beyond two limits, and each names another"),
     Known(ANY, "DefaultTime=NONE", r"^job \S+ TimeLimit$", "365-00:00:00|UNLIMITED", "365-00:00:00|UNLIMITED",
           "a job without a limit has a year when it is backfill that starts it"),
     Known(ANY, "slow.sh", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),

@@ -752,6 +752,15 @@ static uint32_t submit_qos(struct gate *g, struct qos *q, uint32_t count)
 	return 0;
 }
 
+static uint32_t never_qos_wall(struct gate *g, const struct slurmdb_qos_rec *r)
+{
+	if (limit_takes(r->max_wall_pj, &g->no_wall) && g->minutes > r->max_wall_pj)
+		return limit_hits(g, QOS_JOB_WALL, r->max_wall_pj, " minutes");
+	if (limit_takes(r->grp_wall, &g->no_grp_wall) && g->minutes > r->grp_wall)
+		return limit_hits(g, QOS_GRP_WALL, r->grp_wall, " minutes");
+	return 0;
+}
+
 /* What no waiting would help against: the job is beyond a limit all by itself. */
 static uint32_t never(struct gate *g, const uint64_t *v)
 {
@@ -772,10 +781,13 @@ static uint32_t never(struct gate *g, const uint64_t *v)
 	uint32_t t;
 
 	g->safe = true;         /* minutes count in full */
-	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
-		for (int k = 0; k < 2; k++) {
-			t = g->qos[k] ? limit_broken(g, all[i].kind, g->qos[k]->limit[all[i].kind],
-						     &none, &unused, &w, true) : NO_VAL;
+	for (int k = 0; k < 2 && g->qos[k]; k++)
+		for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
+			uint32_t wall = all[i].kind == LIMIT_JOB && g->j->time_limit_min != NO_VAL ? never_qos_wall(g, g->qos[k]->rec) : 0;
+
+			if (wall)
+				return wall;
+			t = limit_broken(g, all[i].kind, g->qos[k]->limit[all[i].kind], &none, &unused, &w, true);
 			if (t != NO_VAL)
 				return reason_of(g->c, all[i].of_qos, t);
 		}
@@ -865,16 +877,8 @@ uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const st
 	return least;
 }
 
-static uint32_t never_wall(struct gate *g)
+static uint32_t never_assoc_wall(struct gate *g)
 {
-	for (int i = 0; i < 2; i++) {
-		const struct slurmdb_qos_rec *r = g->qos[i] ? g->qos[i]->rec : NULL;
-
-		if (r && limit_takes(r->max_wall_pj, &g->no_wall) && g->minutes > r->max_wall_pj)
-			return limit_hits(g, QOS_JOB_WALL, r->max_wall_pj, " minutes");
-		if (r && limit_takes(r->grp_wall, &g->no_grp_wall) && g->minutes > r->grp_wall)
-			return limit_hits(g, QOS_GRP_WALL, r->grp_wall, " minutes");
-	}
 	for (const struct assoc *a = g->assoc; a; a = a->parent) {
 		const struct slurmdb_assoc_rec *r = a->rec;
 
@@ -919,7 +923,7 @@ bool assoc_may_submit(const struct core *c, const struct job *j, const struct pa
 		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
 		reason = never(&g, v);
 		if (!reason && j->time_limit_min != NO_VAL)
-			reason = never_wall(&g);
+			reason = never_assoc_wall(&g);
 	}
 	arena_fini(&mem);
 	*hit = g.hit;
