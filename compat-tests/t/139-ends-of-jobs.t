@@ -121,14 +121,20 @@ def closed_by_its_epilog():
 def inactive():
     c = new_cluster(conf={"InactiveLimit": "3", "MessageTimeout": "5"})
     gone, there = (popen(f"salloc -p normal -J {name} sleep 100", c=c) for name in ("gone", "there"))
-    wait_for(lambda: run("squeue -h -t R", c=c).out.count("\n") == 2)
+    lost, busy = (popen(f"srun -p normal -J {name} sleep 100", c=c) for name in ("lost", "busy"))
+    wait_for(lambda: run("squeue -h -t R", c=c).out.count("\n") == 4 and run("squeue -h -s", c=c).out.count("\n") == 2)
     ids = dict(line.split() for line in run("squeue -h -o '%j %i'", c=c).out.splitlines())
-    for pid in processes(r"\S*salloc .*-J gone", c):
+    doomed = processes(r"\S*(salloc|srun) .*-J (gone|lost)", c)
+    for pid in doomed:
+        os.kill(pid, 19)  # or the second process of srun ends the job for the first
+    for pid in doomed:
         os.kill(pid, 9)
     same(wait_state(ids["gone"], "TIMEOUT", 90, c), "TIMEOUT", "InactiveLimit: an allocation whose salloc was killed ends")
     same(job(ids["gone"], c).get("Reason"), "InactiveLimit", "and says so")
     same(state(ids["there"], c), "RUNNING", "one whose salloc answers stays")
-    for p in (gone, there):
+    same(wait_state(ids["lost"], "TIMEOUT", 90, c), "TIMEOUT", "one whose srun is gone ends though its step runs")
+    same(state(ids["busy"], c), "RUNNING", "one whose srun answers stays")
+    for p in (gone, there, lost, busy):
         p.kill()
     c.stop()
 
