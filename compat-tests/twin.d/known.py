@@ -81,7 +81,8 @@ TWO = "it waits for two things: stock goes on telling the one that it found firs
 TOGETHER = "the components of a job are beyond a limit together"
 KEEPS = "ours counts what a job has on a node until that is clean; stock gives it back at once, and closes the node"
 TABLE: tuple[Known, ...] = (
-    Known(ANY, "gres=gpu:0", r"^partition \S+ TRES$", r".*gres/gpu=.*", ANY, "stock goes on counting GPUs that a node offers no more"),
+    Known(ANY, "gres=gpu:0", r"^(partition \S+ TRES|node \S+ CfgTRES)$", r".*gres/gpu=.*", ANY,
+          "stock goes on counting GPUs that a node offers no more"),
     Known(ANY, "RequeueExit", r"^sacct \S+ [^.]+$", r".*\|REQUEUED\|.*", r".*\|TIMEOUT\|.*", "ours keeps how that run has ended"),
     Known(ANY, "DefaultTime=NONE", r"^job \S+ TimeLimit$", "365-00:00:00|UNLIMITED", "365-00:00:00|UNLIMITED",
           "a job without a limit has a year when it is backfill that starts it"),
