@@ -291,7 +291,7 @@ static bool kept_back(const struct job *j)
 	return j->bitflags & JOB_DEPENDENT || (!j->priority && j->reason != FAIL_BAD_CONSTRAINTS);
 }
 
-/* It loses that with a move to another account or QOS. */
+/* Is the job counted among those that gain age?  A move to another account or QOS ends that. */
 static bool has_place_to_age(const struct job *j)
 {
 	return j->charge && j->charge->aging && j->charge->assoc_id == j->assoc_id && j->charge->qos_id == j->qos_id;

@@ -26,7 +26,7 @@ struct job_targets {
  * array's named tasks exists; t tells which those are then. */
 enum err job_targets_find(struct core *c, const char *text, uint32_t id, struct arena *mem,
 			  struct job_targets *t);
-/* The same of a request, where a number without a text means one record alone, also that with the id of its array. */
+/* The jobs that a request names.  A number without a text means one record, even if an array has that id. */
 enum err job_targets_of(struct core *c, const char *text, const struct step_id_members *id,
 			struct arena *mem, struct job_targets *t);
 /* PrivateData=jobs: what is another's is not told. */

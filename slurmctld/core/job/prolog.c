@@ -68,7 +68,7 @@ static bool nodes_ready(const struct core *c, const struct job *j)
 	return true;
 }
 
-/* Its time begins now, and so does that of components which have waited for it. */
+/* The job's time limit counts from now, as do the limits of components that have waited for the job. */
 static void limits_begin(struct core *c, struct job *j)
 {
 	struct job *leader = het_leader(c, j);

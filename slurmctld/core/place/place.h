@@ -351,7 +351,7 @@ uint64_t mem_default(const struct core *c, const struct part *p);
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);
 /* A job that wants more per CPU gets more CPUs. */
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j);
-/* It asks for what it did before that.  False: it had got none. */
+/* Restores the job's request as it was before mem_limit_apply().  False: the request was never raised. */
 bool mem_limit_undo(struct job *j);
 /* Gives a request with memory by node the CPUs that MaxMemPerCPU demands.  The record of a job for several partitions
  * gets them only when the job starts. */

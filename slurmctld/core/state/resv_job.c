@@ -133,7 +133,7 @@ bool resv_leads_to(const struct core *c, const struct job *j, const struct resv 
 		      allows_in(c, r, j, p->name, job_str(j, JS_QOS)));
 }
 
-/* Of several that one in which it runs, else one that is there now, else the first. */
+/* Of the reservations that a job names: the one where the job runs, else an active one, else the first. */
 struct resv *resv_of_job_in(const struct core *c, const struct job *j, const struct part *p)
 {
 	const char *names = c->resv_first ? resv_name_at(c, j) : NULL;
