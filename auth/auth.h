@@ -12,6 +12,7 @@
 #include <sys/types.h>
 #include <time.h>
 
+#include "auth/rsa.h"
 #include "wire/frame.h"
 
 struct auth;
@@ -39,6 +40,7 @@ struct auth_options {
 
 	/* AuthAltTypes and AuthAltParameters (NULL: none), StateSaveLocation */
 	const char *alt_types, *alt_params, *state_dir;
+	rsa_check *rsa;         /* for jwks= */
 };
 
 /* What a credential says, also filled as far as known when it is refused. */

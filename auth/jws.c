@@ -162,14 +162,14 @@ static enum jws_fate key_choose(const struct jws_keys *keys, const struct parts 
 	enum jws_fate fate = JWS_GOOD;
 
 	*key = keys ? &keys->key[keys->signing] : NULL;
-	if (!alg || strcasecmp(alg, "HS256"))
+	if (!alg || strcasecmp(alg, keys && keys->rsa ? "RS256" : "HS256"))
 		fate = JWS_MALFORMED;           /* "none" above all */
 	if (kid)
 		(void)snprintf(kid, 64, "%s", name ? name : "");
-	if (keys && keys->named && name) {
+	if (keys && (keys->rsa || (keys->named && name))) {
 		*key = NULL;
 		for (uint32_t k = 0; k < keys->count; k++)
-			if (streq(keys->key[k].kid, name))
+			if (name && streq(keys->key[k].kid, name))
 				*key = &keys->key[k];
 		if (!*key && !fate)
 			fate = JWS_UNKNOWN_KID;
@@ -180,14 +180,29 @@ static enum jws_fate key_choose(const struct jws_keys *keys, const struct parts 
 	return fate;
 }
 
+static bool signature_good(const struct jws_keys *keys, const struct jws_key *key, const struct parts *p)
+{
+	size_t len = 0, signed_len = p->head_len + 1 + p->body_len;
+	uint8_t want[SHA256_DIGEST_SIZE], *mac = jws_base64_decode(p->mac, p->mac_len, true, &len);
+	bool good;
+
+	if (!mac)
+		return false;
+	if (keys->rsa) {
+		good = keys->rsa(key, p->head, signed_len, mac, len);
+	} else {
+		jws_do_sign(key, p->head, signed_len, want);
+		good = len == sizeof want && memeql_sec(mac, want, sizeof want);
+	}
+	free(mac);
+	return good;
+}
+
 enum jws_fate jws_open(const struct jws_keys *keys, const char *token, int64_t now,
 		       struct json_object **claims, char kid[64])
 {
 	const struct jws_key *key;
 	struct parts p;
-	uint8_t want[SHA256_DIGEST_SIZE], *mac;
-	size_t len = 0;
-	bool same;
 	enum jws_fate fate;
 
 	if (!jws_split(token, &p))
@@ -195,14 +210,8 @@ enum jws_fate jws_open(const struct jws_keys *keys, const char *token, int64_t n
 	fate = key_choose(keys, &p, now, &key, kid);
 	if (fate)
 		return fate;
-	if (key) {
-		mac = jws_base64_decode(p.mac, p.mac_len, true, &len);
-		jws_do_sign(key, p.head, p.head_len + 1 + p.body_len, want);
-		same = mac && len == sizeof want && memeql_sec(mac, want, sizeof want);
-		free(mac);
-		if (!same)
-			return JWS_BAD_KEY;
-	}
+	if (key && !signature_good(keys, key, &p))
+		return JWS_BAD_KEY;
 	*claims = json_decode(p.body, p.body_len);
 	return *claims ? JWS_GOOD : JWS_MALFORMED;
 }

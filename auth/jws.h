@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Tokens of auth/slurm: JSON web signatures (RFC 7515, compact form, HS256),
+ * Tokens of auth/slurm: JSON web signatures (RFC 7515, compact form, HS256; RS256 is checked only),
  * and the keys that sign them.  Knows no claim.  Private to auth/. */
 #ifndef AUTH_JWS_H
 #define AUTH_JWS_H
@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "auth/rsa.h"
 #include "wire/base/err.h"
 #include "wire/base/mem.h"
 
@@ -18,12 +19,14 @@ struct jws_key {
 	char *kid;              /* NULL: tokens do not name it */
 	uint8_t *key;
 	size_t len;
+	uint32_t exponent;      /* of a public key, whose modulus is `key` */
 	int64_t expires;        /* 0: never */
 };
 struct jws_keys {
 	struct jws_key *key;
 	uint32_t count, signing;        /* signing: index of the one that signs */
 	bool named;             /* from slurm.jwks: tokens may name theirs */
+	rsa_check *rsa;         /* not NULL: the keys are public, and tokens must name theirs */
 };
 
 /* Read dir/slurm.jwks or else dir/slurm.key; the environment may name other
@@ -34,6 +37,8 @@ enum err jws_keys_read(const char *dir, uid_t slurm_uid, struct jws_keys *k,
 /* One key without a name: the bytes of a file.  who begins the words of *why. */
 enum err jws_key_read(const char *who, const char *path, uid_t slurm_uid, struct jws_keys *k,
 		      struct err_text *why);
+/* The keys for RS256 in the list of an identity provider.  Others may read that file, but not write it. */
+enum err jws_public_read(const char *path, uid_t slurm_uid, rsa_check *rsa, struct jws_keys *k, struct err_text *why);
 void jws_keys_fini(struct jws_keys *k);
 
 /* A heap string. */

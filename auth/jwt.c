@@ -2,8 +2,8 @@
  *
  * AuthAltTypes=auth/jwt: tokens that "scontrol token" gives out and portals
  * pass on.  Who has one is the user it names until it ends; it is not bound to
- * a message, and what we answer carries none.  Signed with one key (HS256);
- * tokens that others sign (AuthAltParameters=jwks=) are not taken. */
+ * a message, and what we answer carries none.  Signed with our one key (HS256),
+ * or by an identity provider (RS256) whose public keys AuthAltParameters=jwks= names. */
 #include "auth/method.h"
 
 #include <errno.h>
@@ -19,9 +19,11 @@
 #define TOKEN_MAX 8192          /* bytes of a token that comes without a frame */
 
 struct jwt {
-	pthread_rwlock_t lock;  /* of the key, which may be read anew */
-	struct jws_keys keys;
-	char *path, *claim;     /* userclaimfield= */
+	pthread_rwlock_t lock;  /* of the keys, which may be read anew */
+	struct jws_keys keys, public;
+	char *path, *public_path;       /* of these two; one of them may be NULL */
+	rsa_check *rsa;
+	char *claim;            /* userclaimfield= */
 	uid_t slurm_uid;
 };
 
@@ -44,9 +46,14 @@ static bool user_find(const char *name, uid_t *uid, gid_t *gid)
 
 #define STOCK(...) err_set(stock_lines, E_FAIL, "auth_p_verify: " __VA_ARGS__)
 
-static enum auth_fate signature_refuse(enum jws_fate fate, struct err_text *why,
+static enum auth_fate signature_refuse(const struct jwt *k, enum jws_fate fate, struct err_text *why,
 				       struct err_text *stock_lines)
 {
+	if (fate == JWS_UNKNOWN_KID) {
+		STOCK("could not find matching kid or decode failed");
+		err_set(why, E_FAIL, "key: the token names no key that %s has", k->public_path);
+		return FATE_BAD_KEY;
+	}
 	if (fate == JWS_BAD_KEY) {
 		STOCK("jwt_decode failure: Invalid argument");
 		err_set(why, E_FAIL, "key: the token was not signed with our JWT key (or was "
@@ -54,7 +61,8 @@ static enum auth_fate signature_refuse(enum jws_fate fate, struct err_text *why,
 		return FATE_BAD_KEY;
 	}
 	STOCK("initial jwt_decode failure: Invalid argument");
-	err_set(why, E_FAIL, "format: not a token signed with HS256");
+	err_set(why, E_FAIL, "format: not a token signed with %s",
+		!k->public_path ? "HS256" : k->path ? "HS256 or RS256" : "RS256");
 	return FATE_MALFORMED;
 }
 
@@ -145,15 +153,18 @@ static enum auth_fate read_text(struct auth *a, const char *text, size_t max_len
 	*payload = NULL;
 	*len = 0;
 	if (strnlen(text, max_len + 1) > max_len)
-		return signature_refuse(read, why, stock_lines);
+		return signature_refuse(k, read, why, stock_lines);
 	wanted = strchr(text, ':');
 	token = mem_strndup(text, wanted ? (size_t)(wanted - text) : strlen(text));
 	(void)pthread_rwlock_rdlock(&k->lock);
-	read = jws_open(&k->keys, token, id->decoded, &claims, NULL);
+	if (k->keys.count)
+		read = jws_open(&k->keys, token, id->decoded, &claims, NULL);
+	if (k->public.count && read == JWS_MALFORMED)   /* each set of keys takes its own algorithm alone */
+		read = jws_open(&k->public, token, id->decoded, &claims, NULL);
 	(void)pthread_rwlock_unlock(&k->lock);
 	free(token);
 	if (read)
-		return signature_refuse(read, why, stock_lines);
+		return signature_refuse(k, read, why, stock_lines);
 	fate = claims_check(k, claims, wanted ? wanted + 1 : NULL, id, why, stock_lines);
 	json_object_put(claims);
 	return fate;
@@ -176,6 +187,8 @@ enum err auth_token_make(struct auth *a, const char *user, int64_t lifespan, cha
 
 	if (!a->jwt)
 		return err_set(why, E_PLUGIN_NOT_LOADED, "AuthAltTypes has no auth/jwt");
+	if (!a->jwt->path)
+		return err_set(why, E_AUTH_UNABLE_TO_GENERATE_TOKEN, "AuthAltParameters has jwks= and no jwt_key=");
 	if (lifespan <= 0 || lifespan >= INT32_MAX)
 		return err_set(why, E_AUTH_UNABLE_TO_GENERATE_TOKEN,
 			       "cannot issue token: requested lifespan %llds not supported",
@@ -212,8 +225,10 @@ static void jwt_close(struct auth *a)
 	if (!k)
 		return;
 	jws_keys_fini(&k->keys);
+	jws_keys_fini(&k->public);
 	(void)pthread_rwlock_destroy(&k->lock);
 	free(k->path);
+	free(k->public_path);
 	free(k->claim);
 	free(k);
 	a->jwt = NULL;
@@ -225,6 +240,35 @@ static char *jwt_parameter(const char *list, const char *key)
 	const char *s = list ? strstr(list, key) : NULL;
 
 	return s ? mem_strndup(s + strlen(key), strcspn(s + strlen(key), ",")) : NULL;
+}
+
+static void keys_replace(struct jwt *k, struct jws_keys *which, struct jws_keys now)
+{
+	struct jws_keys was;
+
+	(void)pthread_rwlock_wrlock(&k->lock);
+	was = *which;
+	*which = now;
+	(void)pthread_rwlock_unlock(&k->lock);
+	jws_keys_fini(&was);
+}
+
+static enum err jwt_reload(struct auth *a, struct err_text *why)
+{
+	struct jwt *k = a->jwt;
+	struct jws_keys own = { 0 }, public = { 0 };
+	enum err e = k->path ? jws_key_read("auth/jwt", k->path, k->slurm_uid, &own, why) : E_OK;
+
+	if (e)
+		return e;
+	e = k->public_path ? jws_public_read(k->public_path, k->slurm_uid, k->rsa, &public, why) : E_OK;
+	if (e && !k->path)
+		return e;
+	if (e)          /* a provider's file that is broken does not stop a daemon with a key of its own */
+		log_error("%s: only tokens signed with jwt_key= are taken", why->text);
+	keys_replace(k, &k->keys, own);
+	keys_replace(k, &k->public, public);
+	return E_OK;
 }
 
 static enum err jwt_open(struct auth *a, const struct auth_options *o, struct err_text *why)
@@ -240,31 +284,13 @@ static enum err jwt_open(struct auth *a, const struct auth_options *o, struct er
 	if (strstr(more, "use_jwt_client_ids"))
 		log_error("AuthAltParameters=use_jwt_client_ids is not served: users must be "
 			  "known on this host");
-	if (strstr(more, "jwks=") && !k->path)
-		return err_set(why, E_FAIL, "AuthAltParameters=jwks= is not supported, only "
-			       "jwt_key= is");
-	if (strstr(more, "jwks="))
-		log_error("AuthAltParameters=jwks= is not served: only tokens signed with jwt_key= "
-			  "are taken");
-	if (!k->path)
+	k->public_path = jwt_parameter(more, "jwks=");
+	k->rsa = o->rsa;
+	if (k->public_path && !k->rsa)
+		return err_set(why, E_FAIL, "this program does not take AuthAltParameters=jwks=");
+	if (!k->path && !k->public_path)
 		k->path = mem_printf("%s/jwt_hs256.key", o->state_dir ? o->state_dir : ".");
-	return jws_key_read("auth/jwt", k->path, k->slurm_uid, &k->keys, why);
-}
-
-static enum err jwt_reload(struct auth *a, struct err_text *why)
-{
-	struct jwt *k = a->jwt;
-	struct jws_keys now, was;
-	enum err e = jws_key_read("auth/jwt", k->path, k->slurm_uid, &now, why);
-
-	if (e)
-		return e;
-	(void)pthread_rwlock_wrlock(&k->lock);
-	was = k->keys;
-	k->keys = now;
-	(void)pthread_rwlock_unlock(&k->lock);
-	jws_keys_fini(&was);
-	return E_OK;
+	return jwt_reload(a, why);
 }
 
 const struct auth_method auth_method_jwt = {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * slurm.key: its bytes are the key.  slurm.jwks: a list of named keys, one of
- * which signs; all of them are accepted, until they expire. */
+ * which signs; all of them are accepted, until they expire.  The file of
+ * AuthAltParameters=jwks= is such a list of public keys. */
 #include "auth/jws.h"
 #include "wire/base/log.h"
 
@@ -13,11 +14,12 @@
 #include <unistd.h>
 
 #define KEY_MIN  16             /* of a named one; as stock */
+#define MODULUS_MIN 128         /* bytes */
+#define MODULUS_MAX 2048
 #define FILE_MAX ((off_t)1 << 20)
 
-static enum err file_read(const char *who, const char *path, uid_t slurm_uid, uint8_t **bytes,
-			  size_t *len,
-			  struct err_text *why)
+static enum err file_read(const char *who, const char *path, uid_t slurm_uid, mode_t forbidden, uint8_t **bytes,
+			  size_t *len, struct err_text *why)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
 	struct stat st;
@@ -31,7 +33,7 @@ static enum err file_read(const char *who, const char *path, uid_t slurm_uid, ui
 		(void)close(fd);
 		return err_set(why, E_FAIL, "%s: '%s' is no key file", who, path);
 	}
-	if (st.st_mode & S_IRWXO) {
+	if (st.st_mode & forbidden) {
 		(void)close(fd);
 		return err_set(why, E_FAIL, "%s: key file is insecure: '%s' mode=0%o",
 			       who, path, st.st_mode & 0777);
@@ -89,11 +91,45 @@ static const char *key_parse(struct json_object *o, struct jws_keys *k)
 	return NULL;
 }
 
-static enum err jwks_parse(const char *path, const char *text, struct jws_keys *out,
+/* 0: it is no number of at most 32 bits. */
+static uint32_t exponent_of(const char *text)
+{
+	size_t len = 0;
+	uint8_t *bytes = jws_base64_decode(text, strlen(text), !strpbrk(text, "+/"), &len);
+	uint32_t value = 0;
+
+	for (size_t i = 0; bytes && len <= sizeof value && i < len; i++)
+		value = value << 8 | bytes[i];
+	free(bytes);
+	return value;
+}
+
+/* Providers also list keys for other algorithms and for encryption: those are left out. */
+static const char *public_parse(struct json_object *o, struct jws_keys *k)
+{
+	const char *kid = jws_text(o, "kid"), *alg = jws_text(o, "alg"), *n = jws_text(o, "n"), *e = jws_text(o, "e");
+	struct jws_key *key = &k->key[k->count];
+
+	if (!streq(jws_text(o, "kty"), "RSA") || (alg && strcasecmp(alg, "RS256")) || streq(jws_text(o, "use"), "enc"))
+		return NULL;
+	if (!kid || !n || !e)
+		return "a key lacks kid, n or e";
+	key->exponent = exponent_of(e);
+	if (key->exponent < 3 || key->exponent % 2 == 0)
+		return "e must be an odd number above 1, of at most 32 bits";
+	key->key = jws_base64_decode(n, strlen(n), !strpbrk(n, "+/"), &key->len);
+	if (!key->key)
+		return "key failed to decode";
+	key->kid = mem_strdup(kid);
+	k->count++;
+	return key->len < MODULUS_MIN || key->len > MODULUS_MAX ? "n must have from 1024 to 16384 bits" : NULL;
+}
+
+static enum err jwks_parse(const char *path, const char *text, rsa_check *rsa, struct jws_keys *out,
 			   struct err_text *why)
 {
-	struct json_object *all = json_tokener_parse(text), *list = NULL;
-	struct jws_keys k = { .named = true, .signing = UINT32_MAX };
+	struct json_object *all = json_tokener_parse(strncmp(text, "\xef\xbb\xbf", 3) ? text : text + 3), *list = NULL;
+	struct jws_keys k = { .named = true, .signing = UINT32_MAX, .rsa = rsa };
 	const char *wrong = "it holds no list of keys";
 	size_t n = 0;
 
@@ -105,11 +141,13 @@ static enum err jwks_parse(const char *path, const char *text, struct jws_keys *
 		wrong = NULL;
 	}
 	for (size_t i = 0; i < n && !wrong; i++)
-		wrong = key_parse(json_object_array_get_idx(list, i), &k);
+		wrong = (rsa ? public_parse : key_parse)(json_object_array_get_idx(list, i), &k);
+	if (!wrong && !k.count)
+		wrong = "it holds no key for RS256";
 	json_object_put(all);
 	if (wrong) {
 		jws_keys_fini(&k);
-		return err_set(why, E_FAIL, "auth/slurm: '%s': %s", path, wrong);
+		return err_set(why, E_FAIL, "auth/%s: '%s': %s", rsa ? "jwt" : "slurm", path, wrong);
 	}
 	if (k.signing == UINT32_MAX)
 		k.signing = 0;
@@ -132,10 +170,10 @@ enum err jws_keys_read(const char *dir, uid_t slurm_uid, struct jws_keys *k,
 	bool named = !access(jwks, F_OK);
 	uint8_t *bytes = NULL;
 	size_t len = 0;
-	enum err e = file_read("auth/slurm", named ? jwks : plain, slurm_uid, &bytes, &len, why);
+	enum err e = file_read("auth/slurm", named ? jwks : plain, slurm_uid, S_IRWXO, &bytes, &len, why);
 
 	if (!e && named) {
-		e = jwks_parse(jwks, (char *)bytes, k, why);
+		e = jwks_parse(jwks, (char *)bytes, NULL, k, why);
 		free(bytes);
 	} else if (!e) {
 		*k = (struct jws_keys){ .key = mem_zalloc(sizeof *k->key), .count = 1 };
@@ -152,7 +190,7 @@ enum err jws_key_read(const char *who, const char *path, uid_t slurm_uid, struct
 {
 	uint8_t *bytes = NULL;
 	size_t len = 0;
-	enum err e = file_read(who, path, slurm_uid, &bytes, &len, why);
+	enum err e = file_read(who, path, slurm_uid, S_IRWXO, &bytes, &len, why);
 
 	if (e)
 		return e;
@@ -160,6 +198,18 @@ enum err jws_key_read(const char *who, const char *path, uid_t slurm_uid, struct
 	k->key->key = bytes;
 	k->key->len = len;
 	return E_OK;
+}
+
+enum err jws_public_read(const char *path, uid_t slurm_uid, rsa_check *rsa, struct jws_keys *k, struct err_text *why)
+{
+	uint8_t *bytes = NULL;
+	size_t len = 0;
+	enum err e = file_read("auth/jwt", path, slurm_uid, S_IWOTH, &bytes, &len, why);
+
+	if (!e)
+		e = jwks_parse(path, (char *)bytes, rsa, k, why);
+	free(bytes);
+	return e;
 }
 
 void jws_keys_fini(struct jws_keys *k)

@@ -86,6 +86,7 @@ struct conf_node {
 	uint32_t state;         /* initial NODE_STATE_* | flags */
 	char *reason;
 	uint16_t core_spec_cnt;
+	bool spec_cores_first;  /* SchedulerParameters has that word */
 	char *cpu_spec_list;
 	uint64_t mem_spec_limit_mb;
 	uint32_t cpu_bind;

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "conf/suboptions.h"
 #include "conf/value.h"
 
 /* Names of one record with what goes with each by position. */
@@ -114,6 +115,7 @@ static bool cpu_list_valid(const char *s, uint32_t cpus)
 static void specialization_fill(struct parse *p, const struct record *r,
 				struct conf_node *n)
 {
+	n->spec_cores_first = conf_sub_set(p->c, CONF_SUB(schedulerparameters, spec_cores_first));
 	record_u16(p, r, NODE_CoreSpecCount, &n->core_spec_cnt);
 	if (n->core_spec_cnt >= (uint32_t)n->sockets * n->cores) {
 		nodes_warn(p, r, "CoreSpecCount leaves no core, reset to 1");

@@ -425,7 +425,6 @@ static void idle_words_tell(struct parse *p, const struct conf_key *k, const cha
 		  "Prolog and Epilog run outside of the job's cgroup" },
 		{ CONF_KEY_taskpluginparam, "SlurmdOffSpec", "has no effect here" },
 		{ CONF_KEY_taskpluginparam, "SlurmdSpecOverride", "has no effect here" },
-		{ CONF_KEY_healthchecknodestate, "REBOOT_ONLY", "has no effect here but that of START_ONLY" },
 	};
 
 	for (size_t i = 0; i < sizeof(idle) / sizeof(*idle); i++)

@@ -21,13 +21,15 @@ static uint32_t cpus_per_core(const struct conf_node *n)
 	return cores && n->cpus > cores ? n->cpus / cores : 1;
 }
 
-/* The last core of each socket first, beginning with the last socket. */
+/* The last core of each socket first, beginning with the last socket; with spec_cores_first the other way round. */
 void spec_cores_more(const struct conf_node *n, uint32_t count, struct bitset *set)
 {
 	for (uint32_t core = n->cores; core-- > 0 && count; )
 		for (uint32_t s = n->sockets; s-- > 0 && count; ) {
 			uint32_t k = s * n->cores + core;
 
+			if (n->spec_cores_first)
+				k = cores_of(n) - 1 - k;
 			if (k >= set->bits || bitset_test(set, k))
 				continue;
 			bitset_set(set, k);

@@ -4,34 +4,65 @@
 #include "daemon/listen.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "wire/base/log.h"
+
 #define BACKLOG 4096
 
-int listen_open(uint16_t port, bool ipv6)
+static int listen_at(const struct sockaddr *address, socklen_t size)
 {
-	struct sockaddr_in6 any6 = { .sin6_family = AF_INET6, .sin6_port = htons(port) };
-	struct sockaddr_in any4 = { .sin_family = AF_INET, .sin_port = htons(port) };
 	int on = 1, off = 0, e;
-	int fd = socket(ipv6 ? AF_INET6 : AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	int fd = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
 	if (fd < 0)
 		return -1;
 	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);        /* connections inherit it */
-	if (ipv6)
+	if (address->sa_family == AF_INET6)
 		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
-	if (!bind(fd, ipv6 ? (struct sockaddr *)&any6 : (struct sockaddr *)&any4,
-		  ipv6 ? sizeof any6 : sizeof any4) && !listen(fd, BACKLOG))
+	if (!bind(fd, address, size) && !listen(fd, BACKLOG))
 		return fd;
 	e = errno;
 	close(fd);
 	errno = e;
 	return -1;
+}
+
+int listen_open(uint16_t port, bool ipv6)
+{
+	struct sockaddr_in6 any6 = { .sin6_family = AF_INET6, .sin6_port = htons(port) };
+	struct sockaddr_in any4 = { .sin_family = AF_INET, .sin_port = htons(port) };
+
+	return ipv6 ? listen_at((struct sockaddr *)&any6, sizeof any6) : listen_at((struct sockaddr *)&any4, sizeof any4);
+}
+
+int listen_open_own(uint16_t port, bool ipv6)
+{
+	const struct addrinfo hints = { .ai_family = ipv6 ? AF_UNSPEC : AF_INET, .ai_socktype = SOCK_STREAM };
+	char host[256] = "", service[8];
+	struct addrinfo *found;
+	int fd, e;
+
+	(void)snprintf(service, sizeof service, "%u", port);
+	(void)gethostname(host, sizeof host - 1);
+	e = getaddrinfo(host, service, &hints, &found);
+	if (e) {
+		log_error("CommunicationParameters wants the address of this host's name, '%s': %s", host, gai_strerror(e));
+		errno = EADDRNOTAVAIL;
+		return -1;
+	}
+	fd = listen_at(found->ai_addr, found->ai_addrlen);
+	e = errno;
+	freeaddrinfo(found);
+	errno = e;
+	return fd;
 }
 
 /* An IPv4 address that came to a socket of both kinds is told as what it is. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Where connections come in: a port of this host, on all its addresses. */
+ * Where connections come in: a port of this host. */
 #ifndef DAEMON_LISTEN_H
 #define DAEMON_LISTEN_H
 
@@ -8,9 +8,11 @@
 
 #include "wire/codec.h"
 
-/* A listening socket, non-blocking, closed on exec.  ipv6: for IPv6 as well as
+/* A socket that listens on all addresses, non-blocking, closed on exec.  ipv6: for IPv6 as well as
  * IPv4.  -1 and errno when the port cannot be had. */
 int listen_open(uint16_t port, bool ipv6);
+/* A listening socket on one address alone, the first that the host's name has. */
+int listen_open_own(uint16_t port, bool ipv6);
 /* The next connection of it and who it is from; -1 and errno.  EAGAIN: none is
  * there; EMFILE or ENFILE: no descriptor is left for it. */
 int listen_accept(int fd, struct wire_addr *peer);

@@ -78,7 +78,7 @@ static enum err state_dir(const struct conf *conf, struct err_text *why)
 
 static enum err keys(const struct conf *conf, struct err_text *why)
 {
-	struct auth_options o = { .key_holder = true };
+	struct auth_options o = { .key_holder = true, .rsa = rsa_signature_good };
 	struct arena mem = { 0 };
 	struct auth *a;
 

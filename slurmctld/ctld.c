@@ -12,6 +12,7 @@
 
 #include "auth/sack.h"
 #include "conf/auth.h"
+#include "conf/suboptions.h"
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmctld/agent/agent.h"
@@ -64,7 +65,7 @@ void ctld_log_setup(struct ctld *c)
 			log_error("cannot open SlurmctldLogFile %s: %s", file, strerror(e));
 		c->log_is_open = !e;
 	}
-	log_use_syslog(!c->log_is_open && !c->opt.foreground);
+	log_use_syslog(c->conf->slurmctldsyslogdebug, c->log_is_open || c->opt.foreground ? LVL_QUIET : (enum log_level)level);
 	log_set_time_format((enum log_time)c->conf->logtimeformat);
 	log_set_levels(c->opt.foreground || !c->up ? (enum log_level)level : LVL_QUIET,
 		       c->log_is_open ? (enum log_level)level : LVL_QUIET);
@@ -232,7 +233,7 @@ static bool take_other(struct ctld *c, int fd, const struct wire_addr *peer, con
 		       size_t len)
 {
 	if (len >= 4 && http_begins(first)) {
-		fd = dup(fd);
+		fd = conf_sub_set(c->conf, CONF_SUB(communicationparameters, disable_http)) ? -1 : dup(fd);
 		if (fd >= 0)
 			http_take(c, fd, peer);
 		return true;
@@ -314,6 +315,8 @@ static enum err start_core(struct ctld *c, struct err_text *why)
 	if (!c->ledger)         /* else the thread of c->dbd finds out */
 		c->dbd_home = dbd_home_start(c->conf, c->opt.conf_path, c->auth_global);
 	c->dbd = dbd_new(c);
+	if (conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, reconfig_on_restart)))
+		sackds_tell(c);
 	return E_OK;
 }
 
@@ -391,7 +394,7 @@ static void serve_tokens(struct ctld *c, const struct auth_options *o)
 
 static void start_auth(struct ctld *c)
 {
-	struct auth_options o = { .key_holder = true };
+	struct auth_options o = { .key_holder = true, .rsa = rsa_signature_good };
 	struct arena mem = { 0 };
 	struct err_text why = { "" };
 	enum err e;

@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "auth/sack.h"
+#include "conf/names.h"
 #include "daemon/background.h"
 #include "daemon/descriptors.h"
 #include "daemon/process.h"
@@ -61,7 +62,7 @@ void daemon_log_setup(struct daemon *d)
 		       d->site->log_path ? level : LVL_QUIET);
 	if (d->site->log_path && log_open_file(d->site->log_path))
 		log_error("Unable to open logfile `%s': %m", d->site->log_path);
-	log_use_syslog(!d->site->log_path && !d->opt.foreground);
+	log_use_syslog(c->slurmdsyslogdebug, d->site->log_path || d->opt.foreground ? LVL_QUIET : level);
 }
 
 void daemon_stop(struct daemon *d)
@@ -349,7 +350,7 @@ static int daemon_serve(struct daemon *d)
 	systemd_ready(d->loop);
 	rest_begin(d->loop);
 	background_ready();
-	if (s->conf->healthcheckinterval)
+	if (s->conf->healthcheckinterval && !(s->conf->healthchecknodestate & CONF_HEALTH_REBOOT_ONLY))
 		health_check_run(d, NULL);
 	device_checks_follow(d);
 	register_send(d, 0, true);

@@ -148,7 +148,7 @@ static struct auth *auth_start(const struct settings *set)
 				  .key_holder = true,
 				  .slurm_uid = set->slurm_uid,
 				  .alt_types = set->auth_alt_types,
-				  .alt_params = set->auth_alt_params };
+				  .alt_params = set->auth_alt_params, .rsa = rsa_signature_good };
 	struct err_text why = { "" };
 	struct arena mem = { 0 };
 	struct auth *a;
@@ -164,7 +164,7 @@ static struct auth *auth_start(const struct settings *set)
 }
 
 /* Until a signal or a client ends it. */
-static void service_wait(struct service *s, int signals)
+static void service_wait(struct service *s, struct auth *auth, int signals)
 {
 	struct pollfd p[2] = { { .fd = signals, .events = POLLIN },
 			       { .fd = service_end_fd(s), .events = POLLIN } };
@@ -172,6 +172,7 @@ static void service_wait(struct service *s, int signals)
 
 	for (;;) {
 		struct signalfd_siginfo i;
+		struct err_text why = { "" };
 		int n = poll(p, 2, rest_ms);
 
 		if (n < 0 && errno != EINTR)
@@ -191,6 +192,8 @@ static void service_wait(struct service *s, int signals)
 		}
 		log_reopen();
 		log_info("Reconfigure signal received: log file opened again");
+		if (i.ssi_signo == SIGHUP && auth_reload(auth, &why))
+			log_error("the keys stay as they were: %s", why.text);
 	}
 }
 
@@ -227,6 +230,7 @@ int main(int argc, char **argv)
 		log_error("cannot open log file %s: %m", set.log_file);
 	log_set_levels(a.foreground ? (enum log_level)set.debug_level : LVL_ERROR,
 		       set.log_file ? (enum log_level)set.debug_level : LVL_QUIET);
+	log_use_syslog(set.syslog_level, set.log_file || a.foreground ? LVL_QUIET : (enum log_level)set.debug_level);
 	sigemptyset(&signals);
 	for (const int *k = (const int[]){ SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2, SIGPIPE, 0 };
 	     *k; k++)
@@ -246,7 +250,7 @@ int main(int argc, char **argv)
 	log_info("slurmdbd version %s started", SLUICE_VERSION_TEXT);
 	background_ready();
 	systemd_tell("READY=1");
-	service_wait(s, fd);
+	service_wait(s, auth, fd);
 	systemd_tell("STOPPING=1");
 	service_stop(s);
 	auth_free(auth);

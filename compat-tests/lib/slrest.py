@@ -42,12 +42,16 @@ def b64(data):
     return base64.urlsafe_b64encode(data).rstrip(b"=")
 
 
-def token(key, alg="HS256", **claims):
+def token(key, alg="HS256", kid=None, **claims):
+    """key: bytes for a MAC, or the path of a private key."""
     now = int(time.time())
-    head = b64(json.dumps({"alg": alg, "typ": "JWT"}, separators=(",", ":")).encode())
+    head = b64(json.dumps({"alg": alg, "typ": "JWT", **({"kid": kid} if kid else {})}, separators=(",", ":")).encode())
     claims = {"exp": now + 600, "iat": now, **claims}
     body = b64(json.dumps(claims, separators=(",", ":")).encode())
-    seal = hmac.new(key, head + b"." + body, hashlib.sha256).digest()
+    if isinstance(key, str):
+        seal = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", key], input=head + b"." + body)
+    else:
+        seal = hmac.new(key, head + b"." + body, hashlib.sha256).digest()
     return b".".join((head, body, b64(seal) if alg != "none" else b"")).decode()
 
 

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """AuthAltTypes=auth/jwt: scontrol token, and clients that have one in SLURM_JWT."""
+import json
 import os
+import subprocess
 import sys
 import time
 
@@ -52,7 +54,6 @@ def given(c, key):
 
 def json_of(t):
     import base64
-    import json
     return json.loads(base64.urlsafe_b64decode(t.split(".")[1] + "=="))
 
 
@@ -150,6 +151,40 @@ def bad_key():
     ok(wait_for(lambda: c.pid("slurmctld") is None, 10), "ends slurmctld")
 
 
+def publish(c, kid):
+    """A new key of an identity provider replaces the last; returns its private file and its modulus."""
+    private = c.path(kid + ".pem")
+    subprocess.run(["openssl", "genrsa", "-out", private, "2048"], check=True, capture_output=True)
+    modulus = bytes.fromhex(subprocess.check_output(["openssl", "rsa", "-noout", "-modulus", "-in", private], text=True).split("=")[1])
+    key = {"kty": "RSA", "e": "AQAB", "n": slrest.b64(modulus).decode()}
+    with open(c.path("jwks.json"), "w") as f:
+        json.dump({"keys": [{**key, "kid": "enc", "alg": "RSA-OAEP"}, {**key, "kid": kid, "alg": "RS256"}]}, f)
+    return private, modulus
+
+
+def provider():
+    c = new_cluster(conf={**CONF, "AuthAltParameters": "jwks={dir}/jwks.json"}, start=False)
+    stranger = publish(c, "stranger")[0]
+    private, modulus = publish(c, "one")
+    c.start(nodes=["c1"])
+    good = token(private, "RS256", "one", sun="alice")
+    check("squeue -h", "jwks: a provider's token", out="", user="bob", env={"SLURM_JWT": good}, c=c)
+    forged = token(private, "RS256", "one", sun="root").rsplit(".", 1)[0] + "." + good.split(".")[2]
+    for what, t in (("another's key", token(stranger, "RS256", "one", sun="alice")), ("other claims", forged),
+                    ("no kid", token(private, "RS256", sun="alice")), ("an unknown kid", token(private, "RS256", "two", sun="alice")),
+                    ("over", token(private, "RS256", "one", sun="alice", exp=1000)), ("unsigned", token(private, "none", "one", sun="alice")),
+                    ("the public key as a secret", token(modulus, "HS256", "one", sun="alice")),
+                    ("that, called RS256", token(modulus, "RS256", "one", sun="alice"))):
+        refused(c, f"jwks: {what}", t)
+    ok(not isinstance(get(c), str), "jwks: without jwt_key no tokens are given out")
+    if OURS:
+        refused(c, "jwks: a key for encryption", token(private, "RS256", "enc", sun="alice"))
+        private = publish(c, "two")[0]
+        check("scontrol reconfigure", out="", c=c)
+        check("squeue -h", "jwks: the next key", out="", user="bob", env={"SLURM_JWT": token(private, "RS256", "two", sun="alice")}, c=c)
+        refused(c, "jwks: the last one is withdrawn", good)
+
+
 def all_of_it():
     if not slrest.plugin("auth_jwt"):
         return skip("auth/jwt", "this Slurm was built without it")
@@ -160,6 +195,7 @@ def all_of_it():
     limits(c, key)
     without(c)
     bad_key()
+    provider()
 
 
 main(all_of_it)

@@ -11,7 +11,7 @@ static void kept(const char *node, const char *want)
 	struct conf *c = test_conf(lines);
 	char *cpus = c ? spec_cores_cpus(&c->nodes[0]) : NULL;
 
-	ok(c && streq(cpus, want), "%s: %s", node, want ? want : "none");
+	ok(c && streq(cpus, want), "%.*s: %s", (int)strcspn(node, "\n"), node, want ? want : "none");
 	if (!streq(cpus, want))
 		printf("# got %s\n", cpus ? cpus : "none");
 	free(cpus);
@@ -27,6 +27,7 @@ int main(void)
 	kept("CPUs=8 Sockets=2 CoresPerSocket=4 CoreSpecCount=2", "3,7");
 	kept("CPUs=8 Sockets=2 CoresPerSocket=4 CoreSpecCount=3", "3,6-7");
 	kept("CPUs=8 Sockets=2 CoresPerSocket=4 CPUSpecList=0-1,7", "0-1,7");
+	kept("CPUs=8 Sockets=2 CoresPerSocket=4 CoreSpecCount=3\nSchedulerParameters=spec_cores_first", "0-1,4");
 	kept(THREADS "CoreSpecCount=1", "6-7");
 	kept(THREADS "CoreSpecCount=2", "2-3,6-7");
 	kept(THREADS "CPUSpecList=3", "2-3");   /* a core is kept as a whole */

@@ -157,7 +157,7 @@ int main(void)
 	conf_unref(c);
 	c = read_with("PrologFlags=Serial\nHealthCheckNodeState=REBOOT_ONLY\nTaskPluginParam=Cores,SlurmdOffSpec\n", &p);
 	ok(c && !said(&p, "Serial") && !said(&p, "Cores") && said(&p, "SlurmdOffSpec has no effect") &&
-	   said(&p, "REBOOT_ONLY has no effect"), "words of keys with flags");
+	   !said(&p, "REBOOT_ONLY"), "words of keys with flags");
 	conf_problems_fini(&p);
 	conf_unref(c);
 	ports();

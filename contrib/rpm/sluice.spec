@@ -14,7 +14,7 @@ URL:            https://localhost/sluice
 Source0:        sluice-%{version}.tar.gz
 BuildRequires:  gcc make munge-devel libmicrohttpd-devel zlib-devel
 BuildRequires:  pkgconfig(libevent) pkgconfig(libevent_pthreads) pkgconfig(sqlite3)
-BuildRequires:  pkgconfig(json-c) pkgconfig(nettle) pkgconfig(hwloc) pkgconfig(yaml-0.1)
+BuildRequires:  pkgconfig(json-c) pkgconfig(nettle) pkgconfig(hogweed) gmp-devel pkgconfig(hwloc) pkgconfig(yaml-0.1)
 BuildRequires:  pkgconfig(liblz4) pkgconfig(lua) >= 5.4
 BuildRequires:  pkgconfig(libnghttp2) pkgconfig(libprotobuf-c) /usr/bin/protoc-c
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/assoc/assoc.h"
+#include "conf/suboptions.h"
 #include "slurmctld/core/core_i.h"
 #include "slurmctld/core/sched/aging.h"
 #include "slurmctld/core/state/license.h"
@@ -261,6 +262,8 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		if (node_worth_asking(c->node[i]))
 			bitset_set(all, i);
 	node_ask_register(c, all, out);
+	if (c->node_count && conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, reconfig_on_restart)))
+		nodes_reconfigure(c, c->node_count, out);
 	for (uint32_t i = 0; i < c->part_count; i++)
 		if (c->part[i] && c->part[i]->allow_groups && !c->part[i]->deleted)
 			effects_add(out, EFF_GROUPS)->part = i;
@@ -589,6 +592,8 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		remark_take(c, ev);
 		break;
 	}
+	if (c->job_reboots)
+		reboot_for_jobs(c, out);
 	/* an update or a registration may have set a node's state anew */
 	if (c->resv_first && c->resv_look)
 		resv_replace_all(c, out);

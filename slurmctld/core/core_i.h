@@ -19,6 +19,8 @@
 void core_flush(struct core *c, struct effects *out);
 /* A new configuration is there (EV_RECONFIG). */
 void reconfig_apply(struct core *c, const struct core_event *ev, struct effects *out);
+/* The daemons of the first so many nodes read their configuration again. */
+void nodes_reconfigure(struct core *c, uint32_t count, struct effects *out);
 
 /* ---- clock.c ----------------------------------------------------------------- */
 

@@ -341,6 +341,15 @@ static void jobs_count_tres(struct core *c, const struct conf *old)
 	}
 }
 
+void nodes_reconfigure(struct core *c, uint32_t count, struct effects *out)
+{
+	struct effect *e = effect_nodes(c, out, REQUEST_RECONFIGURE, NULL);
+
+	for (uint32_t i = 0; i < count; i++)
+		if ((c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+			effect_node_add(e, c->node[i]);
+}
+
 void reconfig_apply(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	struct bitset *fresh;
@@ -406,11 +415,6 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 			effects_add(out, EFF_GROUPS)->part = i;
 	resv_ask_groups(c, out);
 	node_ask_register(c, fresh, out);
-	if (first_new && !ev->quiet) {
-		struct effect *e = effect_nodes(c, out, REQUEST_RECONFIGURE, NULL);
-
-		for (uint32_t i = 0; i < first_new; i++)
-			if ((c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
-				effect_node_add(e, c->node[i]);
-	}
+	if (first_new && !ev->quiet)
+		nodes_reconfigure(c, first_new, out);
 }

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "conf/names.h"
+#include "conf/suboptions.h"
 #include "daemon/arrival.h"
 #include "daemon/listener.h"
 #include "slurmctld/net/replier.h"
@@ -692,13 +693,14 @@ static void conn_new(void *arg, int fd, const struct wire_addr *peer)
 int conns_listen(struct conns *s, uint16_t first, uint16_t count)
 {
 	bool ipv6 = s->ctld->conf->conf_flags & CONF_FLAG_IPV6;
+	bool own = conf_sub_set(s->ctld->conf, CONF_SUB(communicationparameters, NoCtldInAddrAny));
 	int defer = DEFER_SEC;
 
 	count = count ? count : 1;
 	conns_stop_listening(s);
 	s->listener = mem_zalloc(count * sizeof *s->listener);
 	for (unsigned i = 0; i < count; i++) {
-		int fd = listen_open((uint16_t)(first + i), ipv6);
+		int fd = (own ? listen_open_own : listen_open)((uint16_t)(first + i), ipv6);
 
 		if (fd < 0)
 			return errno;

@@ -142,8 +142,9 @@ static void conn_new(void *arg, int fd, const struct wire_addr *peer)
 
 enum err conn_listen(struct daemon *d)
 {
-	int fd = listen_open(d->site->port,
-			     conf_sub_set(d->site->conf, CONF_SUB(communicationparameters, EnableIPv6)));
+	bool ipv6 = conf_sub_set(d->site->conf, CONF_SUB(communicationparameters, EnableIPv6));
+	bool own = conf_sub_set(d->site->conf, CONF_SUB(communicationparameters, NoInAddrAny));
+	int fd = (own ? listen_open_own : listen_open)(d->site->port, ipv6);
 
 	if (fd < 0) {
 		log_error("Unable to bind listen port (%u): %m", d->site->port);

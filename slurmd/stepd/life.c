@@ -433,7 +433,7 @@ static void life_reaped(struct step *s, pid_t pid, int status, const struct rusa
 		}
 	}
 	if (s->task_count && !WIFSTOPPED(status))
-		acct_orphan_ended(&s->tasks[0], ru);
+		acct_orphan_ended(s, &s->tasks[0], ru);
 }
 
 static void life_reap(struct step *s)

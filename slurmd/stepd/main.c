@@ -105,6 +105,7 @@ static enum err tools_load(struct step *s, struct err_text *why)
 		return E_D_SETUP_ENVIRONMENT_ERROR;
 	}
 	conf_problems_fini(&problems);
+	log_use_syslog(s->conf->slurmdsyslogdebug, s->start.log_file ? LVL_QUIET : (enum log_level)s->conf->slurmddebug);
 	s->auth = step_auth_new(s, false, why); /* keys stay with slurmd, which makes tokens */
 	if (!s->auth)
 		return E_D_SETUP_ENVIRONMENT_ERROR;

@@ -68,9 +68,9 @@ enum err cluster_make(struct request *r, struct slurmdb_cluster_rec *rec, bool r
 	root.user = root.partition = root.parent_acct = NULL;
 	root.is_def = 0;
 	root.flags = registers ? ASSOC_NO_UPDATE : 0; /* the controller is about to ask */
-	if (!root.qos_list_count)
-		root.qos_list_count = qos_defaults(r, &root.qos_list);
-	e = assoc_make(r, &root);
+	e = root.qos_list_count ? E_OK : qos_defaults(r, &root.qos_list, &root.qos_list_count);
+	if (!e)
+		e = assoc_make(r, &root);
 	if (e)
 		return e;
 	wire_init(&slurmdb_assoc_rec_desc, &user);

@@ -374,7 +374,7 @@ static const char *qos_number(struct request *r, const char *name)
 	return query_string(&q, r->mem);
 }
 
-uint32_t qos_defaults(struct request *r, const char ***ids)
+enum err qos_defaults(struct request *r, const char ***ids, uint32_t *count)
 {
 	char *names = arena_strdup(r->mem, r->set->default_qos ? r->set->default_qos : "normal"), *save = NULL;
 	uint32_t n = 0;
@@ -384,14 +384,17 @@ uint32_t qos_defaults(struct request *r, const char ***ids)
 		*p = (char)tolower((unsigned char)*p);
 	for (char *name = strtok_r(names, ",", &save); name; name = strtok_r(NULL, ",", &save)) {
 		struct slurmdb_qos_rec rec;
+		enum err e;
 
 		wire_init(&slurmdb_qos_rec_desc, &rec);
 		limits_unset(qos_limits, &rec);
 		rec.name = name;
-		if (r->set->default_qos && !qos_number(r, name))
-			qos_make(r, &rec);
+		e = r->set->default_qos && !qos_number(r, name) ? qos_make(r, &rec) : E_OK;
+		if (e)
+			return e;
 		(*ids)[n] = qos_number(r, name);
 		n += (*ids)[n] != NULL;
 	}
-	return n;
+	*count = n;
+	return E_OK;
 }

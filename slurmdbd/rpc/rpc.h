@@ -113,7 +113,7 @@ int64_t cluster_number(struct request *r, const char *name);
 /* Make a user coordinator of an account, if there is such an account. */
 void coord_make(struct request *r, const char *user, const char *account);
 /* The numbers of the QOS of new clusters, and how many they are; those that DefaultQOS names are made. */
-uint32_t qos_defaults(struct request *r, const char ***ids);
+enum err qos_defaults(struct request *r, const char ***ids, uint32_t *count);
 /* Make a wckey that a user has his default; false: he does not have it. */
 bool wckey_choose(struct request *r, const char *cluster, const char *user, const char *name);
 /* Give him one; *made: he did not have it. */

@@ -27,7 +27,7 @@ static int file_fd = -1;
 static pthread_mutex_t file_lock = PTHREAD_MUTEX_INITIALIZER;
 static _Atomic int level_stderr = LVL_INFO;
 static _Atomic int level_file = LVL_QUIET;
-static _Atomic bool to_syslog;
+static _Atomic int level_syslog = LVL_QUIET;
 static _Atomic bool stderr_stamped;
 static enum log_time time_format;
 
@@ -81,9 +81,9 @@ enum log_level log_level_file(void)
 	return (enum log_level)level_file;
 }
 
-void log_use_syslog(bool on)
+void log_use_syslog(unsigned asked, enum log_level otherwise)
 {
-	to_syslog = on;
+	level_syslog = asked <= LVL_DEBUG5 ? (int)asked : (int)otherwise;
 }
 
 void log_stamp_stderr(bool on)
@@ -132,7 +132,7 @@ void log_set_time_format(enum log_time how)
 
 bool log_wanted(enum log_level level)
 {
-	return (int)level <= level_stderr || (int)level <= level_file;
+	return (int)level <= level_stderr || (int)level <= level_file || (int)level <= level_syslog;
 }
 
 /* "[2026-11-20T14:00:00.123] " or as LogTimeFormat wants it; size is enough for all. */
@@ -173,6 +173,18 @@ static size_t log_stamp(char *out, size_t size)
 	return n + (size_t)snprintf(out + n, size - n, "] ");
 }
 
+/* The socket does not stay open: children close descriptors, and their numbers are used again. */
+static void syslog_line(enum log_level level, const char *text, size_t len)
+{
+	int priority = level == LVL_FATAL ? LOG_CRIT : level == LVL_ERROR ? LOG_ERR : level < LVL_DEBUG ? LOG_INFO : LOG_DEBUG;
+
+	pthread_mutex_lock(&file_lock);
+	openlog(prog_name, LOG_PID, LOG_DAEMON);
+	syslog(priority, "%.*s", (int)len, text);
+	closelog();
+	pthread_mutex_unlock(&file_lock);
+}
+
 static void log_vline(enum log_level level, const char *fmt, va_list ap)
 {
 	char line[8192];
@@ -207,8 +219,8 @@ static void log_vline(enum log_level level, const char *fmt, va_list ap)
 		if (k > 0 && write(STDERR_FILENO, out, (size_t)k) < 0)
 			errno = 0;
 	}
-	if (to_syslog && level <= LVL_ERROR)
-		syslog(LOG_DAEMON | 3, "%.*s", (int)(n - body - 1), line + body);
+	if ((int)level <= level_syslog)
+		syslog_line(level, line + head, n - head - 1);
 	errno = saved;
 }
 
@@ -216,7 +228,7 @@ void log_line(enum log_level level, const char *fmt, ...)
 {
 	va_list ap;
 
-	if (!log_wanted(level) && !to_syslog)
+	if (!log_wanted(level))
 		return;
 	va_start(ap, fmt);
 	log_vline(level, fmt, ap);

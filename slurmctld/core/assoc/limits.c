@@ -736,13 +736,18 @@ static uint32_t submitted_of(const struct gate *g, const struct used *u)
 	return u->submitted - charge_submitted(g->c, g->j, u) + fellows_in(g->c, u, 0).jobs;
 }
 
-static uint32_t submit_qos(struct gate *g, struct qos *q, uint32_t count)
+static uint32_t submit_qos_group(struct gate *g, const struct qos *q, uint32_t count)
+{
+	uint32_t most = q->rec->grp_submit_jobs;
+
+	return limit_takes(most, &g->no_grp_submit) && submitted_of(g, &q->used) + count > most ?
+		limit_hits(g, QOS_GRP_SUBMIT, most, " jobs") : 0;
+}
+
+static uint32_t submit_qos_each(struct gate *g, struct qos *q, uint32_t count)
 {
 	const struct slurmdb_qos_rec *r = q->rec;
 
-	if (limit_takes(r->grp_submit_jobs, &g->no_grp_submit) &&
-	    submitted_of(g, &q->used) + count > r->grp_submit_jobs)
-		return limit_hits(g, QOS_GRP_SUBMIT, r->grp_submit_jobs, " jobs");
 	if (limit_takes(r->max_submit_jobs_pa, &g->no_acct_submit) &&
 	    submitted_of(g, &qos_used_by(q, 0, g->assoc->rec->acct)->used) + count > r->max_submit_jobs_pa)
 		return limit_hits(g, QOS_ACCT_SUBMIT, r->max_submit_jobs_pa, " jobs");
@@ -758,50 +763,6 @@ static uint32_t never_qos_wall(struct gate *g, const struct slurmdb_qos_rec *r)
 		return limit_hits(g, QOS_JOB_WALL, r->max_wall_pj, " minutes");
 	if (limit_takes(r->grp_wall, &g->no_grp_wall) && g->minutes > r->grp_wall)
 		return limit_hits(g, QOS_GRP_WALL, r->grp_wall, " minutes");
-	return 0;
-}
-
-/* What no waiting would help against: the job is beyond a limit all by itself. */
-static uint32_t never(struct gate *g, const uint64_t *v)
-{
-	static const struct usage_sum unused;
-	const struct want w = { .tres = v };
-	static const struct { enum limit kind; enum reason_row of_qos, of_assoc; } all[] = {
-		{ LIMIT_ACCT, REASONS_QOS_ACCT, 0 }, { LIMIT_USER, REASONS_QOS_USER, 0 },
-		{ LIMIT_GRP, REASONS_QOS_GRP, REASONS_ASSOC_GRP },
-		{ LIMIT_JOB_MINS, REASONS_QOS_JOB_MINS, REASONS_ASSOC_JOB_MINS },
-		{ LIMIT_GRP_MINS, REASONS_QOS_GRP_MINS, REASONS_ASSOC_GRP_MINS },
-		{ LIMIT_GRP_RUN_MINS, REASONS_QOS_GRP_RUN_MINS, REASONS_ASSOC_GRP_RUN_MINS },
-		{ LIMIT_ACCT_RUN_MINS, REASONS_QOS_ACCT_RUN_MINS, 0 },
-		{ LIMIT_USER_RUN_MINS, REASONS_QOS_USER_RUN_MINS, 0 },
-		{ LIMIT_JOB, REASONS_QOS_JOB, REASONS_ASSOC_JOB },
-		{ LIMIT_NODE, REASONS_QOS_NODE, REASONS_ASSOC_NODE },
-		{ LIMIT_MIN, REASONS_QOS_MIN, 0 },
-	};
-	uint32_t t;
-
-	g->safe = true;         /* minutes count in full */
-	for (int k = 0; k < 2 && g->qos[k]; k++)
-		for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
-			uint32_t wall = all[i].kind == LIMIT_JOB && g->j->time_limit_min != NO_VAL ? never_qos_wall(g, g->qos[k]->rec) : 0;
-
-			if (wall)
-				return wall;
-			t = limit_broken(g, all[i].kind, g->qos[k]->limit[all[i].kind], &none, &unused, &w, true);
-			if (t != NO_VAL)
-				return reason_of(g->c, all[i].of_qos, t);
-		}
-	for (const struct assoc *a = g->assoc; a; a = a->parent)
-		for (size_t i = 2; i < sizeof(all) / sizeof(*all) - 1; i++) {
-			if (a != g->assoc && all[i].kind != LIMIT_GRP &&
-			    all[i].kind != LIMIT_GRP_MINS &&
-			    all[i].kind != LIMIT_GRP_RUN_MINS)
-				continue;
-			t = limit_broken(g, all[i].kind, a->limit[all[i].kind], &none, &unused, &w,
-					 false);
-			if (t != NO_VAL)
-				return reason_of(g->c, all[i].of_assoc, t);
-		}
 	return 0;
 }
 
@@ -877,30 +838,67 @@ uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const st
 	return least;
 }
 
-static uint32_t never_assoc_wall(struct gate *g)
-{
-	for (const struct assoc *a = g->assoc; a; a = a->parent) {
-		const struct slurmdb_assoc_rec *r = a->rec;
+/* What a submission is held against.  The first check that fails is told, so they stand in stock's order. */
+struct submit_check {
+	enum { CHECK_TRES, CHECK_WALL, CHECK_GROUP_JOBS, CHECK_OWN_JOBS } what;
+	enum limit kind;                /* CHECK_WALL of an association: LIMIT_GRP or LIMIT_JOB */
+	enum reason_row row;
+};
 
-		if (!g->no_grp_wall && limit_is(r->grp_wall) && g->minutes > r->grp_wall)
-			return limit_hits(g, ASSOC_GRP_WALL, r->grp_wall, " minutes");
-		if (a == g->assoc && !g->no_wall && limit_is(r->max_wall_pj) && g->minutes > r->max_wall_pj)
-			return limit_hits(g, ASSOC_JOB_WALL, r->max_wall_pj, " minutes");
-	}
-	return 0;
+#define OF_QOS(kind) { CHECK_TRES, LIMIT_##kind, REASONS_QOS_##kind }
+#define OF_ASSOC(kind) { CHECK_TRES, LIMIT_##kind, REASONS_ASSOC_##kind }
+static const struct submit_check qos_checks[] = {
+	OF_QOS(ACCT), OF_QOS(USER), OF_QOS(GRP), { .what = CHECK_GROUP_JOBS }, OF_QOS(JOB_MINS), OF_QOS(GRP_MINS),
+	OF_QOS(GRP_RUN_MINS), OF_QOS(ACCT_RUN_MINS), OF_QOS(USER_RUN_MINS), { .what = CHECK_WALL }, OF_QOS(JOB),
+	OF_QOS(NODE), { .what = CHECK_OWN_JOBS }, OF_QOS(MIN),
+};
+#define GROUP_CHECKS 5          /* the first of these hold for the accounts above, too */
+static const struct submit_check assoc_checks[] = {
+	OF_ASSOC(GRP), { .what = CHECK_GROUP_JOBS }, OF_ASSOC(GRP_MINS), OF_ASSOC(GRP_RUN_MINS),
+	{ .what = CHECK_WALL, .kind = LIMIT_GRP },
+	OF_ASSOC(JOB), OF_ASSOC(NODE), { .what = CHECK_OWN_JOBS }, OF_ASSOC(JOB_MINS), { .what = CHECK_WALL, .kind = LIMIT_JOB },
+};
+
+/* What no waiting would help against: the job is beyond a limit all by itself.  v: what it asks for; NULL where
+ * such a job is not refused. */
+static uint32_t never_tres(struct gate *g, const struct submit_check *k, const uint64_t *limit, const uint64_t *v, bool of_qos)
+{
+	static const struct usage_sum unused;
+	const struct want w = { .tres = v };
+	uint32_t t = v ? limit_broken(g, k->kind, limit, &none, &unused, &w, of_qos) : NO_VAL;
+
+	return t == NO_VAL ? 0 : reason_of(g->c, k->row, t);
 }
 
-static uint32_t submit_assoc(struct gate *g, const struct assoc *a, uint32_t count)
+static uint32_t never_assoc_wall(struct gate *g, const struct slurmdb_assoc_rec *r, bool group)
 {
-	const struct slurmdb_assoc_rec *r = a->rec;
+	uint32_t most = group ? r->grp_wall : r->max_wall_pj;
 
-	if (!g->no_grp_submit && limit_is(r->grp_submit_jobs) &&
-	    submitted_of(g, &a->used) + count > r->grp_submit_jobs)
-		return limit_hits(g, ASSOC_GRP_SUBMIT, r->grp_submit_jobs, " jobs");
-	if (a == g->assoc && !g->no_acct_submit && !g->no_user_submit && limit_is(r->max_submit_jobs) &&
-	    submitted_of(g, &a->used) + count > r->max_submit_jobs)
-		return limit_hits(g, ASSOC_SUBMIT, r->max_submit_jobs, " jobs");
-	return 0;
+	return !(group ? g->no_grp_wall : g->no_wall) && limit_is(most) && g->minutes > most ?
+		limit_hits(g, group ? ASSOC_GRP_WALL : ASSOC_JOB_WALL, most, " minutes") : 0;
+}
+
+static uint32_t submit_qos(struct gate *g, struct qos *q, const struct submit_check *k, const uint64_t *v, uint32_t count)
+{
+	if (k->what == CHECK_TRES)
+		return never_tres(g, k, q->limit[k->kind], v, true);
+	if (k->what == CHECK_WALL)
+		return v && g->j->time_limit_min != NO_VAL ? never_qos_wall(g, q->rec) : 0;
+	return k->what == CHECK_GROUP_JOBS ? submit_qos_group(g, q, count) : submit_qos_each(g, q, count);
+}
+
+static uint32_t submit_assoc(struct gate *g, const struct assoc *a, const struct submit_check *k, const uint64_t *v,
+			     uint32_t count)
+{
+	bool group = k->what == CHECK_GROUP_JOBS, hidden = group ? g->no_grp_submit : g->no_acct_submit || g->no_user_submit;
+	uint32_t most = group ? a->rec->grp_submit_jobs : a->rec->max_submit_jobs;
+
+	if (k->what == CHECK_TRES)
+		return never_tres(g, k, a->limit[k->kind], v, false);
+	if (k->what == CHECK_WALL)
+		return v && g->j->time_limit_min != NO_VAL ? never_assoc_wall(g, a->rec, k->kind == LIMIT_GRP) : 0;
+	return !hidden && limit_is(most) && submitted_of(g, &a->used) + count > most ?
+		limit_hits(g, group ? ASSOC_GRP_SUBMIT : ASSOC_SUBMIT, most, " jobs") : 0;
 }
 
 bool assoc_may_submit(const struct core *c, const struct job *j, const struct part *p,
@@ -909,22 +907,21 @@ bool assoc_may_submit(const struct core *c, const struct job *j, const struct pa
 	struct arena mem = { 0 };
 	uint32_t reason = 0;
 	struct gate g;
-	uint64_t *v;
+	uint64_t *v = NULL;
 
 	if (!gate_open(&g, c, j, p))
 		return true;
-	for (int i = 0; i < 2 && !reason; i++)
-		if (g.qos[i])
-			reason = submit_qos(&g, g.qos[i], count);
-	for (const struct assoc *a = g.assoc; a && !reason; a = a->parent)
-		reason = submit_assoc(&g, a, count);
-	if (!reason && limits_are_strict(&g)) {
+	if (limits_are_strict(&g)) {
 		v = arena_alloc(&mem, c->tres_count * sizeof(*v));
 		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
-		reason = never(&g, v);
-		if (!reason && j->time_limit_min != NO_VAL)
-			reason = never_assoc_wall(&g);
+		g.safe = true;  /* minutes count in full */
 	}
+	for (int i = 0; i < 2; i++)
+		for (size_t k = 0; g.qos[i] && !reason && k < sizeof(qos_checks) / sizeof(*qos_checks); k++)
+			reason = submit_qos(&g, g.qos[i], &qos_checks[k], v, count);
+	for (const struct assoc *a = g.assoc; a; a = a->parent)
+		for (size_t k = 0; !reason && k < (a == g.assoc ? sizeof(assoc_checks) / sizeof(*assoc_checks) : GROUP_CHECKS); k++)
+			reason = submit_assoc(&g, a, &assoc_checks[k], v, count);
 	arena_fini(&mem);
 	*hit = g.hit;
 	hit->reason = reason;

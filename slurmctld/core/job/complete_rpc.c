@@ -99,7 +99,7 @@ static void batch_late(struct core *c, struct job *j, uint32_t rc, struct effect
 	for (struct job *k = j; k; k = het_is_part(j) ? NULL : k->ties->het_next) {
 		if (k->alloc && job_is_running(k)) {
 			job_end_status(c, k, rc, out);
-		} else if (job_is_finished(k) && !k->run->exit_code && rc && k->batch) {
+		} else if (job_is_finished(k) && !k->run->exit_code && rc && j->batch) {
 			job_run(k)->exit_code = rc;
 			job_dirty(c, k);
 		}

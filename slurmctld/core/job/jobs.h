@@ -117,6 +117,8 @@ void gres_prep_fill(struct core *c, struct effects *out, const struct job *j,
 
 /* The job has its nodes: it is launched as soon as all is ready. */
 void prep_begin(struct core *c, struct job *j, struct effects *out);
+/* --reboot, before prep_begin(): the job's nodes are marked, and reboot_for_jobs() tells them. */
+void prep_reboot(struct core *c, const struct job *j, struct effects *out);
 /* Something that it waited for is there: is all ready now? */
 void prep_check(struct core *c, struct job *j, struct effects *out);
 /* It gives its nodes back: EpilogSlurmctld. */

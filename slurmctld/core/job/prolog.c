@@ -104,12 +104,27 @@ void prep_check(struct core *c, struct job *j, struct effects *out)
 		prolog_configured(c, j, out);
 }
 
+void prep_reboot(struct core *c, const struct job *j, struct effects *out)
+{
+	if (!c->conf->rebootprogram || !*c->conf->rebootprogram) {
+		effect_log(out, 2, "JobId=%u: without a RebootProgram its nodes are not rebooted", j->id);
+		return;
+	}
+	bitset_foreach(i, j->alloc->nodes) {
+		struct node *n = c->node[i];
+
+		if (n->state & NODE_POWER_AWAY)         /* such a node boots anyway */
+			continue;
+		n->reboot_time = 0;
+		node_move(c, n, n->state | NODE_BOOTS_FOR_JOB | NODE_STATE_NO_RESPOND);
+		c->job_reboots = true;
+	}
+}
+
 void prep_begin(struct core *c, struct job *j, struct effects *out)
 {
 	bool ready = nodes_ready(c, j);
 
-	if (j->rare->reboot)
-		effect_log(out, 2, "JobId=%u: --reboot is not served, its nodes are not rebooted", j->id);
 	job_run(j)->prep_failed = false;
 	job_run(j)->prolog_ctld = 0;
 	if (c->conf->prologslurmctld.count)

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "conf/suboptions.h"
+#include "conf/names.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/proto/misc.h"
@@ -416,6 +417,17 @@ static void health_ask(struct core *c, const struct bitset *nodes, uint32_t kind
 		effect_node_add(e, c->node[i]);
 }
 
+void health_after_reboot(struct core *c, const struct node *n, struct effects *out)
+{
+	struct bitset *one;
+
+	if (!(c->conf->healthchecknodestate & CONF_HEALTH_REBOOT_ONLY) || !c->conf->healthcheckprogram)
+		return;
+	one = effects_bitset(out, c->node_count);
+	bitset_set(one, n->index);
+	health_ask(c, one, health_kind(n), out);
+}
+
 /* Nodes run HealthCheckProgram when told to: all at once, or (CYCLE) in ten parts
  * spread over the interval. */
 void health_run(struct core *c, struct effects *out)
@@ -445,63 +457,12 @@ void health_run(struct core *c, struct effects *out)
 		health_ask(c, ask[k], k, out);
 }
 
-/* A node that does not come back from a reboot. */
-static void reboot_overdue(struct core *c)
-{
-	if (c->reboots_over)
-		return;
-	c->reboots_over = true;
-	for (uint32_t i = 0; i < c->node_count; i++) {
-		struct node *n = c->node[i];
-
-		c->reboots_over &= !(n->state & NODE_STATE_REBOOT_ISSUED);
-		if (!(n->state & NODE_STATE_REBOOT_ISSUED) || !n->reboot_time ||
-		    c->now < n->reboot_time + power_timeout(c, n, true))
-			continue;
-		n->reboot_time = 0;
-		n->next_state = NO_VAL;
-		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_REBOOT_ISSUED);
-		node_reason_add(c, n, "reboot timed out");
-	}
-}
-
-bool node_can_reboot(const struct node *n)
-{
-	return !n->run_jobs && !n->comp_jobs &&
-		((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN || !(n->state & NODE_STATE_POWERING_UP));
-}
-
-/* An admin asked for a reboot while jobs ran there. */
-void reboot_idle(struct core *c, struct effects *out)
-{
-	struct bitset *set;
-	bool waiting = false;
-
-	c->reboot_due = false;
-	if (!c->reboot_waiting)
-		return;
-	set = effects_bitset(out, c->node_count);
-	for (uint32_t i = 0; i < c->node_count; i++) {
-		const struct node *n = c->node[i];
-
-		if (!(n->state & NODE_STATE_REBOOT_REQUESTED))
-			continue;
-		if (!node_can_reboot(n))
-			waiting = true;
-		else
-			bitset_set(set, i);
-	}
-	c->reboot_waiting = waiting;
-	if (bitset_next(set, 0) != UINT32_MAX)
-		nodes_reboot(c, set, NULL, out);
-}
-
 void sweep_run(struct core *c, struct effects *out)
 {
 	if (c->now < c->sweep_at || c->shutting_down)
 		return;
 	c->sweep_at = c->now + inactive_period(c, SWEEP_SEC);
-	reboot_overdue(c);
+	reboot_overdue(c, out);
 	inactive_ping(c, out);
 	if (!c->conf->groupupdatetime || c->now < c->groups_at)
 		return;

@@ -8,6 +8,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/place/extra.h"
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
@@ -105,6 +106,8 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 
 	if (m->extra && (anew || !n->extra))
 		note_str(&n->extra, m->extra, &changed);
+	if (changed && extra_is_condition(c))
+		sched_nodes_changed(c);
 	if (m->instance_id && (anew || !n->instance_id))
 		note_str(&n->instance_id, m->instance_id, &changed);
 	if (m->instance_type && (anew || !n->instance_type))
@@ -478,7 +481,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	const registration *m = ev->body;
 	struct node *n = node_find(c, m->node_name);
 	char why[512];
-	bool rebooted, away, drained;
+	bool rebooted, away, drained, ordered;
 
 	if (!ev->caller.root_or_slurm) {
 		effect_log(out, 2, "Security violation, NODE_REGISTER RPC from uid=%u",
@@ -514,6 +517,9 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 		   !(n->state & NODE_STATE_POWERING_UP);
 	away = n->state & NODE_POWER_AWAY;
 	drained = n->state & NODE_STATE_DRAIN && !n->run_jobs && !n->comp_jobs;
+	ordered = n->state & NODE_STATE_REBOOT_ISSUED;
+	if (node_boots_for_job(n))
+		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_REBOOT_ISSUED);
 	note_place(c, n, ev, m);
 	check_jobs(c, n, m, out);
 	node_devices_follow(c, n, out);
@@ -526,6 +532,8 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	else
 		come_up(c, n, rebooted, drained, out);
 	n->last_response = c->now;
+	if (ordered)
+		health_after_reboot(c, n, out);
 	if (away)
 		start_waiting(c, n, out);
 	c->wants_sched = true;

@@ -6,6 +6,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/place/extra.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/record.h"
 #include "wire/base/words.h"
@@ -79,7 +80,7 @@ void node_resume(struct core *c, struct node *n)
 	uint32_t base = base_of(n) == NODE_STATE_DOWN || base_of(n) == NODE_STATE_FUTURE ? NODE_STATE_IDLE : base_of(n);
 
 	make_available(c, n, base, NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_REBOOT_REQUESTED |
-		       NODE_STATE_REBOOT_ISSUED);
+		       (n->can_resume ? NODE_STATE_REBOOT_ISSUED : NODE_BOOTS_FOR_JOB));
 	n->next_state = NO_VAL;
 	if (n->state & NODE_STATE_POWERING_DOWN)
 		power_is_down(c, n);
@@ -349,7 +350,9 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 		return E_INVALID_POWER_ACTION;
 	if (m->node_state == NODE_STATE_POWER_UP && too_many_powered(c, names, count))
 		return E_MAX_POWERED_NODES;
-	rc = change_gres(c, names, count, m->gres);
+	rc = extra_node_valid(c, m->extra);
+	if (rc == E_OK)
+		rc = change_gres(c, names, count, m->gres);
 	if (rc != E_OK)
 		return rc;
 	for (uint32_t i = 0; i < count; i++) {
@@ -357,8 +360,8 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 
 		change_members(c, n, m, &each, i);
 		node_devices_follow(c, n, out);
-		if (m->extra && c->devices_away)
-			sched_nodes_changed(c);         /* jobs tell why devices are away */
+		if (m->extra && (c->devices_away || extra_is_condition(c)))
+			sched_nodes_changed(c);         /* jobs tell why devices are away, or wait for the text */
 		one = change_node(c, ev, n, ask, out);
 		if (one == E_OK)
 			note_action(c, n, m);
@@ -384,106 +387,4 @@ void rpc_update_node(struct core *c, const struct core_event *ev, struct effects
 	arena_reset(&c->scratch);
 	trigger_event(c, TRIGGER_RECONFIG);     /* strigger(1): also when the state of a node is changed */
 	effect_reply_rc(out, ev, rc);
-}
-
-/* ---- reboot ------------------------------------------------------------ */
-
-#define REBOOT_ASAP 0x0001
-#define REBOOT_FORCE 0x0002     /* whatever runs there, and whatever its power does */
-#define REBOOT_POWER (NODE_STATE_POWER_DOWN | NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN | \
-		      NODE_STATE_POWERING_UP)
-
-static bool may_reboot(const struct node *n, bool force)
-{
-	return base_of(n) != NODE_STATE_FUTURE &&
-	       (force || !(n->state & (NODE_STATE_REBOOT_REQUESTED | NODE_STATE_REBOOT_ISSUED |
-				       (REBOOT_POWER & ~NODE_STATE_POWERING_UP))));
-}
-
-static void reboot_mark(struct core *c, struct node *n, const struct reboot_msg *m, uint32_t uid)
-{
-	bool asap = m->flags & REBOOT_ASAP;
-
-	n->next_state = m->next_state;
-	if (m->reason)
-		node_reason(c, n, m->reason, uid, c->now);
-	else if (!n->reason)
-		node_reason(c, n, asap ? "Reboot ASAP" : "reboot requested", uid, c->now);
-	/* Whoever drained the node earlier undrains it; a drain of ours ends. */
-	if (asap && !(n->state & NODE_STATE_DRAIN))
-		n->next_state = n->next_state == NO_VAL ? NODE_STATE_UNDRAIN :
-				n->next_state | NODE_STATE_UNDRAIN;
-	node_move(c, n, n->state | NODE_STATE_REBOOT_REQUESTED | (asap ? NODE_STATE_DRAIN : 0));
-	node_set_str(&n->reboot_action, m->power_action_name);
-}
-
-/* m: the request, NULL when it was made earlier. */
-void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_msg *m,
-		  struct effects *out)
-{
-	const struct power_order o = {
-		.deed = DEED_REBOOT, .timeout_sec = c->conf->resumetimeout,
-		.features = m ? m->features : NULL, .next_state = m ? m->next_state : NO_VAL,
-	};
-
-	power_action_run(c, &o, set, out);
-	bitset_foreach(i, set) {
-		struct node *n = c->node[i];
-
-		node_reason_add(c, n, "reboot issued");
-		n->reboot_time = c->now;
-		c->reboots_over = false;
-		node_move(c, n, NODE_STATE_DOWN | NODE_STATE_REBOOT_ISSUED |
-			  (n->state & ~(uint32_t)(NODE_STATE_BASE | NODE_STATE_REBOOT_REQUESTED)));
-	}
-}
-
-void rpc_reboot_nodes(struct core *c, const struct core_event *ev, struct effects *out)
-{
-	const struct reboot_msg *m = ev->body;
-	struct bitset *set = effects_bitset(out, c->node_count), *now, *skipped;
-
-	if (!ev->caller.root_or_slurm && !ev->caller.operator_) {
-		effect_reply_rc(out, ev, E_ACCESS_DENIED);
-		return;
-	}
-	if (!power_action_valid(c, DEED_REBOOT, m->power_action_name)) {
-		if (m->power_action_name)
-			effect_reply_rc(out, ev, E_INVALID_POWER_ACTION);
-		else
-			effect_reply_rc_msg(out, ev, E_DISABLED, "RebootProgram isn't defined");
-		return;
-	}
-	if (node_names_parse(c, m->node_list, set, NULL, NULL) != E_OK) {
-		effect_reply_rc(out, ev, E_INVALID_NODE_NAME);
-		return;
-	}
-	now = effects_bitset(out, c->node_count);
-	skipped = effects_bitset(out, c->node_count);
-	bitset_foreach(i, set) {
-		struct node *n = c->node[i];
-
-		if (!may_reboot(n, m->flags & REBOOT_FORCE)) {
-			bitset_set(skipped, i);
-			continue;
-		}
-		if (m->flags & REBOOT_FORCE) {
-			node_kill_jobs(c, n, out);
-			node_move(c, n, n->state & ~(uint32_t)(NODE_STATE_REBOOT_REQUESTED | NODE_STATE_REBOOT_ISSUED |
-							       REBOOT_POWER));
-		}
-		reboot_mark(c, n, m, ev->caller.uid);
-		if (node_can_reboot(n) || m->flags & REBOOT_FORCE)
-			bitset_set(now, i);
-		else
-			c->reboot_waiting = true;
-	}
-	if (bitset_next(skipped, 0) != UINT32_MAX)
-		effect_reply_rc_msg(out, ev, E_OK, arena_printf(&out->mem,
-				    "Skipping reboot of nodes %s due to current node state.",
-				    effects_hostlist(c, out, skipped)));
-	else
-		effect_reply_rc(out, ev, E_OK);
-	if (bitset_next(now, 0) != UINT32_MAX)
-		nodes_reboot(c, now, m, out);
 }

@@ -41,6 +41,12 @@ void sweep_run(struct core *c, struct effects *out);
 bool node_can_reboot(const struct node *n);
 /* Reboot those nodes that wait for it and have no job any more. */
 void reboot_idle(struct core *c, struct effects *out);
+/* HealthCheckNodeState=REBOOT_ONLY: the node is back from a reboot that it was told. */
+void health_after_reboot(struct core *c, const struct node *n, struct effects *out);
+/* Reboot the nodes that prep_reboot() has marked. */
+void reboot_for_jobs(struct core *c, struct effects *out);
+/* Nodes that do not come back from a reboot are given up. */
+void reboot_overdue(struct core *c, struct effects *out);
 /* Is somebody expected to answer there? */
 bool node_worth_asking(const struct node *n);
 /* It shall register again at that time: what it said may have been too early to judge by. */

@@ -378,7 +378,7 @@ static void resume_failed(struct core *c, struct node *n, struct effects *out)
 	effect_log(out, 3, "node %s not resumed by ResumeTimeout(%lld), setting DOWN and "
 		   "POWERED_DOWN", n->name, (long long)power_timeout(c, n, true));
 	node_move(c, n, (n->state & ~(uint32_t)(NODE_STATE_DRAIN | NODE_STATE_POWER_DOWN |
-						NODE_STATE_POWERING_UP |
+						NODE_BOOTS_FOR_JOB |
 						NODE_STATE_NO_RESPOND)) |
 		  NODE_STATE_POWERED_DOWN);
 	node_down(c, n, "ResumeTimeout reached", out);
@@ -539,7 +539,7 @@ void power_setup(struct core *c, bool keep)
 			node_touch(c, n);
 		n->can_resume = enabled;
 		/* Nobody would ever wake it. */
-		if (!enabled && n->state & POWER_STATES && !(n->conf->state & POWER_STATES))
+		if (!enabled && n->state & POWER_STATES && !(n->conf->state & POWER_STATES) && !node_boots_for_job(n))
 			node_move(c, n, n->state & ~(uint32_t)POWER_STATES);
 	}
 }

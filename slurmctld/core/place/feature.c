@@ -277,18 +277,26 @@ enum err feature_parse(struct core *c, const char *expr, struct feat_expr *out,
 	if (ps.bad || *ps.p || (ps.bare_count && ps.names > 1))
 		return err_set(why, E_INVALID_FEATURE, "%s", err_str(E_INVALID_FEATURE));
 	out->unknown = ps.unknown;
-	if (ps.unknown)
-		return err_set(why, E_INVALID_FEATURE, "no node has the feature '%s'",
-			       ps.unknown);
+	for (uint32_t i = 0; i < out->alt_count; i++)
+		bitset_and(out->alt[i], set);
 	if (!out->alt) {
 		out->alt = arena_alloc(&c->placer->mem, sizeof(struct bitset *));
 		out->alt[0] = set;
 		out->alt_count = 1;
-		return E_OK;
 	}
-	for (uint32_t i = 0; i < out->alt_count; i++)
-		bitset_and(out->alt[i], set);
-	return E_OK;
+	return ps.unknown ? err_set(why, E_INVALID_FEATURE, "no node has the feature '%s'", ps.unknown) : E_OK;
+}
+
+bool features_may_come(const struct core *c)
+{
+	return conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_constraint_validation));
+}
+
+enum err feature_constraint(struct core *c, const char *expr, struct feat_expr *out, struct err_text *why)
+{
+	enum err e = feature_parse(c, expr, out, features_may_come(c) ? NULL : why);
+
+	return out->unknown && features_may_come(c) ? E_OK : e;
 }
 
 enum err feature_prefer_valid(struct core *c, const char *expr)

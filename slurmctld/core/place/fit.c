@@ -84,6 +84,8 @@ static struct bitset *nodes_for(struct core *c, const struct requirements *r, en
 		bitset_and_not(set, s->taken);
 	if (view != FIT_EMPTY)
 		bitset_and(set, view == FIT_LOAD ? s->coming : s->usable);
+	if (view != FIT_EMPTY && r->unmet)
+		bitset_and_not(set, r->unmet);
 	if (view == FIT_NOW && s->blocked)
 		bitset_and_not(set, s->blocked);
 	layers_close(c, r->job, view == FIT_EMPTY, set, NULL);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "conf/suboptions.h"
+#include "slurmctld/core/place/extra.h"
 #include "slurmctld/core/place/place.h"
 
 struct placer *placer_new(void)
@@ -20,6 +21,7 @@ void placer_free(struct placer *p)
 	if (!p)
 		return;
 	arena_fini(&p->feat_mem);
+	extra_cache_free(p->extra_cache);
 	arena_fini(&p->mem);
 	free(p->cand);
 	free(p->runs);

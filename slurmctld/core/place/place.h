@@ -77,6 +77,7 @@ struct requirements {
 	struct gres_need *gres;         /* per gres type */
 	uint32_t gres_types;
 	const struct bitset *cand;      /* nodes that match in name, features, partition */
+	const struct bitset *unmet;     /* nodes whose Extra is not as it wants now (extra.c), or NULL */
 	bool full_time;                 /* reservations must leave it all its time, whatever --time-min says */
 	const struct resv *own;         /* the reservation it would run in, or NULL */
 	const struct bitset *closed;    /* reserved for others (window.c), or NULL */
@@ -144,6 +145,7 @@ struct holder {
 struct placer {
 	struct arena feat_mem;          /* nodes per feature, until nodes change */
 	struct feat_name *feat_names;
+	struct extra_cache *extra_cache;
 	/* scratch of one question; reused */
 	struct arena mem;
 	struct cand *cand;              /* per node */
@@ -236,6 +238,10 @@ uint32_t request_limit_min(const struct core *c, const struct job *j, const stru
  * set; without brackets one. */
 enum err feature_parse(struct core *c, const char *expr, struct feat_expr *out,
 		       struct err_text *why);
+/* SchedulerParameters=ignore_constraint_validation: jobs wait for nodes with features that none has yet. */
+bool features_may_come(const struct core *c);
+/* feature_parse() for a job's --constraint. */
+enum err feature_constraint(struct core *c, const char *expr, struct feat_expr *out, struct err_text *why);
 /* What the job's nodes were chosen for: its --prefer if they are such, else its --constraint; NULL neither. */
 const char *job_features_had(struct core *c, const struct job *j);
 /* --prefer: E_INVALID_PREFER, unless ignore_prefer_validation lets it name what no node has. */

@@ -10,6 +10,7 @@
 #include "conf/names.h"
 #include "conf/topo.h"
 #include "conf/suboptions.h"
+#include "slurmctld/core/place/extra.h"
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/resv.h"
@@ -39,7 +40,7 @@ static uint64_t mix_str(uint64_t h, const char *s)
 }
 
 /* sized: with what makes a request larger or smaller. */
-static uint64_t hash_request(const struct job *j, bool sized)
+static uint64_t hash_request(const struct core *c, const struct job *j, bool sized)
 {
 	const uint64_t size[] = {
 		j->time_limit_min, j->min_cpus, j->min_nodes, j->num_tasks,
@@ -68,6 +69,8 @@ static uint64_t hash_request(const struct job *j, bool sized)
 	for (enum job_string s = 0; s < JS_COUNT; s++)
 		if (job_texts[s].unlike)
 			h = mix_str(h, job_str(j, s));
+	if (job_str(j, JS_EXTRA) && extra_is_condition(c))
+		h = mix_str(h, job_str(j, JS_EXTRA));
 	/* an array is held back by its own running tasks, and each has waited for
 	 * its switches since a time of its own */
 	if ((j->array && j->array->max_running) || j->rare->req_switch)
@@ -79,14 +82,12 @@ static uint64_t hash_request(const struct job *j, bool sized)
 
 uint64_t request_hash(const struct core *c, const struct job *j)
 {
-	(void)c;
-	return hash_request(j, true);
+	return hash_request(c, j, true);
 }
 
 uint64_t request_kind(const struct core *c, const struct job *j)
 {
-	(void)c;
-	return hash_request(j, false);
+	return hash_request(c, j, false);
 }
 
 uint32_t request_limit_min(const struct core *c, const struct job *j, const struct part *p)
@@ -228,10 +229,10 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 		bitset_and_not(cand, exc);
 	}
 	request_reachable(r, cand, c);
-	if (job_str(j, JS_FEATURES)) {
+	if (job_str(j, JS_FEATURES) && (j->id || !features_may_come(c))) {
 		struct feat_expr f;
 
-		e = feature_parse(c, job_str(j, JS_FEATURES), &f, why);
+		e = feature_constraint(c, job_str(j, JS_FEATURES), &f, why);
 		if (e)
 			return e;
 		r->alt = f.alt;
@@ -240,6 +241,7 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 		r->feat_count = f.need_count;
 	}
 	r->cand = cand;
+	r->unmet = j->id ? extra_unmet(c, j) : NULL;    /* the Extra of nodes changes: no submission is refused for it */
 	if (job_str(j, JS_PREFER) && *job_str(j, JS_PREFER))
 		r->prefers = feature_parse(c, job_str(j, JS_PREFER), &r->prefer, NULL) == E_OK;
 	return E_OK;

@@ -119,8 +119,11 @@ enum err step_gres_parse(struct step_req *q, struct err_text *why)
 	};
 	enum err e = E_OK;
 
-	if (m->tres_per_node && strcasecmp(m->tres_per_node, "NONE") == 0)
+	if (m->tres_per_node && strcasecmp(m->tres_per_node, "NONE") == 0) {
+		if (m->cpus_per_tres && q->cpus && q->tasks != NO_VAL)  /* srun has counted those of the job's GPUs */
+			q->cpus = q->tasks * (q->cpt ? q->cpt : 1);
 		return E_OK;
+	}
 	for (size_t k = 0; !e && k < sizeof(kind) / sizeof(*kind); k++)
 		e = read_need(q, own ? kind[k].text : job_str(q->job, kind[k].job), kind[k].at, why);
 	if (!e)

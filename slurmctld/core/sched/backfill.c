@@ -515,7 +515,9 @@ static struct later later_of(const struct core *c, const struct backfill *b, str
 
 	if (b->order == BF_BY_DEFAULT)
 		l.priority = sched_is_multifactor(c) || e->job->direct_prio ? e->tree.key.priority : 0;
-	if (b->order != BF_BY_LIMIT)
+	if (assoc_is_limit(e->job->reason) || e->job->reason == WAIT_LICENSES)
+		l.length_sec = 0;       /* who passes such a job takes what that has waited for: these keep their order */
+	else if (b->order != BF_BY_LIMIT)
 		l.length_sec = history_expect(c->sched->history, e->job, limit);
 	return l;
 }

@@ -61,7 +61,7 @@ static enum obstacle obstacle_of(struct core *c, const struct requirements *r, u
 	struct core_view v;
 	bool never;
 
-	if (!bitset_test(r->cand, i) ||
+	if (!bitset_test(r->cand, i) || (r->unmet && bitset_test(r->unmet, i)) ||
 	    (r->must && !bitset_test(r->must, i) && bitset_count(r->must) >= r->min_nodes))
 		return OB_OTHER;
 	if (!bitset_test(c->placer->usable, i))

@@ -387,10 +387,16 @@ static void note_head(struct core *c, const struct sched_ops *ops, struct sched_
 		job_claims_licenses(c, e->job);
 }
 
+/* Does the reason hold until nodes change? */
+static bool reason_follows_nodes(uint32_t reason)
+{
+	return reason == WAIT_NODE_NOT_AVAIL || reason == WAIT_CONSTRAINTS;
+}
+
 /* Is it said by group_check()? */
 static bool reason_is_of_nodes(uint32_t reason)
 {
-	return reason == WAIT_NODE_NOT_AVAIL || reason == FAIL_BAD_CONSTRAINTS;
+	return reason_follows_nodes(reason) || reason == FAIL_BAD_CONSTRAINTS;
 }
 
 void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_group *g,
@@ -682,13 +688,13 @@ static void group_check(struct core *c, struct sched_group *g)
 		if (!reason)
 			break;
 	}
-	if (g->common && g->common != WAIT_NODE_NOT_AVAIL)
+	if (g->common && !reason_follows_nodes(g->common))
 		return;
 	if (g->pass == s->pass && streq(g->desc, NODES_KEPT_TEXT))      /* note_head() knew better */
 		return;
 	g->common = reason;
 	free(g->desc);
-	g->desc = reason ? mem_strdup(desc.text) : NULL;
+	g->desc = reason && *desc.text ? mem_strdup(desc.text) : NULL;
 }
 
 /* Jobs that came since the last pass and were not reached: they wait for
@@ -720,7 +726,7 @@ static void note_nodes(struct core *c, const struct sched_ops *ops)
 			uint32_t before = g->common;
 
 			/* the best job may have been told better in the pass */
-			if (before != WAIT_NODE_NOT_AVAIL || group_head(g) == g->lead)
+			if (!reason_follows_nodes(before) || group_head(g) == g->lead)
 				continue;
 			group_check(c, g);
 			note_all(c, ops, g->jobs, g->common ? g->common : WAIT_PRIORITY, g->desc);

@@ -156,6 +156,12 @@ static bool kept_by_others(struct core *c, const struct requirements *r, bool ow
 	return true;
 }
 
+/* Does the job wait for nodes to get another Extra, or features that are still to come? */
+static bool nodes_must_change(struct core *c, struct requirements *r)
+{
+	return (r->unmet && !fit_up_possible(c, r, r->unmet)) || (r->alt_count && features_may_come(c) && !fit_alone(c, r));
+}
+
 /* Required nodes that are down: by name.  Otherwise, could the job run were
  * all the nodes that are up empty?  If so it only waits for its turn.
  * first: it is its turn; then stock has other words when nodes are too few. */
@@ -170,6 +176,8 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 		desc->text[0] = '\0';
 	up = down_nodes(c, r, down);
 	reason = devices_away(c, r, down, desc);
+	if (!reason && nodes_must_change(c, r))
+		reason = WAIT_CONSTRAINTS;
 	*by_device = reason != 0;
 	if (reason)
 		return reason;
@@ -177,8 +185,8 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 		return 0;
 	if (r->must)
 		return not_available(c, down, desc);
-	if (up >= r->min_nodes)
-		return fit_up_possible(c, r, down) ? 0 : not_available(c, down, desc);
+	if (up >= r->min_nodes)         /* nodes that would not help are not blamed */
+		return fit_up_possible(c, r, down) || !fit_alone(c, r) ? 0 : not_available(c, down, desc);
 	return first ? too_few_nodes(desc) : not_available(c, down, desc);
 }
 

@@ -160,6 +160,11 @@ bool node_in_epilog(const struct core *c, const struct node *n)
 	return n->comp_jobs && c->conf->epilog.count;
 }
 
+bool node_boots_for_job(const struct node *n)
+{
+	return (n->state & NODE_BOOTS_FOR_JOB) == NODE_BOOTS_FOR_JOB;
+}
+
 uint16_t node_cpus_held(const struct node *n)
 {
 	uint32_t per = n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;

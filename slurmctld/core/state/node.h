@@ -128,6 +128,9 @@ struct node *node_find(const struct core *c, const char *name);
 bool node_usable(const struct node *n);
 /* While an Epilog runs there no job starts: it may clear up the whole node, or drain it. */
 bool node_in_epilog(const struct core *c, const struct node *n);
+/* The marks of a node that reboots for a job (--reboot); one that does so for an administrator is DOWN. */
+#define NODE_BOOTS_FOR_JOB (NODE_STATE_REBOOT_ISSUED | NODE_STATE_POWERING_UP)
+bool node_boots_for_job(const struct node *n);
 /* Is a node in this state drained or failing, and left by its last job?  Only then the accounts count it as down. */
 bool node_is_emptied(uint32_t state);
 /* Will it come back without an admin (counts for "can ever run")? */

@@ -10,6 +10,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/place/extra.h"
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
@@ -140,7 +141,7 @@ static enum err check_features(struct core *c, const struct job_desc_msg *d)
 	struct feat_expr f;
 
 	if (d->features && *d->features)
-		rc = feature_parse(c, d->features, &f, NULL);
+		rc = feature_constraint(c, d->features, &f, NULL);
 	if (rc == E_OK && d->prefer && *d->prefer)
 		rc = feature_prefer_valid(c, d->prefer);
 	if (rc == E_OK && d->batch_features && *d->batch_features)
@@ -398,6 +399,8 @@ static enum err check_all(struct core *c, struct draft *t)
 		rc = check_gres(c, t);
 	if (rc == E_OK)
 		rc = check_nodes(c, t);
+	if (rc == E_OK)
+		rc = extra_job_valid(c, t->d->extra);
 	/* Without burst buffers a request for one is a note, as in stock */
 	if (rc == E_OK && t->d->burst_buffer && *t->d->burst_buffer && c->conf->burstbuffertype)
 		rc = E_INVALID_BURST_BUFFER_REQUEST;

@@ -39,7 +39,7 @@ static enum err possible_in(struct core *c, const struct job *j, const struct pa
 	if (!job_str(j, JS_RESERVATION) && possible_known(c, j, p))
 		return E_OK;
 	rc = sched_possible(c, j, p, why);
-	if (rc == E_OK && !job_str(j, JS_RESERVATION))
+	if (rc == E_OK && !job_str(j, JS_RESERVATION) && !(job_str(j, JS_FEATURES) && features_may_come(c)))
 		possible_note(c, j, p);
 	return rc;
 }
@@ -277,6 +277,8 @@ static enum err not_now_code(const struct core *c, const struct job *j, enum err
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_NODE_NOT_AVAIL:
 		return waits_for_reserved(c, j) ? E_RESERVATION_BUSY : E_NODE_NOT_AVAIL;
+	case WAIT_CONSTRAINTS:
+		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 	case WAIT_LICENSES:
 	case WAIT_RESOURCES:
 		return E_NODES_BUSY;

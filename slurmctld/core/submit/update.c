@@ -7,6 +7,7 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/orders.h"
+#include "slurmctld/core/place/extra.h"
 #include "slurmctld/core/submit/update_i.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
@@ -33,6 +34,8 @@ static enum err change_strings(const struct core *c, struct job *j, const struct
 			return E_JOB_NOT_PENDING;
 	if (!tres_bind_valid(d->tres_bind))
 		return E_INVALID_TRES;
+	if (extra_job_valid(c, d->extra) != E_OK)
+		return E_INVALID_EXTRA;
 	/* Without accounting a job keeps the account and QOS it came with. */
 	if (d->account && !job_is_pending(j))
 		return E_JOB_NOT_PENDING;
@@ -326,7 +329,7 @@ static enum err change_features(struct core *c, const struct job *j, const struc
 
 		if (!expr[i] || !*expr[i] || !job_is_pending(j))
 			continue;
-		rc = i ? feature_prefer_valid(c, expr[i]) : feature_parse(c, expr[i], &f, NULL);
+		rc = i ? feature_prefer_valid(c, expr[i]) : feature_constraint(c, expr[i], &f, NULL);
 		arena_reset(&c->placer->mem);
 		if (rc != E_OK)
 			return rc;

@@ -224,9 +224,38 @@ static void usage(void)
 	world_end(&W);
 }
 
+static void features_to_come(void)
+{
+	struct core_event ev = {
+		.kind = EV_RPC, .conn = 7, .type = REQUEST_UPDATE_NODE, .caller = { .root_or_slurm = true, .version = V24_11 },
+	};
+	struct update_node_msg m;
+	struct job_desc_msg *d;
+	uint32_t id, other;
+
+	with("SchedulerParameters=ignore_constraint_validation");
+	d = desc(&W, true);
+	d->features = "fast";
+	id = submit(&W, d);
+	other = submit(&W, desc(&W, true));
+	sched(&W);
+	ok(id && job_find(W.c, id)->reason == WAIT_CONSTRAINTS && base_of(other) == JOB_RUNNING,
+	   "ignore_constraint_validation: a job waits for a feature, and holds up nobody");
+	wire_init(&update_node_msg_desc, &m);
+	m.node_state = m.weight = m.resume_after = NO_VAL;
+	m.node_names = "c3";
+	m.features = m.features_act = "fast";
+	ev.body = &m;
+	step(&W, &ev);
+	sched(&W);
+	ok(id && streq(job_str(job_find(W.c, id), JS_NODES), "c3"), "ignore_constraint_validation: it starts when a node has that");
+	world_end(&W);
+}
+
 int main(void)
 {
 	overtime();
+	features_to_come();
 	overrun();
 	memory();
 	groups();

@@ -256,9 +256,9 @@ void acct_task_ended(struct task *t, const struct rusage *ru)
 		t->rusage.ru_stime = was.ru_stime;
 }
 
-void acct_orphan_ended(struct task *t, const struct rusage *ru)
+void acct_orphan_ended(const struct step *s, struct task *t, const struct rusage *ru)
 {
-	uint64_t rss = (uint64_t)ru->ru_maxrss << 10;
+	uint64_t rss = acct_peak(s, (uint64_t)ru->ru_maxrss << 10);
 
 	t->lost_user_usec += acct_usec(ru->ru_utime);
 	t->lost_sys_usec += acct_usec(ru->ru_stime);
@@ -275,7 +275,7 @@ static uint64_t gpu_mean(const struct task *t, bool lately)
 
 static void task_add(const struct step *s, const struct task *t, struct acct *a, bool lately)
 {
-	uint64_t rss = (uint64_t)t->rusage.ru_maxrss << 10;
+	uint64_t rss = acct_peak(s, (uint64_t)t->rusage.ru_maxrss << 10);
 	struct acct_task use = {
 		.node = s->node_id + s->node_offset,
 		.task = t->gtid + s->task_offset,

@@ -4,7 +4,9 @@
  *
  * Processor time counts children that have ended, too.  Memory of a task with one process is
  * its resident memory, with the peak that the kernel remembers; where processes fork, pages that
- * they share are counted once (PSS), for their sum would say many times what the node gave. */
+ * they share are counted once (PSS), for their sum would say many times what the node gave.
+ * JobAcctGatherParams=UsePss divides shared pages for any task, NoShared leaves them out; the kernel
+ * remembers no peak of either. */
 #include <fcntl.h>
 #include <linux/kcmp.h>
 #include <stdio.h>
@@ -14,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "conf/suboptions.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/track/acct.h"
 #include "slurmd/stepd/track/proc.h"
@@ -50,6 +53,7 @@ struct use {
 	uint64_t rss, vsize, rd, wr, pages, utime, stime;
 	uint64_t peak;                  /* of the largest process, ever */
 	uint64_t pss;                   /* with what is shared divided */
+	uint64_t own;                   /* without files and shared memory */
 	uint32_t processes;
 	bool torn;                      /* one ended meanwhile: pages of it may count twice */
 };
@@ -71,6 +75,7 @@ static void use_add(struct use *u, const struct proc *p)
 	}
 	if (file_read(p->pid, "status", text, sizeof text)) {
 		peak = file_number(text, "\nVmHWM:") << 10;
+		u->own += file_number(text, "\nRssAnon:") << 10;
 		u->peak = peak > u->peak ? peak : u->peak;
 	}
 }
@@ -113,17 +118,29 @@ static uint64_t sample_more(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
-static void use_keep(struct task *t, const struct use *u)
+#define GATHERS(s, word) conf_sub_set((s)->conf, CONF_SUB(jobacctgatherparams, word))
+
+uint64_t acct_peak(const struct step *s, uint64_t resident)
 {
-	uint64_t hz = (uint64_t)sysconf(_SC_CLK_TCK);
+	return GATHERS(s, UsePss) || GATHERS(s, NoShared) ? 0 : resident;
+}
+
+static bool use_is_divided(const struct step *s, const struct use *u)
+{
+	return GATHERS(s, UsePss) || (u->processes > 1 && !GATHERS(s, NoShared));
+}
+
+static void use_keep(const struct step *s, struct task *t, const struct use *u)
+{
+	uint64_t hz = (uint64_t)sysconf(_SC_CLK_TCK), peak = acct_peak(s, u->peak);
 
 	if (!u->torn) {
-		t->rss = u->processes > 1 ? u->pss : u->rss;
+		t->rss = use_is_divided(s, u) ? u->pss : GATHERS(s, NoShared) ? u->own : u->rss;
 		t->max_rss = sample_more(t->max_rss, t->rss);
-	} else if (u->peak > t->rss) {  /* a process ended meanwhile: at least the largest one */
-		t->rss = u->peak;
+	} else if (peak > t->rss) {     /* a process ended meanwhile: at least the largest one */
+		t->rss = peak;
 	}
-	t->max_rss = sample_more(t->max_rss, u->peak);
+	t->max_rss = sample_more(t->max_rss, peak);
 	t->max_vsize = sample_more(t->max_vsize, u->vsize);
 	t->pages = sample_more(t->pages, u->pages);
 	t->read_bytes = sample_more(t->read_bytes, u->rd);
@@ -169,14 +186,14 @@ void acct_sample(struct step *s)
 			use_add(&use[owner[i]], p);
 	}
 	for (uint32_t i = 0; i < mine.n; i++)
-		if (owner[i] < count && use[owner[i]].processes > 1)
+		if (owner[i] < count && use_is_divided(s, &use[owner[i]]))
 			use_add_shared(&use[owner[i]], proc_find(v, n, mine.v[i]));
 	for (uint32_t i = 0; i < mine.n; i++)
 		if (owner[i] < count && use[owner[i]].pss && is_over(mine.v[i]))
 			use[owner[i]].torn = true;
 	for (uint32_t i = count; i-- > 0;)
 		if (tasks[i].pid && use[i].processes)
-			use_keep(&tasks[i], &use[i]);
+			use_keep(s, &tasks[i], &use[i]);
 		else if (logins)
 			acct_login_ended(s, i);
 	free(owner);
