@@ -30,7 +30,7 @@ LIBS_CTLD := $(shell $(PKG_CONFIG) --libs libevent libevent_pthreads sqlite3 yam
 LIBS_DBD  := $(shell $(PKG_CONFIG) --libs sqlite3 2>/dev/null) $(LIBS_RSA) $(LIBS_AUTH) -lpthread -lm
 LIBS_NODE := $(shell $(PKG_CONFIG) --libs libevent libevent_pthreads hwloc yaml-0.1 liblz4 2>/dev/null) $(LIBS_AUTH) -lutil -lpthread -lm -ldl -lresolv
 # One process a step: it starts faster without libraries it does not use.
-LIBS_STEP := $(shell $(PKG_CONFIG) --libs libevent 2>/dev/null) $(LIBS_AUTH) -lutil -lpthread -lm -ldl
+LIBS_STEP := $(shell $(PKG_CONFIG) --libs libevent yaml-0.1 2>/dev/null) $(LIBS_AUTH) -lutil -lpthread -lm -ldl
 
 src = $(wildcard $(1)/*.c)
 obj = $(patsubst %.c,$(B)/%.o,$(call src,$(1)))

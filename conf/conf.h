@@ -175,10 +175,22 @@ struct conf_oci {
 #undef CONF_MEMBERS_OCI
 };
 
-/* job_container.conf, as far as it speaks of one node: members are the keys of
+/* A directory that each job has for itself. */
+struct conf_own_dir {
+	const char *path;               /* with %j, %S and %u */
+	const char *base_path;          /* where its files are; NULL: in BasePath */
+	const char *options;            /* of the mount, or NULL */
+	bool tmpfs;
+};
+
+/* job_container.conf or namespace.yaml, as far as it speaks of one node: most members are the keys of
  * namespace_keys.def. */
 struct conf_namespace {
 	const char *node;
+	struct conf_own_dir *dir;       /* dir_confs, or else what Dirs comes to */
+	uint32_t dir_count;
+	bool own_pids, own_users;       /* clone_ns_flags */
+	char *user_ns_script;
 #define CONF_MEMBERS_NAMESPACE
 #include "conf/conf_members.h"
 #undef CONF_MEMBERS_NAMESPACE
@@ -292,7 +304,7 @@ enum err conf_load_step(const char *path, const struct conf_texts *kept, struct 
 /* Read the oci.conf beside the slurm.conf of *c, which nobody else may use yet.
  * E_CONTAINER_NOT_CONFIGURED: there is none; E_FAIL as above. */
 enum err conf_read_oci(struct conf *c, struct conf_problems *problems);
-/* Read the job_container.conf there for this node.  E_FAIL as above, also when there is none. */
+/* Read the job_container.conf (namespace/linux: namespace.yaml) there for this node.  E_FAIL as above, also when there is none. */
 enum err conf_read_namespace(struct conf *c, const char *node, struct conf_problems *problems);
 /* The same with more lines at the end of the file. */
 enum err conf_load_with(const char *path, const char *more, struct conf **out,

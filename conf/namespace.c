@@ -50,19 +50,32 @@ static void namespace_line(struct parse *p, const char *key, const char *value, 
 	}
 }
 
+static void dirs_settle(struct conf_namespace *n, struct arena *mem)
+{
+	char *names = arena_strdup(mem, n->dirs && !n->dir ? n->dirs : ""), *save = NULL;
+
+	if (!n->dir)
+		n->dir = arena_zalloc(mem, (strlen(names) / 2 + 1) * sizeof(*n->dir));
+	for (char *d = strtok_r(names, ", ", &save); d; d = strtok_r(NULL, ", ", &save))
+		n->dir[n->dir_count++].path = d;
+	for (uint32_t i = 0; i < n->dir_count; i++)
+		n->dir[i].tmpfs |= streq(n->dir[i].path, "/dev/shm");
+}
+
 enum err conf_read_namespace(struct conf *c, const char *node, struct conf_problems *problems)
 {
 	const struct conf_table *t = &conf_namespace_table;
 	struct parse p = { .reader = &conf_files, .problems = problems, .c = c, .base = &c->ns,
 			   .other = namespace_line };
-	bool there;
+	bool yaml = streq(c->namespacetype, "namespace/linux"), there;
+	const char *path = arena_printf(&c->mem, "%s/%s", c->dir, yaml ? "namespace.yaml" : "job_container.conf");
 
 	c->ns = (struct conf_namespace){ .node = arena_strdup(&c->mem, node) };
 	p.origin = arena_zalloc(&c->mem, t->count * sizeof(*p.origin));
-	there = parse_side_file(&p, "job_container.conf");
+	there = !yaml && parse_side_file(&p, "job_container.conf");
 	conf_keys_default(t, &c->ns, p.origin, &c->mem);
-	if (!there)
-		parse_problem_at(&p, arena_printf(&c->mem, "%s/job_container.conf", c->dir), 0, true,
-				 "cannot be read, and NamespaceType=%s needs it", c->namespacetype);
+	if (yaml ? !namespace_yaml_read(&p, path) : !there)
+		parse_problem_at(&p, path, 0, true, "cannot be read, and NamespaceType=%s needs it", c->namespacetype);
+	dirs_settle(&c->ns, &c->mem);
 	return p.failed ? E_FAIL : E_OK;
 }

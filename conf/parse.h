@@ -115,4 +115,7 @@ void conf_resources_read(struct parse *p);      /* resources.yaml; conf_topo_rea
 enum err conf_parse_reader(const struct conf_reader *reader, const char *path,
 			   struct conf **out, struct conf_problems *problems);
 
+/* namespace.yaml, over the defaults in p->c->ns.  False: the file cannot be read. */
+bool namespace_yaml_read(struct parse *p, const char *path);
+
 #endif

@@ -106,9 +106,14 @@ static void name_unknown(struct check *k, const struct group *g, const char *wor
 static void name_check(struct check *k, const struct group *g, const char *word)
 {
 	const struct conf_origin *o = &k->p.c->origin[g->key];
-	size_t prefix = strlen(g->prefix);
 	const char *name = word;
+	size_t prefix;
 
+	/* the earlier key, which clients of all releases can read, takes the later names, too */
+	if (g->key == CONF_KEY_jobcontainertype && !strncmp(word, "namespace/", 10))
+		for (g = groups; g->key != CONF_KEY_namespacetype; g++)
+			continue;
+	prefix = strlen(g->prefix);
 	if (strncmp(word, g->prefix, prefix) == 0 && word[prefix] == '/')
 		name = word + prefix + 1;
 	else if (!(g->wants & SHORT))

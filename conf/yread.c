@@ -117,7 +117,9 @@ enum err yread_file(struct yread *r, const char *text, const char *what, uint32_
 		return E_FAIL;
 	}
 	root = yaml_document_get_root_node(&r->doc);
-	if (!root || !yread_size(root))
+	if (!most && (!root || root->type != YAML_MAPPING_NODE))
+		yread_fail(r, root, "keys and values are expected of", what);
+	else if (most && (!root || !yread_size(root)))
 		yread_fail(r, root, "a list is expected of", what);
 	else if (yread_size(root) > most)
 		yread_fail(r, root, "there are too many", what);

@@ -19,7 +19,7 @@ struct yread {
 	bool failed;
 };
 
-/* The whole file, a list; fn gets it.  what: of what, for messages; most: how many.  E_FAIL: *why
+/* The whole file, a list; fn gets it.  what: of what, for messages; most: how many, 0 for a map instead.  E_FAIL: *why
  * says where and what. */
 typedef void yread_all(struct yread *r, yaml_node_t *list, void *arg);
 enum err yread_file(struct yread *r, const char *text, const char *what, uint32_t most,

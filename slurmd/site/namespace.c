@@ -23,11 +23,11 @@
 #include <unistd.h>
 
 #include "daemon/descriptors.h"
+#include "slurmd/site/own_dir.h"
 #include "slurmd/site/spool.h"
 #include "slurmd/site/site.h"
 #include "wire/base/log.h"
 
-#define SHM "/dev/shm"
 #define INIT_SCRIPT_SEC 10
 #define ASIDE ".old."                   /* files that are only left to be removed */
 
@@ -43,35 +43,29 @@ static bool is_below(const char *path, const char *dir, size_t len)
 	return !strncmp(path, dir, len) && (path[len] == '/' || !path[len] || len == 1);
 }
 
-/* Each of Dirs in turn; *len is its length. */
-static const char *dir_next(const char *p, size_t *len)
+/* The k-th place where jobs have files, up to k == dir_count; NULL: that directory has none of its own. */
+static const char *base_of(const struct namespaces *n, uint32_t k)
 {
-	p += *len;
-	p += strspn(p, ", ");
-	*len = strcspn(p, ", ");
-	return *len ? p : NULL;
+	return k == n->conf->dir_count ? n->base : n->dir_base[k];
 }
 
-#define FOR_EACH_DIR(d, n, len) \
-	for (size_t len = 0, once = 1; once; once = 0) \
-		for (const char *d = (n)->conf->dirs; (d = dir_next(d, &len));)
-
-static bool is_shm(const char *dir, size_t len)
-{
-	return len == strlen(SHM) && !strncmp(dir, SHM, len);
-}
+#define FOR_EACH_BASE(base, n) \
+	for (uint32_t at = 0; (n)->conf && at <= (n)->conf->dir_count; at++) \
+		for (const char *base = base_of(n, at); base; base = NULL)
 
 static const char *dirs_fault(const struct namespaces *n, const char *spool_dir, struct arena *mem)
 {
-	FOR_EACH_DIR(d, n, len) {
-		if (*d != '/' || len == 1)
-			return arena_printf(mem, "Dirs: %.*s is not the path of a directory", (int)len, d);
-		if (is_below(n->base, d, len))
-			return arena_printf(mem, "BasePath=%s is in %.*s of Dirs", n->base, (int)len, d);
+	for (uint32_t k = 0; k < n->conf->dir_count; k++) {
+		const char *d = n->conf->dir[k].path;
+
+		if (*d != '/' || !d[1])
+			return arena_printf(mem, "Dirs: %s is not the path of a directory", d);
+		FOR_EACH_BASE(base, n)
+			if (is_below(base, d, strlen(d)))
+				return arena_printf(mem, "BasePath=%s is in %s of Dirs", base, d);
 		/* a step would not find its socket and its script */
-		if (is_below(spool_dir, d, len))
-			return arena_printf(mem, "SlurmdSpoolDir=%s is in %.*s of Dirs", spool_dir,
-					    (int)len, d);
+		if (is_below(spool_dir, d, strlen(d)))
+			return arena_printf(mem, "SlurmdSpoolDir=%s is in %s of Dirs", spool_dir, d);
 	}
 	return NULL;
 }
@@ -85,7 +79,7 @@ void namespaces_read(struct conf *c, const char *node, const char *host, const c
 	*out = (struct namespaces){ 0 };
 	if (!type)
 		return;
-	if (!strstr(type, "tmpfs")) {
+	if (!strstr(type, "tmpfs") && !streq(type, "namespace/linux")) {
 		out->gap = arena_printf(mem, "%s is not known here", type);
 		return;
 	}
@@ -99,6 +93,10 @@ void namespaces_read(struct conf *c, const char *node, const char *host, const c
 		return;
 	out->conf = &c->ns;
 	out->base = arena_printf(mem, "%s/%s", site_expand(mem, c->ns.basepath, node, host), node);
+	out->dir_base = arena_zalloc(mem, (c->ns.dir_count + 1) * sizeof(*out->dir_base));
+	for (uint32_t k = 0; k < c->ns.dir_count; k++)
+		if (c->ns.dir[k].base_path && !c->ns.dir[k].tmpfs)
+			out->dir_base[k] = arena_printf(mem, "%s/%s", site_expand(mem, c->ns.dir[k].base_path, node, host), node);
 	out->gap = dirs_fault(out, spool_dir, mem);
 }
 
@@ -111,13 +109,13 @@ static bool root_apart(bool shared)
 	return mount(NULL, "/", NULL, (shared ? MS_SLAVE : MS_PRIVATE) | MS_REC, NULL) == 0;
 }
 
-static int trial(void)
+static int trial(int kinds)
 {
 	pid_t pid = fork();
 	int status = 0;
 
 	if (pid == 0)
-		_exit(root_apart(false) ? 0 : errno);
+		_exit(root_apart(false) && !unshare(kinds) ? 0 : errno);
 	if (pid < 0 || waitpid(pid, &status, 0) != pid)
 		return errno;
 	return WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
@@ -141,21 +139,22 @@ static bool path_make(const char *path)
 void namespaces_open(struct conf *c, const char *node, const char *host, const char *spool_dir,
 		     struct arena *mem, struct namespaces *out)
 {
-	const char *slash;
-	char *parent;
-	int error;
+	int error, kinds;
 
 	namespaces_read(c, node, host, spool_dir, mem, out);
 	if (!out->conf || out->gap)
 		return;
-	slash = strrchr(out->base, '/');
-	parent = arena_strndup(mem, out->base, (size_t)(slash - out->base));
-	if (!out->conf->autobasepath && access(parent, F_OK))
-		out->gap = arena_printf(mem, "BasePath=%s: %s", parent, strerror(errno));
-	else if (!path_make(out->base))
-		out->gap = arena_printf(mem, "%s: %s", out->base, strerror(errno));
-	else if ((error = trial()))
-		out->gap = arena_printf(mem, "no mount namespace of a job's own can be made: %s",
+	FOR_EACH_BASE(base, out) {
+		char *parent = arena_strndup(mem, base, (size_t)(strrchr(base, '/') - base));
+
+		if (!out->conf->autobasepath && access(parent, F_OK))
+			out->gap = arena_printf(mem, "BasePath=%s: %s", parent, strerror(errno));
+		else if (!path_make(base))
+			out->gap = arena_printf(mem, "%s: %s", base, strerror(errno));
+	}
+	kinds = (out->conf->own_pids ? CLONE_NEWPID : 0) | (out->conf->own_users ? CLONE_NEWUSER : 0);
+	if (!out->gap && (error = trial(kinds)))
+		out->gap = arena_printf(mem, "no %s of a job's own can be made: %s", kinds ? "namespaces" : "mount namespace",
 					strerror(error));
 }
 
@@ -164,9 +163,10 @@ void namespaces_open(struct conf *c, const char *node, const char *host, const c
 struct site_script {
 	const char *name, *path;
 	uint32_t limit_sec;
+	pid_t of;               /* SLURM_NS_PID; 0: none */
 };
 
-static char **script_env(const struct namespaces *n, const struct namespace_job *j, struct arena *mem)
+static char **script_env(const struct namespaces *n, const struct namespace_job *j, pid_t of, struct arena *mem)
 {
 	char **e = arena_zalloc(mem, 12 * sizeof *e);
 	int k = 0;
@@ -180,6 +180,8 @@ static char **script_env(const struct namespaces *n, const struct namespace_job 
 	e[k++] = arena_printf(mem, "SLURMD_NODENAME=%s", n->conf->node);
 	e[k++] = arena_printf(mem, "SLURM_JOB_WORK_DIR=%s", j->work_dir ? j->work_dir : "/");
 	e[k++] = arena_printf(mem, "SLURM_JOB_MOUNTPOINT_SRC=%s/%u/.%u", n->base, j->job_id, j->job_id);
+	if (of)
+		e[k++] = arena_printf(mem, "SLURM_NS_PID=%d", (int)of);
 	if (held)
 		e[k++] = arena_printf(mem, "SLURM_NS=/proc/%d/fd/%d", (int)getpid(), held);
 	return e;
@@ -196,7 +198,7 @@ static enum err site_script_run(const struct namespaces *n, const struct namespa
 
 	if (!s->path || !*s->path)
 		return E_OK;
-	env = script_env(n, j, &mem);
+	env = script_env(n, j, s->of, &mem);
 	pid = fork();
 	if (pid == 0) {
 		char *argv[] = { (char *)(uintptr_t)s->path, NULL };
@@ -228,11 +230,13 @@ static enum err site_script_run(const struct namespaces *n, const struct namespa
 /* ---- making one ---------------------------------------------------------------- */
 
 /* Where a directory of the job's is: "/var/tmp" is _var_tmp below its .JOB. */
-static char *source_path(const struct namespaces *n, uint32_t job_id, const char *dir, size_t len)
+static char *source_path(const struct namespaces *n, uint32_t job_id, uint32_t k)
 {
-	char *path = mem_printf("%s/%u/.%u/%.*s", n->base, job_id, job_id, (int)len, dir);
+	const char *dir = n->conf->dir[k].path;
+	char *path = n->dir_base[k] ? mem_printf("%s/%u/%s", n->dir_base[k], job_id, dir) :
+		mem_printf("%s/%u/.%u/%s", n->base, job_id, job_id, dir);
 
-	for (char *p = path + strlen(path) - len; *p; p++)
+	for (char *p = path + strlen(path) - strlen(dir); *p; p++)
 		if (*p == '/')
 			*p = '_';
 	return path;
@@ -252,35 +256,38 @@ static bool files_make(const struct namespaces *n, const struct namespace_job *j
 	bool good = dir_of_user(own, j->uid);
 
 	free(own);
-	FOR_EACH_DIR(d, n, len) {
-		char *path = source_path(n, j->job_id, d, len);
+	FOR_EACH_BASE(base, n) {
+		char *job = mem_printf("%s/%u", base, j->job_id);
 
-		good = good && (is_shm(d, len) || dir_of_user(path, j->uid));
+		good = good && (mkdir(job, 0700) == 0 || errno == EEXIST);
+		free(job);
+	}
+	for (uint32_t k = 0; good && k < n->conf->dir_count; k++) {
+		char *path = source_path(n, j->job_id, k);
+
+		good = n->conf->dir[k].tmpfs || dir_of_user(path, j->uid);
 		free(path);
 	}
 	return good;
 }
 
 /* In the new namespace.  What other jobs have is not to be seen there. */
-static bool mounts_make(const struct namespaces *n, uint32_t job_id)
+static bool mounts_make(const struct namespaces *n, const struct namespace_job *j)
 {
 	bool good = true;
 
-	FOR_EACH_DIR(d, n, len) {
-		char *from = source_path(n, job_id, d, len), *to = mem_strndup(d, len);
+	for (uint32_t k = 0; good && k < n->conf->dir_count; k++) {
+		char *from = source_path(n, j->job_id, k);
 
-		if (is_shm(d, len))
-			good = good && mount("tmpfs", to, "tmpfs", MS_NOSUID | MS_NODEV, NULL) == 0;
-		else
-			good = good && mount(from, to, NULL, MS_BIND, NULL) == 0;
+		good = own_dir_mount(&n->conf->dir[k], from, j);
 		free(from);
-		free(to);
 	}
-	return good;
+	/* with a /proc of the job's each task has a copy of this namespace: what one mounts, all are to see */
+	return good && (!n->conf->own_pids || mount(NULL, "/", NULL, MS_SHARED | MS_REC, NULL) == 0);
 }
 
 /* A child makes it; ours as soon as its file is open. */
-static int namespace_new(const struct namespaces *n, uint32_t job_id)
+static int namespace_new(const struct namespaces *n, const struct namespace_job *j)
 {
 	int ready[2], go[2], error = EIO, fd = -1;
 	char path[64];
@@ -296,7 +303,7 @@ static int namespace_new(const struct namespaces *n, uint32_t job_id)
 	pid = fork();
 	if (pid == 0) {
 		close(go[1]);
-		error = root_apart(n->conf->shared) && mounts_make(n, job_id) ? 0 : errno;
+		error = root_apart(n->conf->shared) && mounts_make(n, j) ? 0 : errno;
 		(void)!write(ready[1], &error, sizeof error);
 		(void)!read(go[0], &error, 1);
 		_exit(0);
@@ -330,8 +337,8 @@ static bool link_set(const struct namespaces *n, uint32_t job_id, int fd)
 
 enum err namespace_make(const struct namespaces *n, const struct namespace_job *j, struct err_text *why)
 {
-	const struct site_script first = { "InitScript", n->conf->initscript, INIT_SCRIPT_SEC },
-		after = { "CloneNSScript", n->conf->clonensscript, n->conf->clonensscript_wait };
+	const struct site_script first = { "InitScript", n->conf->initscript, INIT_SCRIPT_SEC, 0 },
+		after = { "CloneNSScript", n->conf->clonensscript, n->conf->clonensscript_wait, 0 };
 	char *job = mem_printf("%s/%u", n->base, j->job_id);
 	bool good = mkdir(job, 0700) == 0 || errno == EEXIST;
 	enum err e = good ? site_script_run(n, j, &first, why) : E_OK;  /* it may mount what is to hold the files */
@@ -341,13 +348,20 @@ enum err namespace_make(const struct namespaces *n, const struct namespace_job *
 		return e;
 	if (!good || !files_make(n, j))
 		return err_set(why, E_D_PROLOG_FAILED, "%s/%u: %s", n->base, j->job_id, strerror(errno));
-	held = namespace_new(n, j->job_id);
+	held = namespace_new(n, j);
 	if (held < 0 || !link_set(n, j->job_id, held)) {
 		held = 0;
 		return err_set(why, E_D_PROLOG_FAILED, "no mount namespace of job %u's own: %s", j->job_id,
 			       strerror(errno));
 	}
 	return site_script_run(n, j, &after, why);
+}
+
+enum err namespace_map_users(const struct namespaces *n, const struct namespace_job *j, pid_t pid, struct err_text *why)
+{
+	const struct site_script map = { "user_ns_script", n->conf->user_ns_script, INIT_SCRIPT_SEC, pid };
+
+	return site_script_run(n, j, &map, why);
 }
 
 int namespace_held(void)
@@ -357,7 +371,7 @@ int namespace_held(void)
 
 void namespace_end(const struct namespaces *n, const struct namespace_job *j)
 {
-	const struct site_script last = { "CloneNSEpilog", n->conf->clonensepilog, n->conf->clonensepilog_wait };
+	const struct site_script last = { "CloneNSEpilog", n->conf->clonensepilog, n->conf->clonensepilog_wait, 0 };
 	struct err_text why = { "" };
 
 	if (held && site_script_run(n, j, &last, &why))
@@ -370,17 +384,12 @@ void namespace_end(const struct namespaces *n, const struct namespace_job *j)
  * directories there this job's? */
 static bool inside_of(const struct namespaces *n, const struct stat *want)
 {
-	size_t k = 0;
-
-	FOR_EACH_DIR(d, n, len) {
-		char *path = mem_strndup(d, len);
+	for (uint32_t k = 0; k < n->conf->dir_count; k++) {
+		const struct conf_own_dir *d = &n->conf->dir[k];
 		struct stat st;
-		bool same = is_shm(d, len) || (stat(path, &st) == 0 && st.st_dev == want[k].st_dev &&
-					       st.st_ino == want[k].st_ino);
 
-		free(path);
-		k++;
-		if (!same)
+		if (!d->tmpfs && !strchr(d->path, '%') &&
+		    (stat(d->path, &st) || st.st_dev != want[k].st_dev || st.st_ino != want[k].st_ino))
 			return false;
 	}
 	return true;
@@ -388,17 +397,12 @@ static bool inside_of(const struct namespaces *n, const struct stat *want)
 
 static struct stat *sources_stat(const struct namespaces *n, uint32_t job_id)
 {
-	struct stat *v;
-	size_t k = 0;
+	struct stat *v = mem_zalloc((n->conf->dir_count + 1) * sizeof *v);
 
-	FOR_EACH_DIR(d, n, len)
-		k++;
-	v = mem_zalloc((k + 1) * sizeof *v);
-	k = 0;
-	FOR_EACH_DIR(d, n, len) {
-		char *path = source_path(n, job_id, d, len);
+	for (uint32_t k = 0; k < n->conf->dir_count; k++) {
+		char *path = source_path(n, job_id, k);
 
-		(void)stat(path, &v[k++]);
+		(void)stat(path, &v[k]);
 		free(path);
 	}
 	return v;
@@ -442,7 +446,7 @@ enum err namespace_enter(const struct namespaces *n, const struct namespace_job 
 		log_info("the extern step has gone: the job's directories are mounted again for this step");
 		free(want);
 		want = sources_stat(n, j->job_id);
-		fd = namespace_new(n, j->job_id);
+		fd = namespace_new(n, j);
 		there = go_to(n, fd, back, want);
 		if (fd >= 0)
 			close(fd);
@@ -495,31 +499,35 @@ void namespace_remove(const struct namespaces *n, uint32_t job_id)
 	char name[16];
 
 	(void)snprintf(name, sizeof name, "%u", job_id);
-	if (n->conf)
-		spool_remove(n->base, name);
+	FOR_EACH_BASE(base, n)
+		spool_remove(base, name);
 }
 
 void namespace_set_aside(const struct namespaces *n, uint32_t job_id)
 {
-	char *from = mem_printf("%s/%u", n->base, job_id);
-	char *to = mem_printf("%s/" ASIDE "%u.%lld", n->base, job_id, (long long)time(NULL));
+	FOR_EACH_BASE(base, n) {
+		char *from = mem_printf("%s/%u", base, job_id);
+		char *to = mem_printf("%s/" ASIDE "%u.%lld", base, job_id, (long long)time(NULL));
 
-	if (rename(from, to))
-		log_error("%s: %m", from);
-	free(from);
-	free(to);
+		if (rename(from, to) && errno != ENOENT)        /* several directories may have one base */
+			log_error("%s: %m", from);
+		free(from);
+		free(to);
+	}
 }
 
 void namespace_sweep(const struct namespaces *n)
 {
-	DIR *d = n->conf ? opendir(n->base) : NULL;
-	struct dirent *f;
+	FOR_EACH_BASE(base, n) {
+		DIR *d = opendir(base);
+		struct dirent *f;
 
-	while (d && (f = readdir(d)))
-		if (!strncmp(f->d_name, ASIDE, strlen(ASIDE)))
-			spool_remove(n->base, f->d_name);
-	if (d)
-		closedir(d);
+		while (d && (f = readdir(d)))
+			if (!strncmp(f->d_name, ASIDE, strlen(ASIDE)))
+				spool_remove(base, f->d_name);
+		if (d)
+			closedir(d);
+	}
 }
 
 uint32_t namespace_jobs(const struct namespaces *n, uint32_t **v)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * A job's own /tmp and /dev/shm: NamespaceType=namespace/tmpfs, which before 25.11 was
- * JobContainerType=job_container/tmpfs.
+ * JobContainerType=job_container/tmpfs; and namespace/linux, which can do more (pid_space.h).
  *
  * The extern step of a job makes a mount namespace in which directories of the job's lie over
  * those that job_container.conf names, and keeps it.  Each other slurmstepd of the job enters it
@@ -17,12 +17,14 @@
 struct namespaces {
 	const struct conf_namespace *conf;      /* NULL: jobs have the node's directories */
 	const char *base;                       /* BasePath/NODE */
+	const char **dir_base;                  /* for each of conf->dir: its own base_path/NODE, or NULL */
 	const char *gap;                /* it is asked for and cannot be: why, in words */
 };
 
 /* Whose job it is, and what scripts of the site are told. */
 struct namespace_job {
 	uint32_t job_id;
+	uint64_t sluid;
 	uid_t uid;
 	gid_t gid;
 	const char *user, *work_dir, *conf_path;
@@ -42,6 +44,8 @@ enum err namespace_make(const struct namespaces *n, const struct namespace_job *
  * files.  One thread only. */
 enum err namespace_enter(const struct namespaces *n, const struct namespace_job *j,
 			 struct err_text *why);
+/* Run user_ns_script for the process that has the job's user namespace. */
+enum err namespace_map_users(const struct namespaces *n, const struct namespace_job *j, pid_t pid, struct err_text *why);
 /* The one that this process has made; 0: none. */
 int namespace_held(void);
 /* Run CloneNSEpilog: it ends. */

@@ -8,6 +8,7 @@
 
 #include "auth/cred.h"
 #include "conf/auth.h"
+#include "slurmd/site/pid_space.h"
 #include "slurmd/site/site.h"
 #include "slurmd/core/step_name.h"
 #include "slurmd/stepd/given/bind.h"
@@ -339,7 +340,7 @@ static void load_share(struct step *s)
 static struct namespace_job namespace_job_of(const struct step *s)
 {
 	return (struct namespace_job){
-		.job_id = s->id.job_id, .uid = s->uid, .gid = s->gid, .user = s->user,
+		.job_id = s->id.job_id, .sluid = s->id.sluid, .uid = s->uid, .gid = s->gid, .user = s->user,
 		.work_dir = s->cwd, .conf_path = s->start.conf_path,
 	};
 }
@@ -347,6 +348,7 @@ static struct namespace_job namespace_job_of(const struct step *s)
 enum err step_namespace(struct step *s, struct err_text *why)
 {
 	const struct namespace_job j = namespace_job_of(s);
+	enum err e;
 
 	/* without an allocation there is no extern step either */
 	if (s->flags & LAUNCH_NO_ALLOC)
@@ -356,8 +358,8 @@ enum err step_namespace(struct step *s, struct err_text *why)
 		return err_set(why, E_D_PROLOG_FAILED, "%s", s->ns.gap);
 	if (!s->ns.conf)
 		return E_OK;
-	return s->kind == KIND_EXTERN ? namespace_make(&s->ns, &j, why) :
-					namespace_enter(&s->ns, &j, why);
+	e = s->kind == KIND_EXTERN ? namespace_make(&s->ns, &j, why) : namespace_enter(&s->ns, &j, why);
+	return e ? e : pid_space_open(&s->ns, &j, why);
 }
 
 void step_namespace_end(const struct step *s)

@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "slurmd/stepd/io/io.h"
+#include "slurmd/site/pid_space.h"
 #include "slurmd/stepd/track/proc.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/x11.h"
@@ -362,9 +363,12 @@ static bool answer_namespace(int fd)
 /* The same since 25.11: how many there are, and the kind of each before it. */
 static bool answer_namespaces(int fd)
 {
-	const int ns = namespace_held(), count = ns != 0, kind = CLONE_NEWNS;
+	int ns[PID_SPACE_KINDS], kind[PID_SPACE_KINDS], count = pid_space_for_login(ns, kind);
+	bool good = stock_put(fd, &count, sizeof count);
 
-	return stock_put(fd, &count, sizeof count) && (!ns || (stock_put(fd, &kind, sizeof kind) && stepd_pass_fd(fd, ns, NULL)));
+	for (int i = 0; good && i < count; i++)
+		good = stock_put(fd, &kind[i], sizeof *kind) && stepd_pass_fd(fd, ns[i], NULL);
+	return good;
 }
 
 /* Is who asks a process of this step? */

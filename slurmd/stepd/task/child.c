@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "daemon/process.h"
+#include "slurmd/site/pid_space.h"
 #include "slurmd/site/site.h"
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/stepd/step.h"
@@ -204,7 +205,7 @@ void child_exec(struct step *s, struct task *t)
 
 	envv_copy(&e, &s->env);
 	step_session_limits();
-	if (user_become(s) != E_OK) {
+	if (!pid_space_join_users() || user_become(s) != E_OK) {
 		log_error("cannot become uid %u", s->uid);
 		_exit(1);
 	}

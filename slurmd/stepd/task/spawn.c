@@ -16,6 +16,7 @@
 
 #include "daemon/descriptors.h"
 #include "daemon/process.h"
+#include "slurmd/site/pid_space.h"
 #include "slurmd/stepd/mpi/mpi.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/task/plugins.h"
@@ -62,8 +63,12 @@ static void task_child(struct step *s, struct task *t, int go)
 
 	signals_reset();
 	task_stdio(s, t);
+	if (!pid_space_see()) {
+		log_error("the job's own /proc: %m");
+		_exit(1);
+	}
 	if (!plugins_any()) {
-		descriptors_close(3, (int[]){ go, mpi_task_fd(t) }, 2);
+		descriptors_close(3, (int[]){ go, mpi_task_fd(t), pid_space_users_fd() }, 3);
 		log_set_levels(shown, LVL_QUIET);
 	} else {
 		/* plugins may use what they opened until the program begins */
@@ -123,7 +128,7 @@ enum err step_spawn(struct step *s)
 
 		if (pipe2(go, O_CLOEXEC) < 0)
 			return E_D_FORK_FAILED;
-		t->pid = fork();
+		t->pid = pid_space_fork();
 		if (t->pid == 0) {
 			close(go[1]);
 			task_child(s, t, go[0]);
