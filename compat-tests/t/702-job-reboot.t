@@ -57,6 +57,18 @@ def comes_back():
         ok(wait_for(lambda: ran(c, "health") == ["c1", "c2"], 20), "REBOOT_ONLY: and checked once", ran(c, "health"))
 
 
+def asked_later():
+    """Stock would reboot the node under the other job."""
+    c = site()
+    first = sbatch("-p normal -w c1 -n1 --mem=100 -o none", wrap="sleep 100", c=c)
+    j = sbatch("-p normal -w c1 -n1 --mem=100 -H -o none", wrap="true", c=c)
+    check(f"scontrol update jobid={j} Reboot=yes", out="", c=c)
+    run(f"scontrol release {j}", c=c)
+    ok(wait_for(lambda: job(j, c).get("Reason") == "Resources", 30), "with Reboot=yes a job waits for a node of its own", job(j, c))
+    run(f"scancel {first}", c=c)
+    ok(wait_for(lambda: ran(c, "reboot") == ["c1"], 30), "which is then rebooted", job(j, c))
+
+
 def stays_away():
     """Stock takes such a node for powered down, also where nothing could wake it."""
     c = site(ResumeTimeout="2")
@@ -68,4 +80,4 @@ def stays_away():
     same(wait_nodes({"c1": "idle"}, 60, c), True, "until it is given back")
 
 
-main(comes_back, *[stays_away] * (OURS and VER >= (26, 5)))
+main(comes_back, *[asked_later, stays_away] * (OURS and VER >= (26, 5)))

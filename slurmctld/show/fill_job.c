@@ -96,6 +96,8 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 	}
 	if (j->reason == WAIT_RESERVATION && job_is_pending(j) && waits_for_resv(c, j))
 		m->eligible_time = m->accrue_time = 0;
+	if (reason_is_outside_queue(j->reason))
+		m->eligible_time = 0;
 	m->preempt_time = j->run->preempt_time;
 	m->preemptable_time = preempt_from(c, j);
 	m->deadline = j->rare->deadline;

@@ -218,6 +218,7 @@ void rpc_epilog_complete(struct core *c, const struct core_event *ev, struct eff
 		effect_log(out, 2, "JobId=%u epilog error on %s, draining the node", j->id,
 			   n->name);
 		node_drain(c, n, "Epilog error", c->conf->slurm_uid);
+		job_note_node_fault(c, j);
 	}
 	if (j->alloc)
 		job_node_clean(c, j, n, out);

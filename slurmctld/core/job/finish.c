@@ -301,6 +301,10 @@ bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct ef
 	/* earlier releases do so in spite of --no-requeue */
 	if (!j->batch || !code || (!j->requeue && wire_version_in(wire_version_nearest(j->start_protocol), SINCE(24_11))))
 		return false;
+	if (j->bitflags & EXPEDITED_REQUEUE) {
+		job_requeue(c, j, JOB_EXPEDITING, 0, out);
+		return true;
+	}
 	if (!number_listed(c->conf->requeueexit, code)) {
 		if (!number_listed(c->conf->requeueexithold, code))
 			return false;
@@ -363,6 +367,19 @@ static void job_forget_nodes(struct job *j)
 	job_str_set(j, JS_FAILED_NODE, NULL);
 }
 
+/* --requeue=expedite: where no node and no Epilog has failed, the job has failed by itself, and is held. */
+static uint32_t state_when_clean(struct core *c, struct job *j)
+{
+	bool own_fault = j->state & JOB_EXPEDITING && !(j->bitflags & JOB_NODE_FAULT);
+
+	j->bitflags &= ~JOB_NODE_FAULT;
+	if (!own_fault)
+		return j->state & ~JOB_COMPLETING;
+	j->priority = 0;
+	job_reason(c, j, WAIT_HELD_USER, "job requeued in held state");
+	return JOB_PENDING | JOB_REQUEUE_HOLD;
+}
+
 static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 {
 	if (j->keeps_turn)
@@ -377,12 +394,24 @@ static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 		job_forget_nodes(j);
 		job_run(j)->total_cpus = job_run(j)->total_nodes = 0;
 	}
-	job_move(c, j, j->state & ~JOB_COMPLETING);
+	if (j->bitflags & EXPEDITED_REQUEUE && job_is_pending(j) && j->rare->begin_time <= c->now)
+		job_rare(j)->begin_time = c->now + 1;   /* nodes refuse a credential of the second in which the job ended */
+	job_move(c, j, state_when_clean(c, j));
+	if (j->state & JOB_EXPEDITING)
+		c->expedited_at = c->now + 1;
 	if (j->bitflags & CRON_JOB && job_is_finished(j))
 		job_requeue(c, j, 0, 0, out);
 	if (job_is_pending(j))
 		depend_refresh(c, j, out);
 	depend_wake(c, j, out);
+}
+
+void job_note_node_fault(struct core *c, struct job *j)
+{
+	if (!(j->bitflags & EXPEDITED_REQUEUE) || !j->alloc)
+		return;
+	j->bitflags |= JOB_NODE_FAULT;
+	job_dirty(c, j);
 }
 
 void job_node_clean(struct core *c, struct job *j, struct node *n, struct effects *out)
@@ -391,6 +420,8 @@ void job_node_clean(struct core *c, struct job *j, struct node *n, struct effect
 
 	if (k == UINT32_MAX || !job_is_completing(j))
 		return;
+	if ((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
+		job_note_node_fault(c, j);
 	job_progress(c, j);
 	if (alloc_release_node(c, j, k) && !j->run->epilog_ctld)
 		job_cleaned(c, j, out);
@@ -447,7 +478,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	bool ran = job_is_running(j) || job_base(j) == JOB_SUSPENDED;
 	bool finished = job_is_finished(j), unheard = j->state & JOB_CONFIGURING;
 	int64_t submit_time = record_new_time(c, j);    /* while it is known when the job last became smaller */
-	uint32_t keep = flags & JOB_SPECIAL_EXIT;
+	uint32_t keep = flags & (JOB_SPECIAL_EXIT | JOB_EXPEDITING);
 	uint32_t base = flags & JOB_STATE_BASE;
 	uint16_t message = base == JOB_PREEMPTED ? REQUEST_KILL_PREEMPTED :
 		base == JOB_TIMEOUT ? REQUEST_KILL_TIMELIMIT : REQUEST_TERMINATE_JOB;
@@ -498,7 +529,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	j->start_time = job_run(j)->end_time = job_run(j)->preempt_time = 0;
 	job_run(j)->suspend_time = job_run(j)->tot_sus_sec = job_run(j)->pre_sus_sec = 0;
 	j->submit_time = submit_time;
-	job_rare(j)->begin_time = begin_again(c, j, delay_sec);
+	job_rare(j)->begin_time = begin_again(c, j, j->bitflags & EXPEDITED_REQUEUE ? 0 : delay_sec);
 	j->eligible_time = j->rare->begin_time;
 	j->accrue_time = j->rare->begin_time;
 	job_run(j)->next_step_id = 0;
@@ -519,7 +550,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		sched_job_changed(c, j);
 	hold_unlicensed(c, j, out);
 	depend_refresh(c, j, out);
-	if (keep)                       /* afternotok does not wait for its nodes */
+	if (keep & JOB_SPECIAL_EXIT)    /* afternotok does not wait for its nodes */
 		depend_wake(c, j, out);
 }
 

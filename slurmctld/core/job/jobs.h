@@ -277,6 +277,8 @@ bool het_may_requeue(const struct core *c, const struct job *j);
 void het_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
 		 struct effects *out);
 void het_end(struct core *c, struct job *j, uint32_t state, struct effects *out);
+/* A node of the job, or its Epilog, has failed: that decides about --requeue=expedite. */
+void job_note_node_fault(struct core *c, struct job *j);
 /* A component that waited is over: so are the others that wait. */
 void het_pending_ended(struct core *c, struct job *j, uint32_t state, struct effects *out);
 /* When the records of all components may go. */

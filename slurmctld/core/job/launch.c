@@ -435,11 +435,18 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 		c->gang_newcomer |= alloc_meets_sharers(c, j->alloc);
 }
 
+static void queue_time_begins(const struct core *c, struct job *j)
+{
+	if (reason_is_outside_queue(j->reason) && j->eligible_time && j->eligible_time < c->now)
+		j->eligible_time = c->now;
+}
+
 void job_start(struct core *c, struct job *head, const struct placement *p, bool backfill,
 	       struct effects *out)
 {
 	struct job *j = head;
 
+	queue_time_begins(c, head);
 	if (head->array)
 		j = array_split(c, head, bitset_next(head->array->pending, 0));
 	start_alloc(c, j, p);
@@ -451,7 +458,8 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 		j->bitflags |= BACKFILL_SCHED;
 	else
 		j->bitflags &= ~BACKFILL_SCHED;
-	j->bitflags |= JOB_WAS_RUNNING;
+	j->bitflags &= ~JOB_PREFER_MET;
+	j->bitflags |= JOB_WAS_RUNNING | (streq(job_features_had(c, j), job_str(j, JS_FEATURES)) ? 0 : JOB_PREFER_MET);
 	job_reason(c, j, WAIT_NO_REASON, NULL);
 	job_move(c, j, JOB_RUNNING);
 	alloc_charge(c, j);
@@ -505,6 +513,8 @@ static void hold_impossible(struct core *c, struct job *j)
  * holds up the others by itself keeps its own reason. */
 static void op_reason(struct core *c, struct job *j, uint32_t reason, const char *desc)
 {
+	if (!reason_is_outside_queue(reason))
+		queue_time_begins(c, j);
 	job_reason(c, j, reason, desc);
 	if (reason == FAIL_BAD_CONSTRAINTS && !j->rare->het_job_id)
 		hold_impossible(c, j);
@@ -526,7 +536,7 @@ static void op_planned(struct core *c, struct job *j, int64_t start, const char 
 {
 	struct forecast f;
 
-	if (sched_forecast(c, j, &f))
+	if (start && sched_forecast(c, j, &f))
 		start = f.start;
 	if (j->start_time == start && streq(job_str(j, JS_SCHED_NODES), nodes))
 		return;

@@ -57,7 +57,8 @@ void node_job_fail(struct core *c, struct job *j, const struct node *n, struct e
 	if (j->batch && (het_may_requeue(c, j) || never_woke(c, j, n))) {
 		effect_log(out, 3, "requeue job JobId=%u due to failure of node %s", j->id,
 			   n->name);
-		het_requeue(c, j, 0, job_requeue_delay(c), out);
+		job_note_node_fault(c, j);
+		het_requeue(c, j, j->bitflags & EXPEDITED_REQUEUE ? JOB_EXPEDITING : 0, job_requeue_delay(c), out);
 		return;
 	}
 	effect_log(out, 3, "Killing JobId=%u on failed node %s", j->id, n->name);

@@ -88,6 +88,8 @@ static struct bitset *nodes_for(struct core *c, const struct requirements *r, en
 		bitset_and_not(set, r->unmet);
 	if (view == FIT_NOW && s->blocked)
 		bitset_and_not(set, s->blocked);
+	if (view == FIT_NOW && s->paused)
+		bitset_and_not(set, s->paused);
 	layers_close(c, r->job, view == FIT_EMPTY, set, NULL);
 	/* No other node helps a job that lacks one which it named, or that has named all it can have. */
 	if (r->must && (!bitset_subset(r->must, set) || bitset_count(r->must) == (r->one_node ? 1 : r->max_nodes)))

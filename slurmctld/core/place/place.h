@@ -165,6 +165,7 @@ struct placer {
 	bool limits_aside;              /* those of accounts and QOS do not count: it only asks when */
 	bool preferred_only;            /* FIT_NOW: nodes with the features of --prefer or none */
 	const struct bitset *blocked;   /* nodes of partitions closed in this pass */
+	struct bitset *paused;          /* nodes that take no job in this pass (sched/cleaning.c), or NULL */
 	bool devices_stay_away;         /* also where the question is an idle machine */
 	bool devices_back;              /* this question takes those that are away for working */
 	bool topo_never;                /* the network cannot hold such a job */

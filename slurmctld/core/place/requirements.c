@@ -52,7 +52,7 @@ static uint64_t hash_request(const struct core *c, const struct job *j, bool siz
 		j->rare->ntasks_per_core, j->rare->ntasks_per_board, j->rare->ntasks_per_tres,
 		j->rare->sockets_per_node, j->rare->cores_per_socket, j->rare->threads_per_core,
 		j->rare->boards_per_node, j->rare->sockets_per_board, j->rare->plane_size, j->rare->core_spec,
-		j->shared, j->rare->contiguous, j->rare->overcommit, j->task_dist,
+		j->shared, j->rare->reboot, j->rare->contiguous, j->rare->overcommit, j->task_dist,
 		j->batch ? 0 : j->start_protocol, j->rare->het_job_id,
 		j->rare->segment_size, j->rare->req_switch, j->rare->wait4switch, j->assoc_id, j->qos_id,
 		j->rare->resv_port_cnt, (uint64_t)j->rare->deadline,

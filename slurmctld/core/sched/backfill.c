@@ -720,6 +720,7 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 	if (e)
 		return true;
 	round_end(c, b);
+	s->outlook_old = true;  /* a promise of the last round may be gone */
 	tell_planned(c, b, ops);
 	return false;
 }

@@ -26,6 +26,7 @@ struct outlook {
 	int64_t due_usec;               /* not again before: it took its time */
 	struct foresight *foresight;    /* probable_start */
 	int64_t noted_at;
+	uint32_t *told, told_count;     /* ids of the jobs that were told a start last time, ascending */
 };
 
 void outlook_free(struct sched *s)
@@ -33,6 +34,7 @@ void outlook_free(struct sched *s)
 	if (s->outlook) {
 		plan_fini(&s->outlook->plan);
 		foresee_free(s->outlook->foresight);
+		free(s->outlook->told);
 	}
 	free(s->outlook);
 	s->outlook = NULL;
@@ -211,6 +213,33 @@ static void outlook_by_limits(struct core *c, struct plan *p, const struct sched
 	}
 }
 
+static int id_cmp(const void *a, const void *b)
+{
+	return (*(const uint32_t *)a > *(const uint32_t *)b) - (*(const uint32_t *)a < *(const uint32_t *)b);
+}
+
+/* Who was told a start, and is now in the plan of neither the outlook nor backfill, has none. */
+static void outlook_take_back(struct core *c, struct outlook *o, const struct sched_ops *ops)
+{
+	const struct plan *promised = c->sched->bf ? &c->sched->bf->plan : NULL;
+	uint32_t *id = mem_alloc((o->plan.count + (promised ? promised->count : 0) + 1) * sizeof(*id)), n = 0;
+
+	for (const struct promise *m = o->plan.promises; m; m = m->next)
+		id[n++] = m->job_id;
+	for (const struct promise *m = promised ? promised->promises : NULL; m; m = m->next)
+		id[n++] = m->job_id;
+	qsort(id, n, sizeof(*id), id_cmp);
+	for (uint32_t i = 0; i < o->told_count; i++) {
+		struct job *j = bsearch(&o->told[i], id, n, sizeof(*id), id_cmp) ? NULL : job_find(c, o->told[i]);
+
+		if (j && job_is_pending(j) && job_str(j, JS_SCHED_NODES))
+			ops->planned(c, j, 0, NULL);
+	}
+	free(o->told);
+	o->told = id;
+	o->told_count = n;
+}
+
 bool sched_outlook(struct core *c, const struct sched_ops *ops)
 {
 	struct sched *s = c->sched;
@@ -218,7 +247,7 @@ bool sched_outlook(struct core *c, const struct sched_ops *ops)
 	uint64_t work = c->placer->work;
 
 	sched_follow(c);
-	if (!s->outlook_old || !s->ready || c->now_usec < o->due_usec)
+	if (!s->outlook_old || (!s->ready && !o->told_count) || c->now_usec < o->due_usec)
 		return false;
 	s->outlook_old = false;
 	o->plan.prof.expected = foresee_wanted(c);
@@ -227,6 +256,8 @@ bool sched_outlook(struct core *c, const struct sched_ops *ops)
 		outlook_probable(c, &o->plan, ops);
 	else
 		outlook_by_limits(c, &o->plan, ops);
+	if (ops->planned)
+		outlook_take_back(c, o, ops);
 	/* at most a tenth of the time: a microsecond is about ten nodes looked at */
 	o->due_usec = c->now_usec + (int64_t)(c->placer->work - work);
 	return true;

@@ -80,6 +80,8 @@ struct sched_key sched_job_key(const struct core *c, const struct job *j)
 	rank_in_list(c, j, &k);
 	if (job_str(j, JS_RESERVATION))
 		k.tier |= TIER_RESERVED;
+	if (j->state & JOB_EXPEDITING)
+		k.tier |= TIER_EXPEDITED;
 	/* 4: a single job has one record only, so its second key says nothing */
 	k.first = j->array_job_id ? j->array_job_id : j->id;
 	k.second = j->array_job_id ? j->array_task_id : 0;

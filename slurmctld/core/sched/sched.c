@@ -18,7 +18,7 @@ struct sched *sched_new(struct core *c)
 	struct sched *s = mem_zalloc(sizeof(*s));
 
 	s->heap_seed = (uint32_t)c->rand_state | 1;
-	s->preempt_at = INT64_MAX;
+	s->preempt_at = s->paused_until = INT64_MAX;
 	return s;
 }
 
@@ -194,7 +194,7 @@ enum err sched_possible(struct core *c, const struct job *j, const struct part *
 
 	sched_follow(c);
 	placer_reset(c);
-	if (resv_is_to_come(c, j))      /* it is looked at when that begins */
+	if (resv_one_is_to_come(c, j))  /* it is looked at when that begins */
 		return E_OK;
 	if (!window_has_named(c, j, p, why))
 		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
@@ -643,7 +643,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		struct job *j = group_head(g)->job;
 		uint32_t left = j->array ? bitset_count(j->array->pending) : 0;
 
-		if (preempt_go_on(c, ops, out, j, key.tier & ~TIER_RESERVED))
+		if (preempt_go_on(c, ops, out, j, key.tier & ~TIER_EXPEDITED))
 			sched_follow(c);
 		g = group_of_job(j);
 		if (g && !main_try_turn(c, ops, out, g))
@@ -788,7 +788,10 @@ bool sched_pass(struct core *c, const struct sched_ops *ops, struct effects *out
 	sched_follow(c);
 	stopped_take_back(c);
 	fit_scratch(c);
+	cleaning_keep_nodes(c);
 	more = pass_run(c, ops, out, slice);
+	bitset_free(c->placer->paused);
+	c->placer->paused = NULL;
 	tell_blocked(c, ops);
 	if (!more)
 		sched_forecast_note(c);
@@ -805,6 +808,8 @@ int64_t sched_next_time(const struct core *c)
 		t = c->placer->switches_at;
 	if (c->sched->ready && c->sched->again_at < t)
 		t = c->sched->again_at;
+	if (c->sched->paused_until < t)
+		t = c->sched->paused_until;
 	if (c->sched->preempt_at < t)
 		t = c->sched->preempt_at;
 	return n && n->key.first < t ? n->key.first : t;

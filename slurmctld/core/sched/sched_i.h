@@ -27,6 +27,7 @@ static inline int64_t sched_backfill_interval(const struct core *c)
 
 /* ---- queue ------------------------------------------------------------- */
 /* Place in the total order; the criteria are numbered in prio.c. */
+#define TIER_EXPEDITED 0x30000u         /* above jobs for reservations, and like them in every partition at once */
 #define TIER_RESERVED 0x10000u          /* above all tiers of partitions */
 struct sched_key {
 	uint32_t tier, priority, first, second;
@@ -155,6 +156,7 @@ struct sched {
 	struct bitset *shut;            /* answer of rooms_shut */
 	bool blocked_told;              /* ops->blocked_nodes knows of some */
 	int64_t again_at;               /* the next pass while jobs are ready, if nothing else asks for one */
+	int64_t paused_until;           /* the next end of a CompleteWait */
 	int64_t preempt_at;             /* when somebody may be preempted that may not yet */
 	uint64_t **part_tres;           /* prio.c: by partition, as core->tres; NULL not asked yet */
 	struct arena part_tres_mem;
@@ -290,5 +292,8 @@ void backfill_group_gone(struct sched *s, const struct sched_group *g);
 int64_t backfill_due(const struct sched *s);
 /* Nobody waits: no node is planned any more. */
 void backfill_idle(struct core *c, const struct sched_ops *ops);
+
+/* cleaning.c: sets placer->paused for this pass. */
+void cleaning_keep_nodes(struct core *c);
 
 #endif

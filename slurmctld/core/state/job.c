@@ -176,6 +176,18 @@ bool job_launch_failed(const struct core *c, struct job *j)
 	return true;
 }
 
+bool reason_is_outside_queue(uint32_t reason)
+{
+	return reason == WAIT_ARRAY_TASK_LIMIT || reason == FAIL_ACCOUNT || reason == FAIL_QOS;
+}
+
+/* Can the scheduler foresee when a job starts that waits for this? */
+static bool reason_has_plan(uint32_t reason)
+{
+	return reason == WAIT_NO_REASON || reason == WAIT_PRIORITY || reason == WAIT_RESOURCES ||
+		reason == WAIT_NODE_NOT_AVAIL || reason == WAIT_RESERVATION;
+}
+
 void job_reason(struct core *c, struct job *j, uint32_t reason, const char *desc)
 {
 	if (j->reason == reason && streq(job_str(j, JS_STATE_DESC), desc))
@@ -183,6 +195,10 @@ void job_reason(struct core *c, struct job *j, uint32_t reason, const char *desc
 	if (j->reason != WAIT_NO_REASON && j->reason != WAIT_PRIORITY &&
 	    j->reason != WAIT_RESOURCES)
 		j->reason_prev = j->reason;
+	if (job_is_pending(j) && !j->alloc && !reason_has_plan(reason) && job_str(j, JS_SCHED_NODES)) {
+		j->start_time = 0;
+		job_str_set(j, JS_SCHED_NODES, NULL);
+	}
 	j->reason = reason;
 	job_str_set(j, JS_STATE_DESC, desc);
 	job_touch(c, j);

@@ -323,7 +323,7 @@ enum err part_list_of(struct core *c, const char *text, struct part **first,
 
 bool part_gives_whole_nodes(const struct part *p, const struct job *j)
 {
-	return !(p->max_share & (uint16_t)~SHARED_FORCE) || j->shared == JOB_SHARED_NONE;
+	return !(p->max_share & (uint16_t)~SHARED_FORCE) || j->shared == JOB_SHARED_NONE || j->rare->reboot;
 }
 
 uint64_t part_most_cpus(const struct part *p)

@@ -172,7 +172,7 @@ static const char *record_std_out(struct core *c, const struct job *j)
 
 static void start_sizes(struct core *c, const struct job *j, struct dbd_job_start *m)
 {
-	const struct resv *r = j->alloc && c->resv_first ? resv_of_job(c, j) : NULL;
+	const struct resv *r = c->resv_first ? resv_of_job(c, j) : NULL;
 
 	m->alloc_nodes = j->alloc ? j->run->total_nodes : 0;
 	m->req_cpus = j->min_cpus;
@@ -185,7 +185,7 @@ static void start_sizes(struct core *c, const struct job *j, struct dbd_job_star
 	m->resv_req = j->bitflags & JOB_MAGNETIC ? NULL : job_str(j, JS_RESERVATION);
 	m->segment_size = j->rare->segment_size;
 	m->licenses = job_str(j, JS_LICENSES);
-	m->constraints = job_str(j, JS_FEATURES);
+	m->constraints = job_str(j, j->bitflags & JOB_PREFER_MET && !job_is_pending(j) ? JS_PREFER : JS_FEATURES);
 	m->exclusive = (uint8_t)job_exclusive(j);
 	m->oversubscribe = (uint8_t)job_oversubscribe(j);
 }

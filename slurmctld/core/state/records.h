@@ -135,7 +135,14 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_QOS_GRANTED BIT64(59)
 /* And: nobody chose the time limit of this job.  While it waits, that follows the limits of its account and QOS. */
 #define JOB_TIME_USUAL BIT64(58)
-#define JOB_NOTES (JOB_TIME_USUAL | JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
+/* And, of a job that is JOB_EXPEDITING: a node or an Epilog has failed. */
+#define JOB_NODE_FAULT BIT64(57)
+/* And: it has started on nodes with the features of --prefer. */
+#define JOB_PREFER_MET BIT64(56)
+#define JOB_NOTES (JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
+		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
+/* Time in which a job waits for its array's throttle, or is without account or QOS, is no time in the queue. */
+bool reason_is_outside_queue(uint32_t reason);
 /* No node could start its script once more (job->batch counts that): is it held now? */
 bool job_launch_failed(const struct core *c, struct job *j);
 /* Write JS_TRES_REQ after the job's size changed. */

@@ -154,6 +154,8 @@ struct resv *resv_of_job(const struct core *c, const struct job *j);
 struct resv *resv_of_job_in(const struct core *c, const struct job *j, const struct part *p);
 /* Has the one it waits for not begun? */
 bool resv_is_to_come(const struct core *c, const struct job *j);
+/* Has any of the reservations that the job names not begun yet? */
+bool resv_one_is_to_come(const struct core *c, const struct job *j);
 
 /* ---- for the scheduler ------------------------------------------------- */
 enum resv_answer {

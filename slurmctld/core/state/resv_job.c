@@ -162,6 +162,16 @@ bool resv_is_to_come(const struct core *c, const struct job *j)
 	return r && !(r->flags & RESV_FLEX) && resv_start(c, r) > c->now;
 }
 
+bool resv_one_is_to_come(const struct core *c, const struct job *j)
+{
+	const char *names = job_str(j, JS_RESERVATION);
+
+	for (const struct resv *r = names ? c->resv_first : NULL; r; r = r->next)
+		if (resv_listed(names, r->name) && !(r->flags & RESV_FLEX) && resv_start(c, r) > c->now)
+			return true;
+	return false;
+}
+
 bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t limit_sec)
 {
 	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id &&

@@ -212,6 +212,7 @@ struct core {
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */
 	bool reboot_due;                /* such a node has no jobs any more */
 	bool job_reboots;               /* a job has just got nodes that are to reboot for it */
+	int64_t expedited_at;           /* a job with --requeue=expedite can start then, and none before it */
 	bool reboots_over;              /* none was told to, when all were last looked at */
 	int64_t groups_at;              /* AllowGroups are resolved again */
 	bool started;                   /* core_start ran */

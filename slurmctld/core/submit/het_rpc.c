@@ -119,6 +119,8 @@ static enum err component_check(struct core *c, const struct core_event *ev, str
 			       "follow an external hetjob leader", i);
 	if (batch && !i && !d->environment_count && !d->container && !(d->bitflags & EXTERNAL_JOB))
 		return E_ENVIRONMENT_MISSING;
+	if (d->bitflags & EXPEDITED_REQUEUE)
+		return err_set(&t->why, E_NOT_SUPPORTED, "--requeue=expedite is not for heterogeneous jobs");
 	if (i && d->licenses)
 		return err_set(&t->why, E_INVALID_LICENSES,
 			       "%u: license request allowed only on leader job", i);

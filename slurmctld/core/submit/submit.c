@@ -189,7 +189,7 @@ static enum err check_request(struct core *c, struct draft *t)
 		return rc;
 	if (!places_are_tasks(t))
 		return E_BAD_TASK_COUNT;
-	if (d->bitflags & EXPEDITED_REQUEUE)
+	if (d->bitflags & EXPEDITED_REQUEUE && !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, enable_expedited_requeue)))
 		return E_NOT_SUPPORTED;
 	if (d->wckey && *d->wckey == '*')       /* that marks a default */
 		return E_INVALID_WCKEY;

@@ -47,9 +47,7 @@ static enum err possible_in(struct core *c, const struct job *j, const struct pa
 /* May its account, QOS or user not be there?  Then nobody looks at the nodes. */
 static bool kept_out(const struct core *c, const struct job *j, const struct part *p)
 {
-	uint32_t wait = job_may_start(c, j, p);
-
-	return wait == WAIT_ACCOUNT || wait == WAIT_QOS || wait == WAIT_PART_CONFIG;
+	return part_job_may_use(c, p, j) != E_OK || assoc_part_refuses(c, j, p) || job_may_start(c, j, p) == WAIT_PART_CONFIG;
 }
 
 /* Could it run in any of its partitions, ever?  *later: it stays queued with

@@ -476,7 +476,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	bool raised;
 	enum err rc;
 
-	if (k.d->burst_buffer || k.d->bitflags & EXPEDITED_REQUEUE)
+	if (k.d->burst_buffer || k.d->bitflags & EXPEDITED_REQUEUE || (j->state & JOB_EXPEDITING && !k.admin))
 		return E_NOT_SUPPORTED;
 	rc = submit_lengths(c, k.d);
 	if (rc == E_OK && k.d->mail_user && !mail_address_valid(k.d->mail_user))

@@ -26,7 +26,7 @@ static void update_release(struct core *c, struct job *j)
 	j->priority = sched_priority(c, j);
 	if (!job_str(j, JS_DEPENDENCY))
 		j->bitflags &= ~JOB_DEPENDENT;
-	job_move(c, j, j->state & ~(uint32_t)(JOB_SPECIAL_EXIT | JOB_RESV_DEL_HOLD));
+	job_move(c, j, j->state & ~(uint32_t)(JOB_SPECIAL_EXIT | JOB_REQUEUE_HOLD | JOB_RESV_DEL_HOLD));
 	if (!j->eligible_time && !(j->bitflags & JOB_DEPENDENT))
 		j->eligible_time = j->rare->begin_time > c->now ? j->rare->begin_time : c->now;
 	if (j->rare->begin_time > c->now)

@@ -206,7 +206,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 		j->shared = NO_VAL16;           /* no CPUs are shared: not nodes of its own */
 	SET16(job_rare(j)->contiguous, contiguous)
 	SET16(job_rare(j)->core_spec, core_spec)
-	if (d->core_spec != NO_VAL16 || (d->reboot && d->reboot != NO_VAL16))
+	if (d->core_spec != NO_VAL16)
 		j->shared = JOB_SHARED_NONE;    /* such jobs have whole nodes */
 	SET16(job_rare(j)->sockets_per_node, sockets_per_node)
 	SET16(job_rare(j)->cores_per_socket, cores_per_socket)
