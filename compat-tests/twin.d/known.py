@@ -7,7 +7,7 @@ import functools
 import re
 from typing import NamedTuple
 
-from sight import PLANNED, SCHEDULER, START, Seen, node_names
+from sight import MOMENT, PLANNED, SCHEDULER, START, Seen, node_names
 
 Differences = dict[tuple[str, str], tuple[str, str]]    # (object, field): stock's value, ours
 
@@ -52,6 +52,7 @@ class Apart(NamedTuple):
     limit: bool = False     # only where ours names a limit of accounts, as its reason or in its answer
     waits: str = ""         # why it waits here
     cleaning: bool = False  # only while stock has a node that is COMPLETING
+    updated: str = ""       # what an update has said of the job
 
 
 class Better(NamedTuple):
@@ -80,7 +81,34 @@ TURN = "its nodes are kept for others: stock has the words of whichever of its s
 TWO = "it waits for two things: stock goes on telling the one that it found first"
 TOGETHER = "the components of a job are beyond a limit together"
 KEEPS = "ours counts what a job has on a node until that is clean; stock gives it back at once, and closes the node"
+TIME = MOMENT.pattern
+LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "(srun|salloc).* -I", r"^sacct \S+ [^.]+ Start$", "None", TIME,
+          "a job that could not start at once starts when it ends; on stock not if the accounts have heard of it before"),
+    Known(ANY, "^pass ", r"^job \S+ PreemptTime$", TIME, TIME, "ours preempts at once, stock in its next round, which may come after the clock's jump"),
+    Known(ANY, "update jobid=", r"^sacct \S+ \S+ ReqCPUS$", r"\d+", r"\d+", "stock's accounts keep the number from before an update"),
+    Known(ANY, r"Priority=0|u?hold ", r"^job \S+ EligibleTime$", "Unknown", TIME, "stock forgets since when a job was eligible that is held while it runs",
+          "RUNNING|SUSPENDED|COMPLET|FAILED|CANCELLED|TIMEOUT"),
+    Known(ANY, r"Priority=0|u?hold |-H ", r"^job \S+ EligibleTime$", TIME, "Unknown", "no held job is eligible on ours; on stock some are",
+          "PENDING|CANCELLED"),
+    Known(ANY, ANY, r"^job \S+ SchedNodeList$", r"\S+", "", "stock goes on showing its plan for a job that has left the queue"),
+    Known(ANY, "--reservation|magnetic", r"^sacct \S+ \S+ Reservation$", r"\w+", r"\w+",
+          "after a start without state stock names an earlier reservation of that number"),
+    Known(ANY, "Features=", r"^sacct \S+ \S+ Constraints$", r"\S*", r"\S*", "stock tells the accounts of that update when the job starts"),
+    Known(ANY, "CPUsPerTask=", r"^job \S+ TresPerTask$", r"cpu=\d+", r"cpu=\d+", "stock leaves the old number there when the partition refuses the job",
+          "PENDING|CANCELLED"),
+    Known(ANY, "--signal=B:USR1", r"^job \S+ ExitCode$", "0:1[05]", "0:1[05]",
+          "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
+    Known(ANY, "^set |reconf|^restart| away", r"^sacct \S+ [^.]+$", r".*\|TIMEOUT\|0:1[05]\|.*", r".*\|TIMEOUT\|0:0\|.*",
+          "when stock starts anew it writes the record of such a job again, now with the signal"),
+    Known(ANY, "flags=(maint|overlap)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
+    Known(ANY, "sacctmgr| -q small", r"^job \S+ Reason$", "Priority", LIMIT, "stock has not come as far as to this job; ours tells its limit at once", "BEHIND"),
+    Known(ANY, r"-d aftercorr", r"^sacct \S+ \S+_\d+$", "", r".*\|PENDING\|.*", "tasks that wait have records of their own on both: stock tells the "
+          "accounts later"),
+    Known(ANY, "StartTime=now", r"^sacct ", r"\S+\|\S+\|CANCELLED[^|]*\|.*", "", "StartTime makes a held job eligible on stock, and sacct lists it"),
+    Known(ANY, "StartTime=now", r"^job \S+ Ages$", "no", "", "the task waits for its time and its throttle"),
+    Known(ANY, "create reservationname=", "^command err$", ".*nodes are busy", ".*Duplicate reservation name", "it is refused for two reasons: either is told"),
     Known(ANY, "gres=gpu:0", r"^(partition \S+ TRES|node \S+ CfgTRES)$", r".*gres/gpu=.*", ANY,
           "stock goes on counting GPUs that a node offers no more"),
     Known(ANY, "RequeueExit", r"^sacct \S+ [^.]+$", r".*\|REQUEUED\|.*", r".*\|TIMEOUT\|.*", "ours keeps how that run has ended"),
@@ -188,7 +216,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacct .* -R ", "^command out$", ANY, r".*\|PENDING.*", "stock tells the accounts why a job waits only when it starts"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
-    Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", "Resources|Priority",
+    Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", f"{WAITS}|Licenses",
           "one of its partitions has no such nodes, another is busy: stock tells of the first", "PENDING"),
     Known(ANY, "-o /proc/nosuch", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED by \d+\|\|.*", r".*\|CANCELLED by \d+\|0:0\|.*",
           "stock sometimes has no exit code for a step whose output could not be opened"),
@@ -290,7 +318,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"scontrol u?hold |StartTime=now", r"^sacct ", r"\S+\|\S+\|PENDING\|.*", "",
           "stock does not always tell the accounts that a job is no longer eligible"),
     Known(ANY, r"--reservation", r"^job \S+ Reason$", "Reservation", "PartitionTimeLimit", TWO),
-    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=", r"^job \S+ (NumTasks|ReqTRES)$", r"\S*4294967295\S*", r"\S+",
+    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=", r"^job \S+ (NumTasks|ReqTRES)$|^sacct ", r"\S*4294967295\S*", r"\S+",
           "where the first of several partitions is closed to the user, stock shows a number that means none"),
     Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
     Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a job asked for that ends without a start", "CANCELLED|FAILED"),
@@ -320,7 +348,7 @@ TABLE: tuple[Known, ...] = (
           "it is refused for two reasons: either is told"),
     Known(ANY, "hook.sh", r"^job \S+ mail-Ended SLURM_ARRAY_TASK_\w+$", "", r"\d+", "of an array that never ran ours tells more", "CANCELLED"),
     Known(ANY, "flags=time_float", r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
-    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", "Resources", "of a job in several partitions stock takes the reason back that it has just "
+    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", WAITS, "of a job in several partitions stock takes the reason back that it has just "
           "found", "PENDING"),
     Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
     Known(ANY, r"sbatch.* -G[5-9] -N1 ", "^command err$", ".*Requested nodes are busy", ".*configuration is not available",
@@ -366,8 +394,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min", r"^job \S+ Reason$", "None", WAITS, "only its backfill looks at a job that wants more time than "
           "the partition gives, and tells no reason", "PENDING"),
     Known(ANY, r"(?i)partitionname=", r"^job \S+ Reason$", r"JobArrayTaskLimit|(QOS|Assoc)\w+", REFUSED, TWO),
-    Known(ANY, r"sbatch.* -p \w+,.* -a ", r"^job \S+ Reason$", "None", WAITS,
-          "of an array in several partitions stock takes the reason back that it has just found", "PENDING"),
     Known(ANY, "-p learn", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", "", r"\S+",
           "stock shows what comes with GPUs by default only when it has looked for nodes", "PENDING|CANCELLED"),
     Known(ANY, "-p learn", r"^job \S+ MinMemoryNode$", "0", "", "the same", "PENDING|CANCELLED"),
@@ -414,7 +440,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
-          "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last"),
+          "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
     Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", r"\S+", r"\S+",
           "the same of a job without a time limit: the longest of a partition where it has no default"),
     Known(ANY, PARTS, r"^job \S+ Reason$", WAITS, WAITS,
@@ -486,7 +512,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"(cpu=\d+,)?mem=\S+", r"(cpu=\d+,)?mem=\S+", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d+$", r"\w+(,\w+)+", r"\w+",
           "stock names all partitions that were asked for, not the one where it runs"),
-    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|CANCELLED[^|]*)\|.*",
+    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|TIMEOUT|CANCELLED[^|]*)\|.*",
           "a job that runs and is held is no longer eligible on stock, and sacct leaves it out from then on"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
@@ -528,6 +554,10 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*--ntasks-per-node=3 -n4", "Requested node configuration is not available", r"\1",
+           "with GPUs for the whole job the last node may not have fewer tasks on stock"),
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gpus=0", "More processors requested", r"\1",
+           "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(--gpus-per-task|--ntasks-per-gpu| -n\d+ -G\d)).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks that the GPUs allow"),
     Better(ANY, r"sbatch -J (\w+) .*-C '\w+\*\d' .*-n\d\d", "Requested node configuration is not available", r"\1",
@@ -571,6 +601,10 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than its tasks need: stock never starts it",
+          updated="MinCPUsNode="),
+    Apart(ANY, r" -a \S+%", "JobState", "PENDING", "CANCELLED", "stock starts the next task while scancel goes through its list, "
+          "and the rest of the array is missed", "scancel -"),
     Apart(ANY, r"(?=.*(-per-task=gres|--gpus-per-task))(?=.* -n[357] ).*--ntasks-per-node=[24]", "JobState", "PENDING", "RUNNING",
           "with gres for each task the last node may not have fewer tasks: stock takes the job, and lets it wait for ever"),
     Apart(ANY, "SUSPEND,GANG", "JobState", "SUSPENDED", "PENDING|", "stock gives cores that are in use to a job that cannot preempt, "
@@ -621,6 +655,8 @@ APART: tuple[Apart, ...] = (
           "ours starts a job at once on the GPUs that are free, stock when those of the job that ended are, too", "^end |scancel"),
     Apart(ANY, "--deadline=", "JobState", "PENDING", "DEADLINE", "stock finds that out when its scheduler looks at the job", "TimeLimit="),
     Apart(ANY, r"--kill-on-invalid-dep=yes.* -H", "JobState", "PENDING", "CANCELLED", "stock looks once a minute at what a held job waits for"),
+    Apart(ANY, "--kill-on-invalid-dep=yes", "JobState", "PENDING", "CANCELLED", "the same of one that was held later", waited=r"JobHeld\w+"),
+    Apart(ANY, r"(?=.*--gpus-per-task).*--gpus-per-socket", "JobState", "PENDING", "RUNNING", "stock takes such a job and never starts it"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=down"),
@@ -682,6 +718,7 @@ APART: tuple[Apart, ...] = (
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
+    Known(ANY, "^pass ", r"^reservation \S+ Flags$", r".*PURGE_COMP.*", "", "stock counts its idle time from the next scan, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"(?!.*POWER_DOWN)\S+", r"\S+POWER_DOWN\S*",
           "when stock starts anew it forgets that a node is to be powered down after its jobs"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"UNKNOWN\S*", r"\S+NOT_RESPONDING\S*",
@@ -710,26 +747,66 @@ def wholly(seen: Seen, job: str) -> bool:
         seen.get((job, "Partition")) == "short"
 
 
+def rank(seen: Seen, job: str) -> tuple[int, int]:
+    """A job's tier and priority."""
+    parts = seen.get((job, "Partition"), "").split(",")
+    return max(int(seen.get((f"partition {p}", "PriorityTier"), "1")) for p in parts), int(seen.get((job, "Priority"), "0"))
+
+
+def behind(seen: Seen, job: str, other: str) -> bool:
+    """Does the job come after the other in the queue?  Their names have the order of submission."""
+    mine, its = ((*rank(seen, name), -int(re.match(r"\D*(\d*)", name)[1] or 0)) for name in (job, other))
+    return mine < its
+
+
 def kept(seen: Seen, job: str) -> set[str]:
     """The nodes that stock's backfill keeps for those who wait and come before this job, or may: of several
     partitions the priority in one is shown."""
-    def rank(name: str) -> tuple[int, int]:
-        parts = seen.get((name, "Partition"), "").split(",")
-        return (max(int(seen.get((f"partition {p}", "PriorityTier"), "1")) for p in parts),
-                int(seen.get((name, "Priority"), "0")))
     several = "," in seen.get((job, "Partition"), "")       # planned in one, it is in its own way in the others
     return {node for (name, field), nodes in seen.items() if field == PLANNED and (name != job or several) and not wholly(seen, name) and
-            (rank(name) >= rank(job) or "," in seen.get((name, "Partition"), "")) for node in node_names(nodes)}
+            (rank(seen, name) >= rank(seen, job) or "," in seen.get((name, "Partition"), "")) for node in node_names(nodes)}
 
 
 def passes(seen: Seen, found: Differences, job: str) -> bool:
     """Stock plans whole nodes for a job that waits, and nobody behind it gets them; ours plans CPUs, so who delays
     nobody starts there."""
-    if any(field == "JobState" and states == ("RUNNING", "PENDING") for (_, field), states in found.items()):
-        return False        # somebody is delayed
+    if any(field == "JobState" and states == ("RUNNING", "PENDING") and not behind(seen, name, job) for (name, field), states in found.items()):
+        return False        # somebody ahead is delayed
     stock, ours = found.get((job, "NodeList"), ("", ""))
     whole = job if (job, "JobState") in seen else job.split("_")[0]     # a task that began here alone
     return bool((node_names(ours) - node_names(stock)) & kept(seen, whole))
+
+
+def delays_nobody(stock: Seen, ours: Seen, job: str) -> bool:
+    """Do the other jobs that wait begin here no later than stock expects them to?"""
+    starts = [(int(at), int(ours.get(k, "0"))) for k, at in stock.items() if k[1] == START and re.split("[_+]", k[0])[0] != job]
+    return all(here <= there + 120 for there, here in starts if there)
+
+
+def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Three things that come of the two kinds of backfill, where they delay nobody.
+
+    Stock places the components of a job one after the other, and waits when the first has taken what the next needs; ours
+    lets that one choose first.  Stock's main scheduler goes on to a job's next partition before its backfill has tried the
+    first.  And a job with --time-min gets the time until somebody needs its node there, its CPUs here."""
+    job, field = key
+    if field == "JobState":
+        explained = "+" in job and found[key] == ("PENDING", "RUNNING") and stock[job, "Reason"] == "Resources" and bool(stock[job, PLANNED])
+    elif field == "Partition":
+        explained = ours.get((job, SCHEDULER)) == "Backfill" and stock.get((job, "JobState")) == ours.get((job, "JobState")) == "RUNNING"
+    else:
+        explained = field == "TimeLimit" and stock.get((job, "TimeMin"), "N/A") < found[key][0] < found[key][1] and \
+            stock.get((job, SCHEDULER)) == "Backfill" and any(f == PLANNED for _, f in stock)
+    return explained and delays_nobody(stock, ours, re.split("[_+]", job)[0])
+
+
+def other_victims(before: Seen, stock: Seen, ours: Seen, typed: list[str]) -> bool:
+    """Both have preempted, and ours others: no more of them, and of no QOS and partition that stock has spared altogether.
+    Stock takes jobs in their order until there is room; ours looks for the fewest."""
+    running = {name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING")}
+    there, here = ({job for job in running if seen.get((job, "JobState")) in ("PENDING", "PREEMPTED", "SUSPENDED")} for seen in (stock, ours))
+    kinds = [{(before[job, "QOS"], before[job, "Partition"]) for job in jobs} for jobs in (there, here)]
+    return any(line.startswith("conf PreemptType") for line in typed) and here != there and 0 < len(here) <= len(there) and kinds[1] <= kinds[0]
 
 
 def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -742,9 +819,8 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
         return False
     whole = key[0].split("_")[0]
     if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
-        starts = [(int(at), int(ours.get(k, "0"))) for k, at in stock.items() if k[1] == START and k[0].split("_")[0] != whole]
         return any(re.fullmatch(f"Priority|{KEPT}", stock.get((name, "Reason"), "")) for name in (key[0], whole)) and \
-            ours.get((key[0], SCHEDULER)) == "Backfill" and all(here <= there + 120 for there, here in starts if there)
+            ours.get((key[0], SCHEDULER)) == "Backfill" and delays_nobody(stock, ours, whole)
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
         any(field == "Reason" and re.fullmatch(KEPT, why) for (_, field), why in stock.items())
@@ -876,6 +952,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     limit = any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", found.get(k, ("", ""))[1]) for k in ((key[0], "Reason"), ("command", "err")))
     cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and cleaning >= row.cleaning and
+               (not row.updated or any(re.search(rf"jobid=\{{{job}\D.*{row.updated}", line) for line in typed)) and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)

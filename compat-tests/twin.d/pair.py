@@ -23,12 +23,16 @@ STEADY = 1.2                            # a difference that is younger is none y
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
 PLACE = ("JobState", "NodeList", "NumCPUs", "JOB_GRES")        # a job that differs in these moves the others
+DETAILS = "Submit Eligible Start End NodeList NTasks ReqCPUS DerivedExitCode Constraints Reservation WCKey WorkDir Group".split()
 CHANGES = re.compile(r"scontrol (update (node|part|res)|create|delete|reboot|power)|^pass |^boot |strigger | on\.|^set |^edit |^restart |^kill ")
 
 
 def either(a: sight.Seen, b: sight.Seen) -> Differences:
     """What is not the same in both."""
-    return {k: (a.get(k, ""), b.get(k, "")) for k, _ in a.items() ^ b.items() if a.get(k, "") != b.get(k, "") and k[1][:1] != "~"}
+    def comparable(name: str, field: str) -> bool:
+        foreseen = field in sight.FORESEEN and not all((name, "StartTime") in side for side in (a, b))
+        return field[:1] != "~" and not foreseen and (field != "EndTime" or a.get((name, "TimeLimit")) == b.get((name, "TimeLimit")))
+    return {k: (a.get(k, ""), b.get(k, "")) for k, _ in a.items() ^ b.items() if comparable(*k) and not sight.same(a.get(k, ""), b.get(k, ""))}
 
 
 def whole(name: str) -> str:
@@ -163,13 +167,28 @@ class Pair:
         if known.scans(found) or found and line.split()[2:3] == ["away"]:       # stock purges a minute after its start
             self.both(lambda half: half.jump(61))
             seen, found = self.settle(quiet, SURE)
-        if known.parted(self.told(), found):
+        if known.parted(self.told(), found) or found and known.other_victims(self.before, seen, self.ours, self.told()):
             self.clean(True)
             return self.settle()
         words = [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
                  for half, answer in zip(self.halves, said)]
+        if " squeue " in line:
+            words[1]["command", "out"] = self.as_stock(words[0]["command", "out"], words[1]["command", "out"])
         found = self.beside_newest(self.unknown(either(*words[:2])), *words[2:])[0] | found
         return self.part(seen, found)
+
+    def as_stock(self, stock: str, ours: str) -> str:
+        """Our list of jobs, with stock's lines where these differ in nothing but fields that are judged by themselves."""
+        differs, theirs = either(self.seen, self.ours), stock.split("\n")
+
+        def one(line: str) -> str:
+            padded = f" {line} "
+            for (name, _), values in differs.items():
+                there, here = (f" {value.replace('_', ' ')} " for value in values)
+                if whole(name) == whole(f"job {line.split(' ')[0]}") and all(values):
+                    padded = padded.replace(here, there)
+            return padded.strip() if line not in theirs and padded.strip() in theirs else line
+        return "\n".join(sorted(map(one, ours.split("\n"))))
 
     def of_both(self, text: str) -> str:
         """An answer without the lines about jobs that have gone their own ways."""
@@ -188,13 +207,15 @@ class Pair:
         """Without the jobs that may go their own way: they are cancelled."""
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
                  known.overtakes(seen, self.ours, found, k) or known.stuck(seen, found, k) or
-                 known.shares(seen, self.ours, found, k)}
+                 known.shares(seen, self.ours, found, k) or known.plans_otherwise(seen, self.ours, found, k)}
         apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
         if not apart:
             return seen, found
-        self.muted |= {(whole(k[0]).replace("job", "sacct"), "*") for k in apart}
-        return seen, self.drop(apart)
+        taken = all(any(whole(name) == whole(job) and field == "JobState" and state != "FAILED" for (name, field), state in side.items())
+                    for job, _ in apart for side in (seen, self.ours))
+        answers = {k: v for k, v in found.items() if k in (("command", "status"), ("command", "err")) and taken and " sbatch " in self.typed[-1]}
+        return seen, self.drop(apart) | answers     # that a job starts otherwise explains no other answer to sbatch
 
     def books(self) -> Differences:
         """What sacct says of the jobs of this round."""
@@ -214,9 +235,20 @@ class Pair:
                 stock, ours = found.get(key, ("", ""))
                 found[key] = (stock + line, ours) if line in a - b else (stock, ours + line)
             found = self.beside_newest(self.unknown(found), *({booked(line): line for line in c} for c in third))[0]
+            found = found or self.details({booked(line) for line in a & b} - {booked(line) for line in (a - b) | (b - a)})
             if not found or time.monotonic() > limit:
                 return found
             time.sleep(.5)
+
+    def details(self, alike: set[tuple[str, str]]) -> Differences:
+        """More fields of those records of sacct that are alike so far."""
+        def shown(half: Half) -> sight.Seen:
+            said = half.run(half.clients, ["sacct", "-anP", "--delimiter=^", "-S", "now-2hours", "-o", ",".join(("JobID", *DETAILS))])
+            rows = [line.split("^") for line in said.stdout.splitlines() if re.match(r"\d+", line)[0] not in half.sight.old]
+            return {(job, f"{record} {field}"): half.sight.value([value]) for row in rows for job, record in [booked(half.sight.words(row[0]))]
+                    if (job, record) in alike for field, value in zip(DETAILS, row[1:])}
+        stock, ours, *third = self.both(shown)
+        return self.beside_newest(self.unknown(either(stock, ours)), *third)[0]
 
     def clean(self, nodes_too: bool = False) -> None:
         """Both are empty, and as they were at first."""
@@ -255,5 +287,5 @@ class Pair:
             if ids:
                 half.run(half.clients, ["sh", "-c", 'for i; do touch j.$i.over; done; scancel "$@"', "sh", *ids])
         self.both(cancel)
-        self.muted |= {(name, "*") for job in jobs for name in (job, job.replace("job", "step"))}
+        self.muted |= {(name, "*") for job in jobs for name in (job, job.replace("job", "step"), job.replace("job", "sacct"))}
         return self.settle()[1]

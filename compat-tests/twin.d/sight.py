@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a user sees of a cluster, as {(object, field): value}.
 
-Jobs are called by their names, for ids may differ.  Times, paths and what daemons of one kind
-alone count are left out."""
+Jobs are called by their names, for ids may differ.  What daemons of one kind alone count is left out."""
 import collections
 import functools
 import re
@@ -16,12 +15,13 @@ ASK = "show job\nshow node\nshow part\nshow res\nshow step\nshow lic\nquit\n"
 ENDED = frozenset("COMPLETED CANCELLED FAILED TIMEOUT NODE_FAIL DEADLINE OUT_OF_MEMORY BOOT_FAIL "
                   "PREEMPTED REVOKED".split())
 PASSING = frozenset(("COMPLETING", "CONFIGURING", "none yet"))
-# Of a job: ids, times, and what the daemon's own rhythm decides
+# Of a job: ids, and what the daemon's own rhythm decides
 JOB_HIDDEN = frozenset(
-    "JobId SLUID RunTime SubmitTime EligibleTime AccrueTime StartTime EndTime SuspendTime SecsPreSuspend "
-    "LastSchedEval Scheduler AllocNode:Sid SchedNodeList SystemComment PreemptEligibleTime PreemptTime "
-    "ResizeTime ArrayJobId HetJobId HetJobIdSet SubmitLine Command WorkDir Deadline StdErr StdIn "
-    "DerivedExitCode Nodes CPU_IDs Mem GRES".split())
+    "JobId SLUID RunTime AccrueTime SecsPreSuspend LastSchedEval Scheduler AllocNode:Sid SystemComment "
+    "ArrayJobId HetJobId HetJobIdSet Nodes CPU_IDs Mem GRES".split())
+FORESEEN = ("StartTime", "EndTime", "SchedNodeList")        # of a job that waits for its turn each side has a plan of its own
+WITHOUT_PLAN = re.compile(r"JobHeld|Dependency|Partition(Down|Inactive|TimeLimit|NodeLimit)|job_requeued_in")
+NEAR = 110              # seconds by which the same moment may differ: stock scans its jobs once a minute
 ENV_HIDDEN = frozenset("SLURM_JOB_START_TIME SLURM_JOB_END_TIME SLURM_TASK_PID SLURM_JOB_SLUID "
                        "SLURM_CONF SLURM_PRIO_PROCESS SLURM_JOB_GROUP".split())
 NODE_HIDDEN = frozenset("CPULoad FreeMem Version OS BootTime SlurmdStartTime LastBusyTime CurrentWatts "
@@ -35,7 +35,8 @@ TICKING = re.compile(r" (?:RunTime|LastSchedEval|CPULoad|FreeMem|LastBusyTime)=\
 OF_JOB = re.compile(r"(?:show job)?\s*JobId=(\d+)")
 ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
-TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d|\[?\d\d:\d\d:\d\d\.\d+\]?")
+MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
+TIME = re.compile(MOMENT.pattern + r"|\[?\d\d:\d\d:\d\d\.\d+\]?")
 FORGOTTEN = "4294967294"    # which tasks the rest of an array were, when stock has cancelled them
 HELD = "held by"        # the field of a job for which programs of the site's are running
 PLANNED, SCHEDULER, START = "~planned", "~scheduler", "~start"      # a field that begins with ~ is not compared
@@ -52,12 +53,18 @@ def fields(part: str) -> Record:
     return dict(out)
 
 
+@functools.lru_cache(4096)
 def stamp(text: str) -> float:
     """A time as scontrol prints it; 0 for Unknown."""
     try:
         return time.mktime(time.strptime(text, "%Y-%m-%dT%H:%M:%S"))
     except ValueError:
         return 0
+
+
+def same(a: str, b: str) -> bool:
+    """Are two values equal, or times near each other?"""
+    return a == b or bool(MOMENT.fullmatch(a) and MOMENT.fullmatch(b)) and abs(stamp(a) - stamp(b)) <= NEAR
 
 
 def numbers(ids: str) -> list[int]:
@@ -142,6 +149,10 @@ class Sight:
             self.said[text] = some
         return some
 
+    def value(self, parts: list[str]) -> str:
+        """A field in shared words; a time stays as it is."""
+        return parts[0] if MOMENT.fullmatch(parts[0]) else self.words(" ".join(parts))
+
     def read(self, text: str) -> Seen:
         """What scontrol answered to ASK."""
         jobs, steps, rest = [], [], []
@@ -168,8 +179,8 @@ class Sight:
     def _other(self, part: str) -> Seen:
         record = fields(part)
         kind = next(iter(record))
-        return {(f"{KINDS[kind]} {record[kind][0]}", key): self.words(" ".join(value)).replace("+PLANNED", "")
-                for key, value in record.items() if kind in KINDS and key not in NODE_HIDDEN and not key.endswith("Time")}
+        return {(f"{KINDS[kind]} {record[kind][0]}", key): self.value(value).replace("+PLANNED", "")
+                for key, value in record.items() if kind in KINDS and key not in NODE_HIDDEN}
 
     def _job(self, name: str, part: str) -> Seen:
         job = fields(part)
@@ -184,10 +195,11 @@ class Sight:
                 seen[name, "Ages"] = "no" if not since else "later" if since - stamp(job["SubmitTime"][0]) > 240 else "from the first"
         for (node, field), had in shares(job, self.cores).items():
             seen[name, f"on {node} {field}"] = had
+        planned = job["JobState"][0] == "PENDING" and not WITHOUT_PLAN.match(job["Reason"][0])
         for key, value in job.items():
-            if key not in JOB_HIDDEN:
+            if key not in JOB_HIDDEN and not (planned and key in FORESEEN):
                 key += "?" * (key == "NumNodes" and not node_names(job.get("NodeList", [""])[0]))     # a guess
-                seen[name, key] = self.words(" ".join(value)).replace("\n", " ").lstrip(",")
+                seen[name, key] = self.value(value).replace("\n", " ").lstrip(",")
         return seen
 
     def _variables(self, name: str, text: str) -> Seen:
