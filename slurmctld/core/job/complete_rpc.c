@@ -69,6 +69,19 @@ static bool no_drain(uint32_t rc)
 	       rc == E_D_INVALID_ACCT_FREQ || rc == E_SPANK_JOB_FAILURE;
 }
 
+/* The script was that of all components: those that run end, and those that are over keep how it has ended. */
+static void script_ended(struct core *c, struct job *j, uint32_t rc, struct effects *out)
+{
+	for (struct job *k = j; k; k = het_is_part(j) ? NULL : k->ties->het_next) {
+		if (k->alloc && (job_is_running(k) || job_base(k) == JOB_SUSPENDED)) {
+			job_end_status(c, k, rc, out);
+		} else if (job_is_finished(k) && !k->run->exit_code && rc && j->batch) {
+			job_run(k)->exit_code = rc;
+			job_dirty(c, k);
+		}
+	}
+}
+
 static void batch_done(struct core *c, struct job *j, const struct complete_batch_script_msg *m,
 		       struct node *n, struct effects *out)
 {
@@ -86,24 +99,13 @@ static void batch_done(struct core *c, struct job *j, const struct complete_batc
 			}
 		}
 	}
-	/* The script was that of all components. */
-	for (struct job *k = j; k; k = het_is_part(j) ? NULL : k->ties->het_next)
-		if (k->alloc && (job_is_running(k) || job_base(k) == JOB_SUSPENDED))
-			job_end_status(c, k, m->job_rc, out);
+	script_ended(c, j, m->job_rc, out);
 }
 
-/* The job ended before its script did.  How that ended is worth keeping; of
- * components that still run it is the end. */
+/* The job ended before its script did. */
 static void batch_late(struct core *c, struct job *j, uint32_t rc, struct effects *out)
 {
-	for (struct job *k = j; k; k = het_is_part(j) ? NULL : k->ties->het_next) {
-		if (k->alloc && job_is_running(k)) {
-			job_end_status(c, k, rc, out);
-		} else if (job_is_finished(k) && !k->run->exit_code && rc && j->batch) {
-			job_run(k)->exit_code = rc;
-			job_dirty(c, k);
-		}
-	}
+	script_ended(c, j, rc, out);
 	/* a script that catches the signal at its time limit may ask for another run */
 	if (job_is_completing(j) && (job_base(j) == JOB_TIMEOUT || job_base(j) == JOB_PREEMPTED) && WIFEXITED((int)rc))
 		job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)rc), out);
