@@ -100,7 +100,7 @@ def memory():
             number, unit = re.match(r"(\d*)(K?)", run(f"sstat -nP --noconvert -o AveRSS -j {j}.0", c=c).out).groups()
             return int(number or 0) >> (10 if unit else 20)
         ok(wait_for(lambda: least <= megabytes() <= most, 20), f"JobAcctGatherParams={word}: each has {least} to {most} MB", megabytes())
-        cancel_all(c)
+        run(f"scancel {j}", c=c)
 
 
 main(addresses, http, syslog, restart, memory)

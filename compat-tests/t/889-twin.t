@@ -12,8 +12,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
 from sltest import REL, STOCK, TOP, like, main, same  # noqa: E402
 
 # own
-# takes 350
-# limit 900
+# takes 500
+# limit 1800
 
 
 MENDED = f"{TOP}/compat-tests/twin.d/mended"

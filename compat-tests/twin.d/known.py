@@ -84,8 +84,8 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
-    Known(ANY, "(srun|salloc).* -I", r"^sacct \S+ [^.]+ Start$", "None", TIME,
-          "a job that could not start at once starts when it ends; on stock not if the accounts have heard of it before"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", r"^sacct \S+ [^.]+ Start$", "None", TIME,
+          "an srun or salloc that could not start at once starts when it ends; on stock not if the accounts have heard of it before"),
     Known(ANY, "^pass ", r"^job \S+ PreemptTime$", TIME, TIME, "ours preempts at once, stock in its next round, which may come after the clock's jump"),
     Known(ANY, "update jobid=", r"^sacct \S+ \S+ ReqCPUS$", r"\d+", r"\d+", "stock's accounts keep the number from before an update"),
     Known(ANY, r"Priority=0|u?hold ", r"^job \S+ EligibleTime$", "Unknown", TIME, "stock forgets since when a job was eligible that is held while it runs",

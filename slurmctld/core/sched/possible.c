@@ -6,7 +6,7 @@
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/sched/sched.h"
 
-#define PLACES 4
+#define PLACES 8
 
 static struct possible *places_of(struct core *c, uint64_t request)
 {
