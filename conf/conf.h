@@ -79,6 +79,7 @@ struct conf_node {
 	uint32_t tmp_disk_mb;
 	uint32_t weight;
 	char *features;
+	char *fixed_features;           /* those that are no modes (struct conf_modes) */
 	char *gres;             /* text as configured */
 	struct conf_gres *gres_list; /* of Gres= merged with gres.conf */
 	uint32_t gres_count;
@@ -196,6 +197,22 @@ struct conf_namespace {
 #undef CONF_MEMBERS_NAMESPACE
 };
 
+/* A line of helpers.conf: Feature= with its Helper=, or without one MutuallyExclusive=. */
+struct conf_mode_line {
+	struct conf_mode_line *next;
+	const char *names, *helper;
+	const char *nodes;              /* NULL: all */
+	bool rebootless;
+};
+
+/* helpers.conf.  A mode is a feature that a helper switches on, as a rule with a reboot. */
+struct conf_modes {
+	const char *names;              /* all, with commas; NULL: there are none */
+	struct conf_mode_line *helpers, *exclusive;
+	uid_t *user;                    /* AllowUserBoot; NULL: everybody */
+	uint32_t user_count, exec_sec;
+};
+
 /* Where the text of a key came from; text NULL when no file set it. */
 struct conf_origin {
 	const char *text, *file;
@@ -254,6 +271,7 @@ struct conf {
 	struct conf_mpi mpi;
 	struct conf_gather gather;
 	struct conf_oci oci;    /* conf_read_oci() */
+	struct conf_modes modes;
 	struct conf_namespace ns;       /* conf_read_namespace() */
 	const struct conf_sub_value *subs;      /* words inside keys: conf/suboptions.h */
 	/* per key: */

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "slurmd/job/helpers.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/dbd_relay.h"
 #include "slurmd/devcheck.h"
@@ -213,26 +214,35 @@ static void call_done(struct ctld_call *c)
 	}
 }
 
-static void register_start(struct registration *r)
+static void register_with(void *arg, const struct helpers_result *modes)
 {
+	struct registration *r = arg;
 	struct ctld_call *c;
 	struct node_registration_status_msg *m;
 
-	event_del(r->retry);
 	c = ctld_call_new(r->d, MESSAGE_NODE_REGISTRATION_STATUS);
 	m = arena_alloc(&c->mem, sizeof *m);
 	message_fill(r, &c->mem, m);
+	m->features_avail = arena_strdup(&c->mem, modes->offered);
+	m->features_active = arena_strdup(&c->mem, modes->active);
 	log_line(r->logged ? LVL_DEBUG3 : LVL_INFO,
 		 "CPUs=%u Boards=%u Sockets=%u Cores=%u Threads=%u Memory=%llu TmpDisk=%u Uptime=%u CPUSpecList=%s FeaturesAvail=%s FeaturesActive=%s",
 		 m->cpus, m->boards, m->sockets, m->cores, m->threads,
 		 (unsigned long long)m->real_memory, m->tmp_disk, m->up_time,
-		 m->cpu_spec_list ? m->cpu_spec_list : "(null)", "(null)", "(null)");
+		 m->cpu_spec_list ? m->cpu_spec_list : "(null)", modes->offered ? modes->offered : "(null)",
+		 modes->active ? modes->active : "(null)");
 	r->logged = true;
-	r->under_way = true;
 	c->body = m;
 	c->done = call_done;
 	c->arg = r;
 	ctld_call_start(c);
+}
+
+static void register_start(struct registration *r)
+{
+	event_del(r->retry);
+	r->under_way = true;
+	helpers_run(r->d, NULL, register_with, r);
 }
 
 static void on_retry(evutil_socket_t fd, short what, void *arg)

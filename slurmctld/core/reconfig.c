@@ -7,6 +7,7 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/core_i.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/resv.h"
@@ -121,6 +122,8 @@ static void node_follow(struct core *c, struct node *n, const struct conf_node *
 	for (size_t i = 0; i < sizeof said / sizeof *said; i++) {
 		if (said[i].stays)
 			node_set_str(said[i].member, said[i].text);
+		else if (said[i].member == &n->features_active || (said[i].member == &n->features && streq(old->features, cn->features)))
+			modes_put(c, said[i].member, said[i].text);     /* the node has told them */
 		free(said[i].text);
 	}
 	for (uint32_t t = 0; gres && !streq(n->gres_text, cn->gres) && t < c->gres_type_count; t++)

@@ -418,7 +418,7 @@ static bool line_edited(const uint32_t *then, uint32_t count, uint32_t now)
 	STR(hostname, cn->hostname ? cn->hostname : cn->name) \
 	STR(addr, cn->addr ? cn->addr : n->hostname) \
 	STR(features, cn->features) \
-	STR(features_active, cn->features) \
+	STR(features_active, cn->fixed_features) \
 	STR(gres_text, cn->gres) \
 	STR(cpu_spec_list, cn->cpu_spec_list) \
 	NUM(port, cn->port, cn->port) \

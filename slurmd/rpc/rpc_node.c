@@ -11,6 +11,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmd/job/children.h"
+#include "slurmd/job/helpers.h"
 #include "slurmd/site/confless.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/rpc/rpc.h"
@@ -168,17 +169,43 @@ static const char *action_program(struct req *q, const char *name)
 	return NULL;
 }
 
-static void power_program_run(struct req *q, char *const *argv, void (*done)(void *, const struct script_result *))
+static void power_program_run(struct daemon *d, struct arena *mem, char *const *argv, void (*done)(void *, const struct script_result *))
 {
 	size_t n = 0;
 	char **env;
 
 	while (environ[n])
 		n++;
-	env = arena_alloc(&q->mem, (n + 2) * sizeof(*env));
-	env[0] = arena_printf(&q->mem, "SLURM_NODE_NAME=%s", q->site->name);
+	env = arena_alloc(mem, (n + 2) * sizeof(*env));
+	env[0] = arena_printf(mem, "SLURM_NODE_NAME=%s", d->site->name);
 	memcpy(env + 1, environ, (n + 1) * sizeof(*env));
-	script_run_args(q->d, argv, env, 0, done, q->d);
+	script_run_args(d, argv, env, 0, done, d);
+}
+
+struct reboot {
+	struct daemon *d;
+	struct arena mem;
+	char **argv;            /* NULL: there is no program */
+};
+
+static void reboot_in_modes(void *arg, const struct helpers_result *modes)
+{
+	struct reboot *r = arg;
+
+	if (modes->failed) {
+		log_error("no reboot: the features could not be set");
+	} else if (modes->rebootless) {
+		r->d->boot_time = time(NULL);
+		r->d->above->show_up(r->d, 0, true);
+	} else if (!r->argv) {
+		log_error("RebootProgram isn't defined in config");
+	} else if (!r->argv[0] || access(r->argv[0], R_OK | X_OK)) {
+		log_error("Cannot run RebootProgram [%s]: %m", r->argv[0] ? r->argv[0] : "");
+	} else {
+		power_program_run(r->d, &r->mem, r->argv, reboot_done);
+	}
+	arena_fini(&r->mem);
+	free(r);
 }
 
 #define USUAL_REBOOT "__rebootprog__"   /* a stock controller's name for RebootProgram */
@@ -188,27 +215,22 @@ void node_rpc_reboot(struct req *q)
 	const struct reboot_msg *m = q->body;
 	const char *program = q->site->conf->rebootprogram, *name = m->power_action_name;
 	const char *features = m->features && *m->features ? m->features : NULL;
-	char **argv;
+	struct reboot *r;
 
 	if (!name || streq(name, USUAL_REBOOT))
 		name = conf_power_action(q->site->conf, program) ? program : NULL;
-	if (name)
-		program = action_program(q, name);
-	else if (!program)
-		log_error("RebootProgram isn't defined in config");
-	else if (features)      /* they take the place of its own arguments */
-		program = arena_strndup(&q->mem, program, strcspn(program, " "));
-	if (!program)
+	if (name && !(program = action_program(q, name)))
 		return;
+	if (!name && program && features)       /* they take the place of its own arguments */
+		program = arena_strndup(&q->mem, program, strcspn(program, " "));
 	if (features)
 		log_info("Node reboot request with features %s being processed", features);
 	else
 		log_info("Node reboot request being processed");
-	argv = conf_power_argv(program, features, NULL, &q->mem);
-	if (!argv[0] || access(argv[0], R_OK | X_OK))
-		log_error("Cannot run RebootProgram [%s]: %m", program);
-	else
-		power_program_run(q, argv, reboot_done);
+	r = mem_zalloc(sizeof(*r));
+	r->d = q->d;
+	r->argv = program ? conf_power_argv(program, features, NULL, &r->mem) : NULL;
+	helpers_run(q->d, features ? features : "", reboot_in_modes, r);
 }
 
 static void power_action_done(void *arg, const struct script_result *r)
@@ -226,7 +248,7 @@ void node_rpc_power_action(struct req *q)
 	if (!program)
 		return;
 	log_info("running PowerAction=%s", m->action_name);
-	power_program_run(q, conf_power_argv(program, q->site->name, NULL, &q->mem), power_action_done);
+	power_program_run(q->d, &q->mem, conf_power_argv(program, q->site->name, NULL, &q->mem), power_action_done);
 }
 
 static void energy_answer(struct req *q)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "wire/base/mem.h"
+#include "wire/base/words.h"
 
 #define CAP_LEAST 40            /* what malloc gives for a few bytes, nearly */
 
@@ -89,4 +90,17 @@ void strbuf_fini(struct strbuf *b)
 {
 	free(b->s);
 	*b = (struct strbuf){0};
+}
+
+void strbuf_add_words(struct strbuf *b, const char *list, bool inside, const char *others)
+{
+	for (const char *p = list; p && *p; p += *p == ',') {
+		size_t len = strcspn(p, ",");
+
+		if (len && words_have_by(others, p, len, strncmp) == inside && !words_have_by(b->s, p, len, strncmp)) {
+			strbuf_sep(b, ",");
+			strbuf_addn(b, p, len);
+		}
+		p += len;
+	}
 }

@@ -4,6 +4,7 @@
 #ifndef WIRE_BASE_STRBUF_H
 #define WIRE_BASE_STRBUF_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -20,6 +21,8 @@ void strbuf_printf(struct strbuf *b, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 /* Add sep first unless the buffer is empty. */
 void strbuf_sep(struct strbuf *b, const char *sep);
+/* Add to a list "a,b" those words of list that it lacks, and that are among others (or, if !inside, are not). */
+void strbuf_add_words(struct strbuf *b, const char *list, bool inside, const char *others);
 char *strbuf_take(struct strbuf *b);    /* heap string, caller frees; never NULL */
 void strbuf_fini(struct strbuf *b);
 

@@ -34,6 +34,16 @@ static inline bool words_have_nocase(const char *list, const char *word)
 	return words_have_by(list, word, word ? strlen(word) : 0, strncasecmp);
 }
 
+/* How many words of a list are among others. */
+static inline size_t words_among(const char *list, const char *others)
+{
+	size_t n = 0;
+
+	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
+		n += words_have_by(others, p, strcspn(p, ","), strncmp);
+	return n;
+}
+
 /* The number of words in a list; empty ones count, too. */
 static inline size_t words_count(const char *list)
 {

@@ -7,6 +7,7 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/sched/foresee.h"
 #include "slurmctld/core/state/job_texts.h"
@@ -471,7 +472,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	c->stats.started++;
 	histogram_add(&c->stats.wait, c->now_usec - j->eligible_time * 1000000);
 	mail_started(c, j, out);
-	if (j->rare->reboot)
+	if (modes_switch(c, j) || j->rare->reboot)
 		prep_reboot(c, j, out);
 	prep_begin(c, j, out);
 	depend_wake(c, j, out);

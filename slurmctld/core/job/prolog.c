@@ -106,14 +106,14 @@ void prep_check(struct core *c, struct job *j, struct effects *out)
 
 void prep_reboot(struct core *c, const struct job *j, struct effects *out)
 {
-	if (!c->conf->rebootprogram || !*c->conf->rebootprogram) {
+	bool all = j->rare->reboot && c->conf->rebootprogram && *c->conf->rebootprogram;
+
+	if (j->rare->reboot && !all)
 		effect_log(out, 2, "JobId=%u: without a RebootProgram its nodes are not rebooted", j->id);
-		return;
-	}
 	bitset_foreach(i, j->alloc->nodes) {
 		struct node *n = c->node[i];
 
-		if (n->state & NODE_POWER_AWAY)         /* such a node boots anyway */
+		if (n->state & NODE_POWER_AWAY || !(all || n->modes_due))       /* a node that is away boots anyway */
 			continue;
 		n->reboot_time = 0;
 		node_move(c, n, n->state | NODE_BOOTS_FOR_JOB | NODE_STATE_NO_RESPOND);

@@ -237,7 +237,11 @@ void silence_run(struct core *c, struct effects *out)
 {
 	if (!c->silent || c->now < c->silent_at)
 		return;
-	effect_log(out, 2, "Nodes %s not responding", effects_hostlist(c, out, c->silent));
+	bitset_foreach(i, c->silent)
+		if (!(c->node[i]->state & NODE_STATE_NO_RESPOND))       /* it has answered meanwhile */
+			bitset_clear(c->silent, i);
+	if (bitset_next(c->silent, 0) != UINT32_MAX)
+		effect_log(out, 2, "Nodes %s not responding", effects_hostlist(c, out, c->silent));
 	bitset_free(c->silent);
 	c->silent = NULL;
 }

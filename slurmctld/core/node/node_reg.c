@@ -9,10 +9,12 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/place/extra.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
 #include "wire/addr.h"
+#include "wire/base/strbuf.h"
 #include "wire/base/words.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
@@ -122,8 +124,8 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 	changed |= !n->version_known || n->version != ev->caller.version;
 	n->version = ev->caller.version;
 	n->version_known = true;
-	/* Clocks of seconds make it move by one. */
-	if (llabs(n->boot_time - boot) > 2) {
+	/* Clocks of seconds make it move by one.  A helper without a reboot may take no longer. */
+	if (llabs(n->boot_time - boot) > 2 || (node_boots_for_job(n) && c->conf->modes.names)) {
 		n->boot_time = boot;
 		changed = true;
 	}
@@ -476,12 +478,31 @@ static void start_waiting(struct core *c, struct node *n, struct effects *out)
 	}
 }
 
+/* False: the node was booted for a job's modes, and has come up with others. */
+static bool note_modes(struct core *c, struct node *n, const registration *m)
+{
+	bool told = m->features_active && *m->features_active, as_ordered;
+	struct strbuf ordered = { 0 };
+
+	if (!c->conf->modes.names || !m->features_avail)
+		return true;
+	strbuf_add_words(&ordered, n->features_active, true, c->conf->modes.names);
+	as_ordered = !told || words_among(ordered.s, m->features_active) == words_count(ordered.s);
+	strbuf_fini(&ordered);
+	modes_put(c, &n->features, m->features_avail);
+	if (told)
+		modes_put(c, &n->features_active, m->features_active);
+	sched_nodes_changed(c);
+	node_dirty(c, n);
+	return as_ordered || !(n->state & NODE_POWER_AWAY) || !n->run_jobs;
+}
+
 void rpc_node_register(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const registration *m = ev->body;
 	struct node *n = node_find(c, m->node_name);
 	char why[512];
-	bool rebooted, away, drained, ordered;
+	bool rebooted, away, drained, ordered, in_mode;
 
 	if (!ev->caller.root_or_slurm) {
 		effect_log(out, 2, "Security violation, NODE_REGISTER RPC from uid=%u",
@@ -520,6 +541,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	ordered = n->state & NODE_STATE_REBOOT_ISSUED;
 	if (node_boots_for_job(n))
 		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_REBOOT_ISSUED);
+	in_mode = note_modes(c, n, m);
 	note_place(c, n, ev, m);
 	check_jobs(c, n, m, out);
 	node_devices_follow(c, n, out);
@@ -532,6 +554,10 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	else
 		come_up(c, n, rebooted, drained, out);
 	n->last_response = c->now;
+	if (!in_mode) {
+		node_drain(c, n, "booted without the features that its job asked for", c->conf->slurm_uid);
+		node_kill_jobs(c, n, out);
+	}
 	if (ordered)
 		health_after_reboot(c, n, out);
 	if (away)

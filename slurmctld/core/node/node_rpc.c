@@ -7,6 +7,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/place/extra.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/record.h"
 #include "wire/base/words.h"
@@ -149,16 +150,19 @@ static enum err change_features(struct core *c, struct node *n,
 {
 	const char *all = m->features ? m->features : n->features;
 	const char *active = m->features_act ? m->features_act : n->features_active;
+	char *before;
 
 	if (!m->features && !m->features_act)
 		return E_OK;
 	if (!features_subset(active, all))
 		return E_ACTIVE_FEATURE_NOT_SUBSET;
-	if (m->features && !m->features_act)
-		active = m->features;
 	if (m->features)
 		node_set_str(&n->features, m->features);
-	node_set_str(&n->features_active, active);
+	before = mem_strdup(active);
+	node_set_str(&n->features_active, m->features_act ? m->features_act : m->features);
+	if (!m->features_act)
+		modes_put(c, &n->features_active, before);
+	free(before);
 	sched_nodes_changed(c);
 	node_dirty(c, n);
 	return E_OK;

@@ -17,6 +17,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/state/node_names.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/node.h"
@@ -348,8 +349,9 @@ static void sleep_node(struct core *c, struct node *n)
 /* What boots under this name next may be another machine. */
 static void machine_forget(struct core *c, struct node *n)
 {
-	if (!streq(n->features_active, n->features)) {
+	if (!streq(n->features_active, n->features) || c->conf->modes.names) {
 		node_set_str(&n->features_active, n->features);
+		modes_put(c, &n->features_active, NULL);
 		sched_nodes_changed(c);
 	}
 	node_set_str(&n->instance_id, NULL);

@@ -4,6 +4,7 @@
  * has named for this once, else what the key of slurm.conf names, a PowerAction or a path. */
 #include "slurmctld/core/node/nodes.h"
 #include "conf/suboptions.h"
+#include "wire/base/strbuf.h"
 #include "wire/proto/node.h"
 
 static const char *usual_name(const struct core *c, enum power_deed deed)
@@ -80,23 +81,42 @@ static bool path_runs_here(const struct core *c, enum power_deed deed)
 		(c->conf->rebootprogram && conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, reboot_from_controller)));
 }
 
+/* A node that is woken has no modes but those that a job has given it. */
+static const char *features_for(const struct core *c, struct node *n, const struct power_order *o, struct arena *mem)
+{
+	struct strbuf b = { 0 };
+	const char *text;
+
+	if (o->deed == DEED_UP || (o->deed == DEED_REBOOT && n->modes_due))
+		strbuf_add_words(&b, n->features_active, true, c->conf->modes.names);
+	n->modes_due = false;
+	text = b.s ? arena_strdup(mem, b.s) : o->features;
+	strbuf_fini(&b);
+	return text;
+}
+
 void power_action_run(struct core *c, const struct power_order *o, const struct bitset *nodes, struct effects *out)
 {
 	struct bitset *left = effects_bitset(out, c->node_count), *alike = effects_bitset(out, c->node_count);
+	const char **features = arena_alloc(&out->mem, (c->node_count + 1) * sizeof(*features));
+	struct power_order own = *o;
 	uint32_t first;
 
+	bitset_foreach(i, nodes)
+		features[i] = features_for(c, c->node[i], o, &out->mem);
 	bitset_copy(left, nodes);
 	while ((first = bitset_next(left, 0)) != UINT32_MAX) {
 		const struct conf_power_action *a = action_of(c, c->node[first], o->deed);
 
+		own.features = features[first];
 		bitset_clear_all(alike);
 		bitset_foreach(i, left)
-			if (action_of(c, c->node[i], o->deed) == a)
+			if (action_of(c, c->node[i], o->deed) == a && streq(features[i], own.features))
 				bitset_set(alike, i);
 		bitset_and_not(left, alike);
 		if (a ? a->on_slurmctld : path_runs_here(c, o->deed))
-			run_here(c, a, o, alike, out);
+			run_here(c, a, &own, alike, out);
 		else
-			run_there(c, a ? a->name : NULL, o, alike, out);
+			run_there(c, a ? a->name : NULL, &own, alike, out);
 	}
 }

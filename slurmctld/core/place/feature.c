@@ -12,6 +12,7 @@
  * brackets unless it is all there is.  One pair of brackets, and parentheses
  * hold no others; an operator at the very end means nothing. */
 #include "conf/suboptions.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/place/place.h"
 
 struct feat_name {
@@ -42,7 +43,7 @@ static bool list_has(const char *list, const char *name, size_t len)
 	return false;
 }
 
-static struct bitset *set_new(struct core *c)
+struct bitset *feature_set_new(struct core *c)
 {
 	struct bitset *b = arena_zalloc(&c->placer->mem, bitset_sizeof(c->node_count));
 
@@ -63,11 +64,11 @@ static const struct feat_name *name_nodes(struct core *c, const char *name, size
 	for (f = s->feat_names; f; f = f->next)
 		if (strlen(f->name) == len && memcmp(f->name, name, len) == 0)
 			return f;
-	set = set_new(c);
+	set = feature_set_new(c);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		const struct node *n = c->node[i];
 
-		if (n && list_has(n->features_active ? n->features_active : n->features,
+		if (n && list_has(n->features_active || c->conf->modes.names ? n->features_active : n->features,
 				  name, len))
 			bitset_set(set, i);
 	}
@@ -113,7 +114,7 @@ static struct bitset *parse_count(struct parser *ps, struct bitset *set)
 		ps->bad = true;
 	ps->bare_count |= !ps->in_bracket;
 	need_add(ps, set, count);
-	set = set_new(ps->c);
+	set = feature_set_new(ps->c);
 	bitset_set_all(set);
 	return set;
 }
@@ -121,14 +122,14 @@ static struct bitset *parse_count(struct parser *ps, struct bitset *set)
 static struct bitset *parse_name(struct parser *ps)
 {
 	size_t len = strcspn(ps->p, "&|,*()[]");
-	struct bitset *set = set_new(ps->c);
+	struct bitset *set = feature_set_new(ps->c);
 
 	if (!len) {
 		ps->bad = true;
 		return set;
 	}
 	bitset_copy(set, name_nodes(ps->c, ps->p, len)->nodes);
-	if (bitset_next(set, 0) == UINT32_MAX && !ps->unknown)
+	if (bitset_next(set, 0) == UINT32_MAX && !ps->unknown && !list_has(ps->c->conf->modes.names, ps->p, len))
 		ps->unknown = arena_strndup(&ps->c->placer->mem, ps->p, len);
 	ps->names++;
 	ps->p += len;
@@ -141,7 +142,7 @@ static struct bitset *parse_nested(struct parser *ps, bool *inside, char close)
 
 	if (*inside || ps->in_paren) {
 		ps->bad = true;
-		return set_new(ps->c);
+		return feature_set_new(ps->c);
 	}
 	*inside = true;
 	ps->p++;
@@ -178,7 +179,7 @@ static void alternatives_note(struct parser *ps, struct bitset **alt, uint32_t n
 /* Up to the end or a closing sign. */
 static struct bitset *parse_expr(struct parser *ps, char close)
 {
-	struct bitset *set = set_new(ps->c);
+	struct bitset *set = feature_set_new(ps->c);
 	struct bitset **alt = close == ']' ? arena_alloc(&ps->c->placer->mem, (strlen(ps->p) + 1) * sizeof(*alt)) : NULL;
 	uint32_t n = 0;
 	char op = '|';
@@ -231,7 +232,7 @@ enum err feature_batch_valid(struct core *c, const char *batch, const char *cons
 		if (len && !named)
 			return E_BATCH_CONSTRAINT;
 		if (len) {
-			named = bitset_next(name_nodes(c, p, len)->nodes, 0) != UINT32_MAX;
+			named = bitset_next(name_nodes(c, p, len)->nodes, 0) != UINT32_MAX || list_has(c->conf->modes.names, p, len);
 			one |= named;
 			all &= named;
 		}
@@ -248,7 +249,7 @@ uint32_t feature_batch_node(struct core *c, const char *batch, const struct bits
 
 	if (!batch || !*batch)
 		return first;
-	set = set_new(c);
+	set = feature_set_new(c);
 	bitset_copy(set, nodes);
 	for (const char *p = batch; *p; p += *p != '\0') {
 		size_t len = strcspn(p, "&|");
@@ -296,7 +297,9 @@ enum err feature_constraint(struct core *c, const char *expr, struct feat_expr *
 {
 	enum err e = feature_parse(c, expr, out, features_may_come(c) ? NULL : why);
 
-	return out->unknown && features_may_come(c) ? E_OK : e;
+	if (e && !(out->unknown && features_may_come(c)))
+		return e;
+	return modes_named(c, expr) ? modes_spell_out(c, expr, out, why) : E_OK;
 }
 
 enum err feature_prefer_valid(struct core *c, const char *expr)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/offer.h"
 #include "slurmctld/core/state/license.h"
@@ -282,7 +283,9 @@ static enum err fit_features(struct core *c, struct requirements *r, enum fit_vi
 	fit_prepare(c);
 	c->placer->work += 16;
 	c->placer->devices_back = view == FIT_EMPTY && !c->placer->devices_stay_away;
-	for (uint32_t a = 0; a < alts && e; a++)
+	for (uint32_t a = 0; r->choice && a < 2 * alts && e; a++)
+		e = fit_among(c, r, view, modes_nodes(c, r, a % alts, a >= alts, view), of, mem, out);
+	for (uint32_t a = 0; !r->choice && a < alts && e; a++)
 		e = fit_among(c, r, view, r->alt_count ? r->alt[a] : NULL, of, mem, out);
 	c->placer->devices_back = false;
 	return e;
@@ -419,6 +422,7 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 	if (r->prefers && view == FIT_NOW) {
 		liked = *r;
 		liked.alt = r->prefer.alt;
+		liked.choice = NULL;
 		liked.alt_count = r->prefer.alt_count;
 		liked.feat = r->prefer.need;
 		liked.feat_count = r->prefer.need_count;

@@ -24,6 +24,7 @@ struct feat_need {
 struct feat_expr {
 	uint32_t alt_count;
 	struct bitset **alt;
+	const char **choice;            /* the features of each, where there are modes among them (modes.h) */
 	uint32_t need_count;
 	struct feat_need *need;         /* "a*4&b*2" */
 	bool unknown;                   /* well written, but no node has one of them */
@@ -99,6 +100,7 @@ struct requirements {
 	struct feat_need *feat;
 	uint32_t alt_count;             /* alternatives of the features, tried in turn */
 	struct bitset **alt;
+	const char **choice;            /* the features of each, where there are modes among them (modes.h) */
 	bool prefers;                   /* --prefer: instead of these while it can be had */
 	struct feat_expr prefer;
 };
@@ -241,6 +243,8 @@ enum err feature_parse(struct core *c, const char *expr, struct feat_expr *out,
 		       struct err_text *why);
 /* SchedulerParameters=ignore_constraint_validation: jobs wait for nodes with features that none has yet. */
 bool features_may_come(const struct core *c);
+/* An empty set of nodes in the placer's memory. */
+struct bitset *feature_set_new(struct core *c);
 /* feature_parse() for a job's --constraint. */
 enum err feature_constraint(struct core *c, const char *expr, struct feat_expr *out, struct err_text *why);
 /* What the job's nodes were chosen for: its --prefer if they are such, else its --constraint; NULL neither. */

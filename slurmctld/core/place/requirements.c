@@ -236,6 +236,7 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 		if (e)
 			return e;
 		r->alt = f.alt;
+		r->choice = f.choice;
 		r->alt_count = f.alt_count;
 		r->feat = f.need;
 		r->feat_count = f.need_count;

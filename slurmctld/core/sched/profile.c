@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/place/node_view.h"
+#include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/sched/foresee.h"
 #include "slurmctld/core/sched/profile.h"
 
@@ -477,7 +478,7 @@ static bool wants_whole_promise(const struct core *c, const struct job *j, const
 	uint16_t tasks = j->rare->ntasks_per_socket;
 	bool devices = pl->node_count && pl->share[0].gres;
 
-	if (j->shared == JOB_SHARED_USER || (c->conf->mcsplugin && mcs_keeps_nodes(c, j)))
+	if (j->shared == JOB_SHARED_USER || (c->conf->mcsplugin && mcs_keeps_nodes(c, j)) || modes_named(c, job_str(j, JS_FEATURES)))
 		return true;
 	if ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 ||
 	    (devices && (gres_bound(c, j) || job_str(j, JS_TRES_PER_SOCKET))))

@@ -204,6 +204,7 @@ enum err sched_possible(struct core *c, const struct job *j, const struct part *
 	if (r.prefers && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_prefer_validation))) {
 		r.alt = r.prefer.alt;   /* that takes the place of its constraint */
 		r.alt_count = r.prefer.alt_count;
+		r.choice = NULL;
 		r.feat = r.prefer.need;
 		r.feat_count = r.prefer.need_count;
 	}

@@ -348,7 +348,7 @@ void node_from_conf(struct core *c, struct node *n, const struct conf_node *cn)
 	n->mem_spec_limit_mb = cn->mem_spec_limit_mb;
 	node_set_str(&n->cpu_spec_list, cn->cpu_spec_list);
 	node_set_str(&n->features, cn->features);
-	node_set_str(&n->features_active, cn->features);
+	node_set_str(&n->features_active, cn->fixed_features);
 	node_set_str(&n->gres_text, cn->gres);
 	node_set_str(&n->topology, cn->topology);
 	if (!n->cores_used || n->cores_used->bits != n->cores) {

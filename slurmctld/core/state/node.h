@@ -80,6 +80,7 @@ struct node {
 	uint32_t sharing_jobs;          /* of run_jobs, in OverSubscribe partitions */
 	uint32_t sharing_part;          /* the partition of the sharing jobs; NO_VAL: several, or one is suspended or has the whole node */
 	uint32_t apart_jobs;            /* of all but suspended ones, those that want no sharers beside them */
+	bool modes_due;                 /* a job has just changed its modes: the order to reboot names them */
 	uint32_t overlaid_jobs;         /* resumed on cores that others took meanwhile */
 	uint32_t owner_uid;             /* exclusive=user: NO_VAL nobody */
 	uint32_t owner_jobs;            /* of run_jobs and comp_jobs, those that make him the owner */
