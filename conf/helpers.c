@@ -101,7 +101,19 @@ static void helpers_line(struct parse *p, const char *key, const char *value, co
 	r->last = &l->next;
 }
 
-void helpers_read(struct parse *p)
+static char *without_modes(struct conf *c, char *features)
+{
+	struct strbuf b = { 0 };
+
+	if (!words_among(features, c->modes.names))
+		return features;
+	strbuf_add_words(&b, features, false, c->modes.names);
+	features = arena_strdup(&c->mem, b.s);
+	strbuf_fini(&b);
+	return features;
+}
+
+void conf_helpers_read(struct parse *p)
 {
 	struct conf *c = p->c;
 	struct reading r = { .last = &c->modes.helpers };
@@ -115,16 +127,6 @@ void helpers_read(struct parse *p)
 	p->failed |= own.failed;
 	c->modes.names = arena_strdup(&c->mem, r.names.s);
 	strbuf_fini(&r.names);
-}
-
-char *helpers_fixed(struct conf *c, char *features)
-{
-	struct strbuf b = { 0 };
-
-	if (!words_among(features, c->modes.names))
-		return features;
-	strbuf_add_words(&b, features, false, c->modes.names);
-	features = arena_strdup(&c->mem, b.s);
-	strbuf_fini(&b);
-	return features;
+	for (uint32_t i = 0; i < c->node_count; i++)
+		c->nodes[i].fixed_features = without_modes(c, c->nodes[i].features);
 }

@@ -176,8 +176,7 @@ static void node_fill(struct parse *p, const struct record *r,
 	    n->weight == CONF_INFINITE)
 		n->weight--;
 	specialization_fill(p, r, n);
-	n->features = features_text(p, r);
-	n->fixed_features = helpers_fixed(p->c, n->features);
+	n->features = n->fixed_features = features_text(p, r);
 	n->gres = record_text(p, r, NODE_Gres);
 	n->gres_conf = arena_strdup(&p->c->mem, r->own[NODE_GresConf]);
 	n->reason = record_text(p, r, NODE_Reason);

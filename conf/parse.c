@@ -776,7 +776,6 @@ enum err conf_parse_reader(const struct conf_reader *reader, const char *path,
 	} else {
 		files_parse(&p, text);
 		conf_validate(&p);
-		helpers_read(&p);
 		nodes_build(&p);
 		gres_build(&p);
 		parts_build(&p);

@@ -107,12 +107,10 @@ void conf_validate(struct parse *p);
 
 /* A file beside slurm.conf, whose lines go to p->other; false: there is none. */
 bool parse_side_file(struct parse *p, const char *name);
-/* helpers.c: helpers.conf; and a node's features without the modes that it names. */
-void helpers_read(struct parse *p);
-char *helpers_fixed(struct conf *c, char *features);
 /* topo_file.c: topology.yaml or topology.conf. */
 void conf_topo_read(struct parse *p);
 void conf_resources_read(struct parse *p);      /* resources.yaml; conf_topo_read calls it */
+void conf_helpers_read(struct parse *p);        /* helpers.conf; conf_topo_read calls it */
 
 /* Parse with an own reader.  path is slurm.conf for it. */
 enum err conf_parse_reader(const struct conf_reader *reader, const char *path,

@@ -225,6 +225,7 @@ void conf_topo_read(struct parse *p)
 	struct topo **all;
 
 	conf_resources_read(p);
+	conf_helpers_read(p);
 	if (!topo_yaml_read(p))
 		topo_conf_read(p);
 	if (p->failed)

@@ -6,10 +6,12 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/mount.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "wire/base/log.h"
 #include "wire/base/sluid.h"
 #include "wire/base/strbuf.h"
 
@@ -26,7 +28,7 @@ static unsigned long flags_of(const char *options, struct strbuf *data)
 	for (const char *w = strtok_r(words, ", ", &save); w; w = strtok_r(NULL, ", ", &save)) {
 		size_t i = 0;
 
-		while (known[i].word && !streq(known[i].word, w))
+		while (known[i].word && strcasecmp(known[i].word, w))
 			i++;
 		flags |= known[i].flag;
 		if (!known[i].word) {
@@ -95,6 +97,8 @@ bool own_dir_mount(const struct conf_own_dir *d, const char *source, const struc
 	if (fd < 0)
 		return false;
 	flags = flags_of(d->options, &data);
+	if (data.s && !d->tmpfs)
+		log_error("namespace.yaml: the options %s have no effect on %s, which is no tmpfs", data.s, d->path);
 	(void)snprintf(target, sizeof target, "/proc/self/fd/%d", fd);
 	if (d->tmpfs)
 		good = mount("tmpfs", target, "tmpfs", flags | MS_NOSUID | MS_NODEV, data.s) == 0;
