@@ -31,6 +31,9 @@ ok("Out Of Memory" in r.err, "and so does srun", r)
 r = run(["sbatch", "--parsable", "-p", "normal", "-w", "c1", "--mem=100", "-o", "/dev/null", "--wrap",
          f"python3 -c '{EAT}'"], c=c)
 same(wait_state(r.out.strip(), "OUT_OF_MEMORY", 30, c=c), "OUT_OF_MEMORY", "a job that ends so has a state of its own", r)
+j = sbatch("-p normal -w c1 --mem=100 -o /dev/null", wrap=f"srun false; srun python3 -c '{EAT}'", c=c)
+wait_end(j, 40, c)
+like(run(f"scontrol -d show job {j}", c=c).out, "DerivedExitCode=0:125", "of its steps' codes that one counts")
 with open(c.path("shared", "both.sh"), "w") as f:
     f.write("#!/bin/sh\npython3 -c 'x = bytearray(150 << 20); import time; time.sleep(10)' &\nsleep 1\n"
             "srun --overlap -n1 --mem=200 python3 -c 'x = bytearray(150 << 20); print(\"fits\")'\n")

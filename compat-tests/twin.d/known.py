@@ -84,12 +84,26 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),
+    Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
+    Known(ANY, "requeuehold", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING"),
+    Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
+    Known(ANY, "^set .*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
+          "of a job that does not run ours shows the defaults for GPUs as they are now", "PENDING|COMPLETED|CANCELLED|FAILED"),
+    Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
+    Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
+          "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
+    Known(ANY, "Resume.sh|requeue|state=down", r"^job \S+ AllocTRES$", r"cpu=(\d+),.*billing=(?!\1$)\d+", r"cpu=(\d+),.*billing=\1",
+          "of a job that runs again, on other nodes, stock shows the billing of its earlier run"),
+    Known(ANY, "topology", r"^job \S+ Reason$", r"Exceeded_maximum_node_limit\w+", WAITS, "the nodes are busy: stock tells where its search has ended"),
+    Known(ANY, "sbatch", "^command err$", ".*SubmitJob.*", ".*Task count specification invalid", "it is refused for two reasons: either is told"),
+    Known("26.05", r"scancel.* --ctld .*\+[1-9]", r"^job \S+\+[1-9]\d* (Ages|StartTime|EndTime)$", r"\S*", ANY, ALONE, "CANCELLED"),
     Known(ANY, r"sbatch (?!.*job\.sh)", r"^sacct \S+ [^.]+ Start$", "None", TIME,
           "an srun or salloc that could not start at once starts when it ends; on stock not if the accounts have heard of it before"),
     Known(ANY, "^pass ", r"^job \S+ PreemptTime$", TIME, TIME, "ours preempts at once, stock in its next round, which may come after the clock's jump"),
     Known(ANY, "update jobid=", r"^sacct \S+ \S+ ReqCPUS$", r"\d+", r"\d+", "stock's accounts keep the number from before an update"),
     Known(ANY, r"Priority=0|u?hold ", r"^job \S+ EligibleTime$", "Unknown", TIME, "stock forgets since when a job was eligible that is held while it runs",
-          "RUNNING|SUSPENDED|COMPLET|FAILED|CANCELLED|TIMEOUT"),
+          "RUNNING|SUSPENDED|STOPPED|CONFIGURING|COMPLET|FAIL|CANCELLED|TIMEOUT|PREEMPTED"),
     Known(ANY, r"Priority=0|u?hold |-H ", r"^job \S+ EligibleTime$", TIME, "Unknown", "no held job is eligible on ours; on stock some are",
           "PENDING|CANCELLED"),
     Known(ANY, ANY, r"^job \S+ SchedNodeList$", r"\S+", "", "stock goes on showing its plan for a job that has left the queue"),
@@ -129,8 +143,6 @@ TABLE: tuple[Known, ...] = (
           "ours names the nodes that are powering down"),
     Known(ANY, "Resume.sh", r"^node \S+ State$", r"\w+\+POWERING_UP", r"\w+\+NOT_RESPONDING\+POWERING_UP", "stock forgets that when it starts anew"),
     Known(ANY, "state=future", r"^node \S+ Reason$", "", r"\w+ .*", "stock forgets the reason of a FUTURE node when it starts anew", "FUTURE"),
-    Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r".*billing=\d+", r".*billing=\d+", "of a job that woke its nodes stock bills cores in the end",
-          "TIMEOUT|CANCELLED|COMPLETED|FAILED"),
     Known(ANY, "^kill ", r"^job \S+ Reason$", "None", "NodeDown", "ours says why a job that could not be launched waits again"),
     Known(ANY, "GANG", r"^sacct \S+ \S+\.batch$", r".*\|RUNNING\|.*", r".*\|SUSPENDED\|.*",
           "stock does not count the script of a job that waits for its first turn as suspended"),
@@ -518,7 +530,8 @@ TABLE: tuple[Known, ...] = (
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"\n|s\w+: (Pending job allocation \w+|job \w+ queued and waiting for resources|job \w+ has been allocated resources)",
-         "stock queues a job with a deadline, or that one of its partitions refuses, before it looks for nodes", r"--deadline|-p \w+,"),
+         "stock queues a job with a deadline, that one of its partitions refuses, or whose nodes another's queue wants, before it looks for nodes",
+         r"--deadline|-p (\w+,|shared)"),
     Idle(r"^job \S+ said$", r"\n|salloc: Job allocation \w+ has been revoked\.|srun: Force Terminated JobId=\w+",
          "a client that gives up may be gone before it hears that its job has ended", r"kill -"),
     Idle(r"^job \S+ said$", r"\n|s\w+: (Partition in DOWN state|Job is in held state, pending scheduler release)",
@@ -601,6 +614,8 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"(?=.*-C '\w+\*\d').*--sockets-per-node", "JobState", "PENDING", "RUNNING",
+          "with a count of features and of sockets stock does not take a node that has a job, and room"),
     Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than its tasks need: stock never starts it",
           updated="MinCPUsNode="),
     Apart(ANY, r" -a \S+%", "JobState", "PENDING", "CANCELLED", "stock starts the next task while scancel goes through its list, "
@@ -718,6 +733,8 @@ APART: tuple[Apart, ...] = (
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
+    Known(ANY, "^restart slurmctld| away", r"^partition \S+ State$", "UP", "DOWN|DRAIN|INACTIVE|",
+          "what scontrol has done to a partition outlives a start of ours, as one of stock with -R"),
     Known(ANY, "^pass ", r"^reservation \S+ Flags$", r".*PURGE_COMP.*", "", "stock counts its idle time from the next scan, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"(?!.*POWER_DOWN)\S+", r"\S+POWER_DOWN\S*",
           "when stock starts anew it forgets that a node is to be powered down after its jobs"),
@@ -981,11 +998,13 @@ def rows_for(release: str, where: str, stock: str, ours: str) -> list[Known]:
 
 def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> str:
     """Why these two values may differ; empty: they may not.  seen: what stock shows."""
+    rest = values
     for idle in IDLE:
         if re.search(idle.where, " ".join(key)) and re.search(idle.releases, release) and \
-                (not idle.typed or any(re.search(idle.typed, line) for line in about(typed, key[0]))) and \
-                len({re.sub(idle.words, "", v).strip(",") for v in values}) == 1:
-            return idle.reason
+                (not idle.typed or any(re.search(idle.typed, line) for line in about(typed, key[0]))):
+            alone, rest = ({re.sub(idle.words, "", v).strip(",") for v in some} for some in (values, rest))
+            if 1 in (len(alone), len(rest)):
+                return idle.reason
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
     for order in ORDER:
