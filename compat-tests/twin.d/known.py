@@ -84,6 +84,8 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"-C '\[", r"^job \S+ Reason$", "Resources", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
+          "too few nodes of one kind are up: ours names those that are missing"),
     Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),
     Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
     Known(ANY, "requeuehold", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING"),
@@ -836,7 +838,8 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
         return False
     whole = key[0].split("_")[0]
     if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
-        return any(re.fullmatch(f"Priority|{KEPT}", stock.get((name, "Reason"), "")) for name in (key[0], whole)) and \
+        untold = "|None" * ("," in stock.get((key[0], "Partition"), ""))      # of several partitions stock takes its reason back
+        return any(re.fullmatch(f"Priority|{KEPT}{untold}", stock.get((name, "Reason"), "")) for name in (key[0], whole)) and \
             ours.get((key[0], SCHEDULER)) == "Backfill" and delays_nobody(stock, ours, whole)
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
