@@ -80,8 +80,10 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 	int64_t expires = INT64_MAX;
 
 	m->submit_time = j->submit_time;
-	/* --begin is shown of a job that is held, or waits for others, too */
-	m->eligible_time = !j->eligible_time && j->rare->begin_time > c->now ? j->rare->begin_time : j->eligible_time;
+	/* --begin is shown of a job that is held, or waits for others, too; for good if it has ended before */
+	m->eligible_time = j->eligible_time;
+	if (!j->eligible_time && j->rare->begin_time > (job_is_pending(j) ? c->now : j->run->end_time))
+		m->eligible_time = j->rare->begin_time;
 	m->accrue_time = j->accrue_time;
 	m->suspend_time = j->run->suspend_time;
 	m->pre_sus_time = j->run->pre_sus_sec;
