@@ -30,6 +30,7 @@
 #include "daemon/process.h"
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
+#include "slurmd/job/energy.h"
 #include "slurmd/job/children.h"
 #include "slurmd/site/confless.h"
 #include "slurmd/net/ctld.h"
@@ -130,6 +131,7 @@ void daemon_reconfigure(struct daemon *d)
 	daemon_log_setup(d);
 	machine_tell(d);
 	device_checks_follow(d);
+	energy_follow(d);
 	register_send(d, 0, false);
 }
 
@@ -353,6 +355,7 @@ static int daemon_serve(struct daemon *d)
 	if (s->conf->healthcheckinterval && !(s->conf->healthchecknodestate & CONF_HEALTH_REBOOT_ONLY))
 		health_check_run(d, NULL);
 	device_checks_follow(d);
+	energy_follow(d);
 	register_send(d, 0, true);
 	loop_run(d->loop);
 	rest_end();

@@ -25,6 +25,7 @@ struct job_shell;
 struct bcast;
 struct registration;
 struct device_checks;
+struct node_energy;
 
 /* Memory that is free is given back from these sizes on. */
 #define DAEMON_TRIM_BYTES (64 * 1024)
@@ -59,6 +60,7 @@ struct daemon {
 	struct registration *reg;
 	char *tres;                     /* stepd_start.tres; NULL: the controller has not said */
 	struct device_checks *checks;   /* NULL: gres.conf has none */
+	struct node_energy *energy;
 	struct children *children;      /* processes we started */
 	struct steps *steps;            /* step daemons on this node */
 	struct node_jobs *jobs;

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "slurmd/job/energy.h"
 #include "slurmd/job/helpers.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/dbd_relay.h"
@@ -118,7 +119,7 @@ static void message_fill(struct registration *r, struct arena *mem,
 	m->gres_info = (struct wire_mem){ copy, (uint32_t)gres.len };
 	m->gres_info_size = (uint32_t)gres.len;
 	wire_out_fini(&gres);
-	m->energy.slurmd_start_time = 0;
+	energy_fill(d, &m->energy);
 	m->version = SLUICE_NODE_VERSION;
 	m->dynamic_type = d->opt.dynamic;
 	m->dynamic_conf = s->dynamic_conf;

@@ -421,7 +421,7 @@ class Cluster:
         else:
             root = ""
         for src, dst in binds:
-            mount(src, root + dst, None, MS_BIND)
+            mount(src, root + dst, None, MS_BIND | MS_REC)
         os.makedirs(root + "/etc/slurm", exist_ok=True)
         mount(self.path("etc", release), root + "/etc/slurm", None, MS_BIND)
         if self.meta["auth"] != "munge":
@@ -476,6 +476,7 @@ class Cluster:
                 os.dup2(out, 1)
                 os.dup2(out, 2)
                 signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+                signal.signal(signal.SIGHUP, signal.SIG_DFL)        # under nohup stock's jobs would ignore it, too
                 os.umask(0o022)
                 e = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C",
                      "TZ": os.environ.get("TZ", "UTC"), "HOME": "/root"}
@@ -584,14 +585,15 @@ class Cluster:
             subprocess.run(["cc", "-static", "-o", path, os.path.join(TOP, "compat-tests/lib/slconfine.c")], check=True)
         return [path]
 
-    def start_node(self, node, *flags, release=None, env=None, confined=False):
+    def start_node(self, node, *flags, release=None, env=None, confined=False, binds=()):
         if self.pid(node):
             return
         rel = release or self.meta["nodes"][node]
         os.makedirs(self.path("spool", node), exist_ok=True)
         self.spawn(node, rel, NODES[node][0] if node in NODES else
                    self.meta["hosts"][node], node,
-                   [*(self.confinement() if confined else ()), self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env)
+                   [*(self.confinement() if confined else ()), self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env,
+                   binds=binds)
 
     def holder(self, release, host="a"):
         """The process whose namespaces the clients of a release run in."""

@@ -57,7 +57,7 @@ int main(void)
 		{ "JobSubmitPlugins=own", "there is no such plugin", ENDS, SAID },
 		{ "JobCompType=jobcomp/elasticsearch", "is not served: ended jobs", SAID, FINE },
 		{ "JobCompType=jobcomp/x", "there is no such plugin", SAID, SAID },
-		{ "AcctGatherEnergyType=acct_gather_energy/rapl", "no energy is measured", SAID, FINE },
+		{ "AcctGatherEnergyType=acct_gather_energy/ipmi", "it measures no energy", SAID, FINE },
 		{ "SwitchType=switch/hpe_slingshot", "is not served", SAID, SAID },
 		{ "TLSType=tls/s2n", "only tls/none is", ENDS, ENDS },
 		{ "TopologyPlugin=topology/hypercube", "as if the network were flat", SAID, SAID },

@@ -531,6 +531,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		silence_run(c, out);
 		sweep_run(c, out);
 		health_run(c, out);
+		energy_run(c, out);
 		reboot_idle(c, out);
 		power_run(c, out);
 		aging_run(c);
@@ -626,6 +627,8 @@ int64_t core_next_time(const struct core *c)
 		t = c->silent_at;
 	if (c->health_at < t)
 		t = c->health_at;
+	if (c->energy_at < t)
+		t = c->energy_at;
 	if (c->accounts && c->share_at < t)
 		t = c->share_at;
 	if (gang_due(c) < t)

@@ -411,6 +411,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 		c->ping_at = c->now;
 	if (!ev->quiet || c->health_at == NEVER)
 		c->health_at = 0;
+	c->energy_at = c->now;
 	c->wants_sched = true;
 	c->share_at = c->aging_at = c->now;     /* weights and flags may be others */
 	for (uint32_t i = 0; i < c->part_count; i++)

@@ -275,7 +275,7 @@ static void step_from_row(struct core *c, struct job *j, const struct job_state_
 	s->done = bitset_dup(r->done);
 	s->recorded = r->recorded;
 	if (r->usage.present)
-		step_usage_add(s, &r->usage);
+		step_usage_add(&s->usage, &r->usage);
 	step_add(j, s);
 	step_use(c, j, s, true);
 }

@@ -366,7 +366,7 @@ static void step_take(struct import *im, struct job *j, const struct step_record
 	if (!s->peer.family)
 		s->peer = j->peer;
 	if (r->jobacct.present)
-		step_usage_add(s, &r->jobacct);
+		step_usage_add(&s->usage, &r->jobacct);
 	step_add(j, s);
 	im->steps++;
 }

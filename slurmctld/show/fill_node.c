@@ -307,6 +307,9 @@ void fill_node(const struct core *c, const struct node *n, uint16_t show_flags,
 	m->instance_type = n->instance_type;
 	m->parameters = n->conf->parameters;
 	m->reason = n->reason;
+	m->energy.consumed_energy = n->joules;
+	m->energy.current_watts = n->watts;
+	m->energy.ave_watts = n->mean_watts;
 	m->ext_sensors.consumed_energy = NO_VAL64;
 	m->ext_sensors.temperature = NO_VAL;
 	m->power.cap_watts = NO_VAL;

@@ -19,6 +19,7 @@
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/orphan.h"
 #include "slurmd/net/req.h"
+#include "slurmd/site/cpufreq.h"
 #include "slurmd/site/spool.h"
 #include "slurmd/job/stock_stepd.h"
 #include "wire/base/log.h"
@@ -115,8 +116,10 @@ static void step_gone(struct step *s)
 	stepd_socket_path(path, sizeof path, d->site->spool_dir, d->site->name, s->job_id,
 			  s->step_id, s->het_comp);
 	/* one that ends by itself takes its socket away */
-	if (unlink(path) == 0 && !s->stock)
+	if (unlink(path) == 0 && !s->stock) {
 		orphan_step(s);
+		cpufreq_release("", d->site->spool_dir);
+	}
 	if (s->step_id == STEP_BATCH)
 		spool_job_remove(d->site->spool_dir, s->job_id);
 	steps_drop(d, s);
@@ -293,6 +296,7 @@ void steps_scan(struct daemon *d, bool end)
 	closedir(dir);
 	arena_fini(&mem);
 	spool_clean(d->site->spool_dir);
+	cpufreq_release("", d->site->spool_dir);
 	if (d->site->ns.conf)
 		namespaces_clean(d);
 }

@@ -42,16 +42,9 @@ static enum err cred_check(struct req *q, struct cred_signed *c, uint16_t versio
 	return E_OK;
 }
 
-static bool is_asked(uint32_t value)
-{
-	return value && value != NO_VAL;
-}
-
 /* Options of srun that reach us and change nothing. */
 static void idle_options_tell(const struct req *q, const struct launch_tasks_request_msg *m)
 {
-	if (is_asked(m->cpu_freq_min) || is_asked(m->cpu_freq_max) || is_asked(m->cpu_freq_gov))
-		log_info("StepId=%u.%u: --cpu-freq has no effect here", q->job_id, q->step_id);
 	if (m->accel_bind_type)
 		log_info("StepId=%u.%u: --accel-bind has no effect here, --gpu-bind=closest has",
 			 q->job_id, q->step_id);

@@ -11,6 +11,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmd/job/children.h"
+#include "slurmd/job/energy.h"
 #include "slurmd/job/helpers.h"
 #include "slurmd/site/confless.h"
 #include "slurmd/net/ctld.h"
@@ -256,7 +257,7 @@ static void energy_answer(struct req *q)
 	struct acct_gather_node_resp_msg m;
 	struct acct_gather_energy e;
 
-	wire_init(&acct_gather_energy_desc, &e);
+	energy_fill(q->d, &e);
 	wire_init(&acct_gather_node_resp_msg_desc, &m);
 	e.poll_time = time(NULL);
 	m.node_name = q->site->name;

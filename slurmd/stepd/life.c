@@ -659,6 +659,7 @@ void life_check(struct step *s)
 	if (life.phase == PHASE_KILL_AGAIN && kill_over(s)) {
 		mpi_tasks_ended(life.terminating);
 		stderr_close();
+		step_speed_end(s);
 		plugins_end(s);
 		if (s->io)
 			io_sinks_close(s->io);
@@ -754,6 +755,7 @@ static void life_launch(struct step *s)
 	if (e == E_OK) {
 		x11_env(s);
 		gpu_freq_tell(s);
+		step_speed_begin(s);
 		e = container_ready(s);
 	}
 	if (e == E_OK)
@@ -785,10 +787,15 @@ static long sample_sec_of(const char *text)
 	return task ? atol(task) : text && *text >= '0' && *text <= '9' ? atol(text) : -1;
 }
 
+static const char *acctg_freq(const struct step *s)
+{
+	return s->launch ? s->launch->acctg_freq : s->batch ? s->batch->acctg_freq : NULL;
+}
+
 /* --acctg-freq, or what the site says. */
 static long sample_sec(const struct step *s)
 {
-	long own = sample_sec_of(s->launch ? s->launch->acctg_freq : s->batch ? s->batch->acctg_freq : NULL);
+	long own = sample_sec_of(acctg_freq(s));
 	long site = sample_sec_of(s->conf->jobacctgatherfrequency);
 
 	if (!s->conf->jobacctgathertype)
@@ -797,6 +804,15 @@ static long sample_sec(const struct step *s)
 	if (site > 0 && (!own || own > site) && conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, OverMemoryKill)))
 		return site;
 	return own >= 0 ? own : site;
+}
+
+/* The same of energy, which is read with the tasks unless it is named. */
+static long energy_sec(const struct step *s)
+{
+	const char *own = words_value(acctg_freq(s), "energy");
+	const char *said = own ? own : words_value(s->conf->jobacctgatherfrequency, "energy");
+
+	return said && atol(said) > 0 ? atol(said) : sample_sec(s);
 }
 
 /* The extern step of a job's first node may be the job's step manager. */
@@ -852,6 +868,7 @@ void life_start(struct step *s)
 	s->reporter = report_new(s, life_check);
 	s->start_time = time(NULL);
 	cgroup_open(s);
+	acct_energy_start(s, energy_sec(s));
 	if (s->kind == KIND_EXTERN) {
 		s->state = STATE_RUNNING;
 		x11_start(s);

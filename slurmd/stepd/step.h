@@ -192,6 +192,10 @@ void step_env_task(const struct step *s, const struct task *t, pid_t pid, struct
 void step_umask(struct step *s);
 void step_limits(const struct step *s, struct envv *e);
 
+/* speed.c: --cpu-freq, from before the tasks start until they are gone. */
+void step_speed_begin(const struct step *s);
+void step_speed_end(const struct step *s);
+
 /* multiprog.c: the line of the --multi-prog file for one rank.  argv in mem;
  * NULL and *error on failure. */
 char **multiprog_argv(const char *config, uint32_t rank, char *const *extra,

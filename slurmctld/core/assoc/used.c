@@ -254,6 +254,7 @@ static bool charge_is_right(const struct core *c, const struct job *j)
 static void charge_price(const struct core *c, const struct job *j, struct job_charge *k)
 {
 	tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, k->tres);
+	k->tres[TRES_ENERGY] = 0;       /* nobody holds that */
 	k->cost = tres_cost(c, j->part, k->tres);
 	if ((uint64_t)k->cost != k->tres[TRES_BILLING])         /* the weights were others at its start */
 		k->cost = (double)k->tres[TRES_BILLING];

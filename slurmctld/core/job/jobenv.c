@@ -8,6 +8,7 @@
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/base/sluid.h"
+#include "wire/cpu_freq.h"
 
 /* "4(x2),2" */
 const char *job_cpus_per_node(struct effects *out, const struct job *j)
@@ -175,26 +176,13 @@ static const char *profile_text(struct effects *out, uint32_t profile)
 	return s;
 }
 
-#define FREQ_WORD 0x80000000u   /* a word, not kHz */
-
 static const char *freq_text(struct effects *out, uint32_t v)
 {
-	static const struct { uint32_t v; const char *word; } all[] = {
-		{ 0x80000001, "Low" }, { 0x80000002, "Medium" }, { 0x80000003, "High" },
-		{ 0x80000004, "Highm1" }, { 0x88000000, "Conservative" },
-		{ 0x84000000, "OnDemand" }, { 0x82000000, "Performance" },
-		{ 0x81000000, "PowerSave" }, { 0x80800000, "UserSpace" },
-		{ 0x80400000, "SchedUtil" },
-	};
-
 	if (!v || v == NO_VAL)
 		return NULL;
 	if (!(v & FREQ_WORD))
 		return arena_printf(&out->mem, "%u", v);
-	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
-		if (all[i].v == v)
-			return all[i].word;
-	return "Unknown";
+	return cpu_freq_word(v) ? cpu_freq_word(v) : "Unknown";
 }
 
 /* "Low-High:Performance", as --cpu-freq takes it. */

@@ -341,6 +341,26 @@ static int64_t ask_again(struct core *c, struct effects *out)
 }
 
 #define NO_TIMEOUT_ROUND_SEC 100
+#define ROLL_NODES 50           /* in a round */
+#define ROLL_ROUNDS 20          /* at least, until it is a node's turn again */
+
+/* Nodes that answer register now and then instead of a ping: only so it shows that one has lost memory, or a job's script. */
+static void roll_call(struct core *c, int64_t every, struct bitset *ask, struct bitset *ping)
+{
+	uint32_t turns = (c->node_count + ROLL_NODES - 1) / ROLL_NODES;
+
+	if (!c->conf->slurmdtimeout || c->now < c->roll_at)
+		return;
+	c->roll_at = c->now + every;
+	c->roll_turn = (c->roll_turn + 1) % (turns > ROLL_ROUNDS ? turns : ROLL_ROUNDS);
+	for (uint32_t i = c->roll_turn * ROLL_NODES; i < c->node_count && i / ROLL_NODES == c->roll_turn; i++) {
+		if (!node_worth_asking(c->node[i]) || base(c->node[i]) == NODE_STATE_DOWN ||
+		    c->node[i]->state & (NODE_STATE_INVALID_REG | NODE_STATE_REBOOT_ISSUED))
+			continue;
+		bitset_set(ask, i);
+		bitset_clear(ping, i);
+	}
+}
 
 void ping_run(struct core *c, struct effects *out)
 {
@@ -358,6 +378,7 @@ void ping_run(struct core *c, struct effects *out)
 	lost = effects_bitset(out, c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		ping_node(c, c->node[i], ask, ping, lost, out);
+	roll_call(c, every, ask, ping);
 	if (bitset_next(lost, 0) != UINT32_MAX)
 		effect_log(out, 2, "Nodes %s not responding, setting DOWN",
 			   effects_hostlist(c, out, lost));
@@ -593,6 +614,9 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 	switch (ev->sent_type) {
 	case REQUEST_PING:
 		ping_answer(c, n, ev);
+		break;
+	case REQUEST_ACCT_GATHER_UPDATE:
+		energy_answer(c, n, ev);
 		break;
 	case REQUEST_BATCH_JOB_LAUNCH:
 		if (j)

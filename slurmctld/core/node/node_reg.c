@@ -142,6 +142,7 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 	changed |= note_devices(c, n, m);
 	if (changed)
 		node_dirty(c, n);
+	node_energy_note(c, n, &m->energy);
 	if (n->cpu_load != m->cpu_load || n->free_mem_mb != m->free_mem) {
 		n->cpu_load = m->cpu_load;
 		n->free_mem_mb = m->free_mem;

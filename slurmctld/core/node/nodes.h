@@ -34,6 +34,12 @@ void ping_run(struct core *c, struct effects *out);
 void silence_run(struct core *c, struct effects *out);
 /* Run HealthCheckProgram where it is due. */
 void health_run(struct core *c, struct effects *out);
+
+struct acct_gather_energy;
+/* energy.c */
+void energy_run(struct core *c, struct effects *out);
+void energy_answer(struct core *c, struct node *n, const struct core_event *ev);
+void node_energy_note(struct core *c, struct node *n, const struct acct_gather_energy *e);
 /* Now and then: groups, nodes that wait for a reboot. */
 #define SWEEP_SEC 60
 void sweep_run(struct core *c, struct effects *out);

@@ -359,6 +359,7 @@ static void machine_forget(struct core *c, struct node *n)
 	n->last_busy = 0;
 	n->power_time = 0;
 	n->cpu_load = NO_VAL;
+	n->joules = n->watts = n->mean_watts = 0;
 	n->free_mem_mb = NO_VAL64;
 	node_dirty(c, n);
 }

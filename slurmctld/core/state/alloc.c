@@ -62,6 +62,8 @@ void alloc_free(struct job_alloc *a)
 	bitset_free(a->nodes);
 	bitset_free(a->completing);
 	bitset_free(a->prolog);
+	bitset_free(a->extern_done);
+	step_usage_free(&a->extern_usage);
 	free(a);
 }
 

@@ -67,6 +67,9 @@ struct job_alloc {
 	struct bitset *nodes;           /* over core->node */
 	struct bitset *completing;      /* nodes that still have to report epilog complete */
 	struct bitset *prolog;          /* over share: prolog not reported yet; NULL none awaited */
+	struct bitset *extern_done;     /* ranks that have told the end of the extern step; NULL none.  Not saved, */
+	struct jobacctinfo *extern_usage;       /* nor is what they used */
+	uint32_t extern_status;
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
@@ -294,9 +297,9 @@ struct step {
 	struct wire_addr peer;
 	struct step *next;
 };
-/* Add what some of its nodes report to step->usage. */
-void step_usage_add(struct step *s, const struct jobacctinfo *more);
-void step_usage_free(struct step *s);
+/* Add what some of its nodes report to the usage of a step. */
+void step_usage_add(struct jobacctinfo **usage, const struct jobacctinfo *more);
+void step_usage_free(struct jobacctinfo **usage);
 /* Parts that it has of a device of a shared type, on its i-th node. */
 static inline uint64_t step_parts(const struct step *s, uint32_t i, uint32_t type, uint32_t device)
 {

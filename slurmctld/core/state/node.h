@@ -94,6 +94,8 @@ struct node {
 	char *up_action, *down_action, *reboot_action;  /* PowerAction of an order that stands; NULL: the usual one */
 	uint32_t reason_uid, cpu_load /* x100 */, tmp_disk_found;
 	uint64_t free_mem_mb;           /* NO_VAL64 unknown */
+	uint64_t joules;                /* since its daemon began to measure */
+	uint32_t watts, mean_watts;
 	uint16_t reg_cpus, reg_sockets, reg_cores, reg_threads, reg_boards, core_spec_cnt;
 	uint64_t reg_memory_mb, mem_spec_limit_mb;
 	int64_t boot_time, slurmd_start_time, last_response, last_busy, reason_time,

@@ -17,6 +17,7 @@
 #include "wire/frame.h"
 #include "wire/proto/base.h"
 #include "wire/proto/dbd.h"
+#include "wire/proto/step.h"
 
 #define OWN_BATCH 1u                    /* job->own_steps */
 #define OWN_EXTERN 2u
@@ -460,7 +461,26 @@ void record_step_start(struct core *c, struct job *j, struct step *s)
 	s->recorded = true;
 }
 
-static void step_end_put(struct core *c, const struct job *j, struct dbd_step_complete *m,
+/* A job has taken what its steps have, the script not counted, for it runs beside them; where it has an extern step,
+ * which lasts as long as it does, what that has.  It stands among its resources. */
+static void energy_charge(struct core *c, struct job *j, const struct dbd_step_complete *m)
+{
+	uint64_t joules = m->jobacct.present ? m->jobacct.energy_consumed : 0, *v;
+
+	if (!joules || joules >= NO_VAL64 || !job_str(j, JS_TRES_ALLOC) || m->step_id.step_id == STEP_BATCH ||
+	    (c->conf->prologflags & PROLOG_FLAG_CONTAIN && m->step_id.step_id != STEP_EXTERN))
+		return;
+	v = arena_alloc(&c->record_mem, c->tres_count * sizeof(*v));
+	tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, v);
+	v[TRES_ENERGY] += joules;
+	job_str_set(j, JS_TRES_ALLOC, tres_show(c, v, &c->record_mem));
+	job_dirty(c, j);
+	arena_reset(&c->record_mem);
+	if (job_is_finished(j))         /* its own end was told without */
+		record_job_end(c, j, job_base(j), j->run->end_time);
+}
+
+static void step_end_put(struct core *c, struct job *j, struct dbd_step_complete *m,
 			 const struct jobacctinfo *usage)
 {
 	/* one that began before the job's size changed is the earlier record's */
@@ -476,6 +496,7 @@ static void step_end_put(struct core *c, const struct job *j, struct dbd_step_co
 	m->step_id.job_id = j->id;
 	m->step_id.sluid = j->sluid;
 	record_put(c, DBD_STEP_COMPLETE, m);
+	energy_charge(c, j, m);
 }
 
 void record_step_end(struct core *c, struct job *j, struct step *s)
@@ -571,10 +592,42 @@ void record_own_step_end(struct core *c, struct job *j, uint32_t step_id, uint32
 	step_end_put(c, j, &m, usage);
 }
 
+static void extern_over(struct core *c, struct job *j)
+{
+	struct job_alloc *a = j->alloc;
+
+	record_own_step_end(c, j, STEP_EXTERN, a ? a->extern_status : 0, a ? a->extern_usage : NULL);
+	if (!a)
+		return;
+	step_usage_free(&a->extern_usage);
+	bitset_free(a->extern_done);
+	a->extern_done = NULL;
+}
+
+void record_extern_end(struct core *c, struct job *j, const struct step_complete_msg *m)
+{
+	struct job_alloc *a = j->alloc;
+
+	if (!a || !(j->run->own_steps & OWN_EXTERN))
+		return;
+	if (!a->extern_done)
+		a->extern_done = bitset_new(c->node_count);
+	if (m->range_first > m->range_last || m->range_last >= a->extern_done->bits || bitset_test(a->extern_done, m->range_first))
+		return;
+	for (uint32_t rank = m->range_first; rank <= m->range_last; rank++)
+		bitset_set(a->extern_done, rank);
+	step_usage_add(&a->extern_usage, &m->jobacct);
+	if (m->step_rc != NO_VAL && m->step_rc > a->extern_status)
+		a->extern_status = m->step_rc;
+	/* of a job that has become smaller also nodes that have left are among them: it is over when it is clean */
+	if (!j->run->resize_time && bitset_count(a->extern_done) >= j->run->total_nodes)
+		extern_over(c, j);
+}
+
 void record_own_steps_over(struct core *c, struct job *j)
 {
 	record_own_step_end(c, j, STEP_BATCH, job_base(j) == JOB_COMPLETE ? 0 : 15, NULL);
-	record_own_step_end(c, j, STEP_EXTERN, 0, NULL);
+	extern_over(c, j);
 }
 
 /* ---- nodes ------------------------------------------------------------- */

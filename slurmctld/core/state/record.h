@@ -46,6 +46,9 @@ void record_step_end(struct core *c, struct job *j, struct step *s);
 void record_own_step_start(struct core *c, struct job *j, uint32_t step_id);
 void record_own_step_end(struct core *c, struct job *j, uint32_t step_id, uint32_t status,
 			 const struct jobacctinfo *usage);
+/* Each node tells the end of the extern step by itself: the record has them all. */
+struct step_complete_msg;
+void record_extern_end(struct core *c, struct job *j, const struct step_complete_msg *m);
 /* Nothing of the job is left on its nodes: what has not reported its end will not any more. */
 void record_own_steps_over(struct core *c, struct job *j);
 

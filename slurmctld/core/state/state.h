@@ -204,6 +204,9 @@ struct core {
 	uint32_t gang_waiting;          /* jobs without cores of their own; maybe, at start */
 	bool gang_newcomer;             /* a job was launched on cores that others have */
 	uint32_t gang_gen;              /* placer->holders_gen as last seen */
+	int64_t energy_at;              /* when nodes are next asked for theirs */
+	int64_t roll_at;                /* when the next nodes register again */
+	uint32_t roll_turn;
 	int64_t health_at;              /* next HealthCheckProgram; 0 not yet begun */
 	uint32_t health_part;
 	uint32_t looks;                 /* walks over jobs that mark those they met */

@@ -70,7 +70,7 @@ void step_free(struct step *s)
 	free(s->parts);
 	bitset_free(s->cores);
 	bitset_free(s->done);
-	step_usage_free(s);
+	step_usage_free(&s->usage);
 	free(s);
 }
 

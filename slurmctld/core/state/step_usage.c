@@ -81,9 +81,9 @@ static void cpu_add(uint64_t *sec, uint32_t *usec, uint64_t more_sec, uint32_t m
 	*usec = (uint32_t)(all % 1000000);
 }
 
-void step_usage_add(struct step *s, const struct jobacctinfo *more)
+void step_usage_add(struct jobacctinfo **usage, const struct jobacctinfo *more)
 {
-	struct jobacctinfo *sum = s->usage;
+	struct jobacctinfo *sum = *usage;
 	struct usage *u;
 
 	if (!more->present)
@@ -91,7 +91,7 @@ void step_usage_add(struct step *s, const struct jobacctinfo *more)
 	if (!sum) {
 		u = mem_zalloc(sizeof(*u));
 		wire_copy(&jobacctinfo_desc, &u->sum, more, &u->mem);
-		s->usage = &u->sum;
+		*usage = &u->sum;
 		return;
 	}
 	cpu_add(&sum->user_cpu_sec, &sum->user_cpu_usec, more->user_cpu_sec, more->user_cpu_usec);
@@ -104,13 +104,13 @@ void step_usage_add(struct step *s, const struct jobacctinfo *more)
 	side_merge(sum, side_out(sum), more, side_out(more));
 }
 
-void step_usage_free(struct step *s)
+void step_usage_free(struct jobacctinfo **usage)
 {
-	struct usage *u = (struct usage *)s->usage;
+	struct usage *u = (struct usage *)*usage;
 
 	if (!u)
 		return;
 	arena_fini(&u->mem);
 	free(u);
-	s->usage = NULL;
+	*usage = NULL;
 }

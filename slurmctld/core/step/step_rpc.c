@@ -486,7 +486,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	}
 	/* The daemon's own steps are known to the accounting service only. */
 	if (!s && m->step_id.step_id == STEP_EXTERN)
-		record_own_step_end(c, j, STEP_EXTERN, m->step_rc, &m->jobacct);
+		record_extern_end(c, j, m);
 	if (!s) {
 		effect_reply_rc(out, ev, m->step_id.step_id >= STEP_MAX_NORMAL ? E_OK :
 				E_ALREADY_DONE);
@@ -497,7 +497,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 		s->exit_code = m->step_rc;
 	if (m->range_first > m->range_last || m->range_first >= s->node_count)
 		return;
-	step_usage_add(s, &m->jobacct);
+	step_usage_add(&s->usage, &m->jobacct);
 	job_run(j)->out_of_memory |= (m->step_rc & 0xff) == SIG_OOM;
 	bitset_set_range(s->done, m->range_first,
 			 m->range_last < s->node_count ? m->range_last : s->node_count - 1);

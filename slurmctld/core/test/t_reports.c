@@ -46,6 +46,19 @@ static void without_timeout(void)
 	world_end(&W);
 }
 
+static void asked_again(void)
+{
+	uint32_t asked = 0;
+
+	begin("");
+	for (int round = 0; round < 40; round++) {
+		tick(&W, 100);
+		asked += was_sent(REQUEST_NODE_REGISTRATION_STATUS);
+	}
+	ok(asked == 2, "nodes that answer register again in one round of twenty: %u", asked);
+	world_end(&W);
+}
+
 static void without_allocation(void)
 {
 	const struct step_id_members id = { .job_id = 0xffff0007 };
@@ -132,6 +145,7 @@ int main(void)
 {
 	crashed();
 	without_timeout();
+	asked_again();
 	without_allocation();
 	slow_reboot();
 	fails_everywhere();

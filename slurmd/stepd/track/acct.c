@@ -185,6 +185,7 @@ void acct_to_wire(const struct acct *a, struct jobacctinfo *out, bool with_tres,
 	out->sys_cpu_sec = a->sys_usec / 1000000;
 	out->sys_cpu_usec = (uint32_t)(a->sys_usec % 1000000);
 	out->act_cpufreq = a->cpu_freq;
+	out->energy_consumed = a->in.tot[ACCT_ENERGY] == INFINITE64 ? 0 : a->in.tot[ACCT_ENERGY];
 	out->tres_ids = arena_alloc(mem, kinds.n * sizeof *out->tres_ids);
 	out->tres_ids_count = kinds.n;
 	for (uint32_t k = 0; k < kinds.n; k++)
@@ -301,6 +302,7 @@ void acct_step(const struct step *s, struct acct *a, bool lately)
 		task_add(s, &s->logins[i], a, lately);
 	if (s->acct_logins)
 		acct_merge(a, s->acct_logins);
+	acct_energy_add(s, a, lately);
 }
 
 void acct_login_began(struct step *s, pid_t pid)

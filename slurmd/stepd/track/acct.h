@@ -64,8 +64,11 @@ uint64_t acct_peak(const struct step *s, uint64_t resident);
 /* The extern step has adopted a process; nothing is left of s->logins[i], whose place the last one takes. */
 void acct_login_began(struct step *s, pid_t pid);
 void acct_login_ended(struct step *s, uint32_t i);
-/* All tasks of this node, finished or not.  lately: the use of GPUs is that of the last minutes,
- * not the mean of all the time. */
+/* energy.c: joules are counted as coming in, watts as going out.  lately: as for acct_step(). */
+void acct_energy_start(const struct step *s, long every_sec);
+void acct_energy_add(const struct step *s, struct acct *a, bool lately);
+/* All tasks of this node, finished or not.  lately: the use of GPUs and power is that of the
+ * last minutes, not the mean of all the time. */
 void acct_step(const struct step *s, struct acct *a, bool lately);
 
 #endif

@@ -205,6 +205,11 @@ static void add_to(const char *dir, pid_t pid)
 	(void)put(dir, "cgroup.procs", text);
 }
 
+bool cgroup_confines(void)
+{
+	return group[CG_CPUSET];
+}
+
 void cgroup_add(pid_t pid)
 {
 	for (int k = 0; k < CG_KINDS; k++) {
