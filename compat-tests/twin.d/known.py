@@ -84,6 +84,8 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "MinMemoryNode=", "^sacct ", r".*\|RESIZING\|.*", r".*\|RESIZING\|.*",
+          "of a job that has given memory back stock writes the new request into the earlier record, too"),
     Known(ANY, r"-C '\[", r"^job \S+ Reason$", "Resources", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "too few nodes of one kind are up: ours names those that are missing"),
     Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),

@@ -19,6 +19,7 @@ struct job_charge {
 	uint32_t aging;                 /* those of them whose age counts: all or none */
 	bool running;
 	int64_t end;                    /* by its time limit */
+	int64_t resized;                /* when it became what it is charged for */
 	int64_t counted;                /* its usage is up to here */
 	double factor;                  /* of its QOS */
 	double cost;                    /* its billing, not rounded */
@@ -248,7 +249,8 @@ static bool charge_is_right(const struct core *c, const struct job *j)
 	       k->part_qos_id == part_qos_id(c, j->part) && k->running == holds(j) &&
 	       k->count == (j->array ? bitset_count(j->array->pending) : 1) &&
 	       k->aging == job_aging(j) &&
-	       (!k->running || (k->end == j->run->end_time && bitset_count(k->nodes) == j->run->total_nodes));
+	       (!k->running || (k->end == j->run->end_time && k->resized == j->run->resize_time &&
+				bitset_count(k->nodes) == j->run->total_nodes));
 }
 
 static void charge_price(const struct core *c, const struct job *j, struct job_charge *k)
@@ -280,6 +282,7 @@ static void charge_new(struct core *c, struct job *j)
 	k->factor = q && q->rec->usage_factor >= 0 ? q->rec->usage_factor : 1;
 	if (k->running) {
 		k->end = j->run->end_time;
+		k->resized = j->run->resize_time;
 		k->nodes = memcpy(&k->tres[c->tres_count], j->alloc->nodes, nodes);
 		charge_price(c, j, k);
 	}

@@ -292,7 +292,7 @@ static void cred_resources(struct core *c, struct effects *out, const struct job
 	cr->job_nhosts = a->node_count;
 	cr->job_hostlist = effects_hostlist(c, out, a->nodes);
 	for (uint32_t i = 0; i < a->node_count; i++)
-		mb[i] = a->share[i].mem_mb;
+		mb[i] = a->mem_to_mb && a->mem_to_mb < a->share[i].mem_mb ? a->mem_to_mb : a->share[i].mem_mb;
 	memory_groups(out, mb, a->node_count, &cr->job_mem_alloc_size, &cr->job_mem_alloc,
 		      &cr->job_mem_alloc_rep_count);
 	cr->job_mem_alloc_count = cr->job_mem_alloc_reps = cr->job_mem_alloc_size;
@@ -323,7 +323,7 @@ void cred_fill_job(struct core *c, struct effects *out, const struct job *j, str
 	cr->job_std_in = text(out, j, JS_STD_IN);
 	cr->job_std_out = arena_strdup(&out->mem, job_std_out(j));
 	cr->job_x11 = j->rare->x11;
-	cr->ctime = c->now;
+	cr->ctime = j->alloc && j->alloc->cred_from > c->now ? j->alloc->cred_from : c->now;
 	cr->job_ntasks = j->num_tasks;
 	cr->job_licenses = text(out, j, JS_LICENSES);
 	cr->job_selinux_context = text(out, j, JS_SELINUX_CONTEXT);

@@ -58,7 +58,7 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	m->job_gid = j->gid;
 	m->nodes = effects_hostlist(c, out, j->alloc->nodes);
 	m->start_time = j->start_time;
-	m->time = c->now;
+	m->time = m->cred.cred.ctime;   /* no credential of the job is younger */
 	m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));
 	e = effect_nodes(c, out, type, m);
 	bitset_foreach(i, nodes) {

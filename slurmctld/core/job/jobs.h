@@ -234,6 +234,14 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 /* Keep only those nodes (NodeList=), or so many of them (NumNodes=). */
 enum err job_resize_to(struct core *c, struct job *j, const char *list, struct effects *out);
 enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct effects *out);
+/* Its nodes have limited it to that. */
+void job_shrink_memory(struct core *c, struct job *j, uint64_t mb, struct effects *out);
+/* less_memory.c: they are told to; when --mem-update is due, asked what it uses; and what one answers to either. */
+enum err job_memory_lower(struct core *c, struct job *j, uint64_t mb, struct effects *out);
+int64_t job_memory_due(const struct job *j);
+void job_memory_look(struct core *c, struct job *j, struct effects *out);
+void job_memory_answer(struct core *c, struct job *j, const struct node *n, const struct core_event *ev, uint32_t code,
+		       struct effects *out);
 
 /* ---- depend.c ------------------------------------------------------------- */
 

@@ -116,6 +116,32 @@ static void manager_shrink(struct core *c, struct job *j, const struct bitset *g
 	(void)manager_pass(c, j, REQUEST_STEPMGR_RESIZE_KILL_STEPS, m, out);
 }
 
+static void resize_done(struct core *c, struct job *j)
+{
+	char *has;
+
+	job_tres_note(c, j);
+	has = mem_strdup(job_str(j, JS_TRES_ALLOC));    /* from now on it has asked for no more */
+	job_str_set(j, JS_TRES_REQ, has);
+	free(has);
+	job_run(j)->resize_time = record_new_time(c, j);
+	record_job_resized(c, j);
+	job_dirty(c, j);
+	if (c->placer)                  /* a step manager has none */
+		holders_shrunk(c->placer);
+	c->wants_sched = true;
+}
+
+void job_shrink_memory(struct core *c, struct job *j, uint64_t mb, struct effects *out)
+{
+	jobcomp_note(c, j, JOB_RESIZING, out);
+	record_job_resizing(c, j);
+	alloc_memory_lower(c, j, mb);
+	j->bitflags |= JOB_MEM_SET;
+	job_str_set(j, JS_MEM_PER_TRES, NULL);
+	resize_done(c, j);
+}
+
 void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool failed,
 		struct effects *out)
 {
@@ -149,17 +175,8 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 	nodes = job_nodes_text(c, j);
 	job_str_set(j, JS_NODES, nodes);
 	free(nodes);
-	job_tres_note(c, j);
-	nodes = mem_strdup(job_str(j, JS_TRES_ALLOC));  /* from now on it has asked for no more */
-	job_str_set(j, JS_TRES_REQ, nodes);
-	free(nodes);
-	job_run(j)->resize_time = record_new_time(c, j);
-	record_job_resized(c, j);
-	job_dirty(c, j);
 	c->license_turn++;              /* those that go by nodes */
-	if (c->placer)                  /* a step manager has none */
-		holders_shrunk(c->placer);
-	c->wants_sched = true;
+	resize_done(c, j);
 	/* the nodes given up may have been the last whose prolog was awaited */
 	if (j->alloc->prolog && bitset_next(j->alloc->prolog, 0) == UINT32_MAX)
 		job_prolog_done(c, j, out);

@@ -71,6 +71,7 @@ static void job_fill(struct core *c, struct effects *out, const struct job *j,
 	m->limit_set.tres = arena_zalloc(&out->mem, TRES_COUNT * sizeof(*m->limit_set.tres));
 	m->limit_set.tres_count = TRES_COUNT;
 	m->resv_port_cnt = m->details.resv_port_cnt = ports_count(j);   /* stock makes room for so many */
+	m->details.mem_update_delay = m->details.mem_update_margin = 0;         /* the controller sees to that */
 	job_record_resources(c, out, j, m);
 	m->tres_alloc_str = m->tres_req_str = tres_numbers(out, j);
 	m->origin_cluster = c->conf->clustername;

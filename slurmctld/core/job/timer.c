@@ -37,7 +37,7 @@ static int64_t running_due(const struct core *c, const struct job *j)
 	if (j->state & JOB_CONFIGURING)
 		return NEVER;
 	t = timer_sooner(job_limit_end(c, j), mail_time_due(j));
-
+	t = timer_sooner(t, job_memory_due(j));
 	if (j->rare->warn_time && !j->run->warned && j->run->end_time)
 		t = timer_sooner(t, j->run->end_time - j->rare->warn_time);
 	if (j->run->preempt_time)
@@ -203,6 +203,7 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 		if (!configuring) {
 			running_warn(c, j, out);
 			mail_time(c, j, out);
+			job_memory_look(c, j, out);
 		}
 		if (j->run->preempt_time && c->now >= j->run->end_time)
 			job_preempt_due(c, j, out);

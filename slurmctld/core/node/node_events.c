@@ -622,6 +622,11 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		if (j)
 			batch_answer(c, j, n, code, silent, out);
 		break;
+	case REQUEST_JOB_MEM_USAGE:
+	case REQUEST_UPDATE_JOB_MEM:
+		if (j)
+			job_memory_answer(c, j, n, ev, code, out);
+		break;
 	case REQUEST_SUSPEND_INT:
 		if (j && !silent && !ev->unsent)
 			job_suspension_known(c, j, n, ev->step_id, out);

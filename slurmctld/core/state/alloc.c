@@ -195,6 +195,27 @@ static void alloc_weigh(struct core *c, struct job *j, struct job_share *s, bool
 			n->sharing_jobs ? n->sharing_jobs - 1 : 0;
 }
 
+void alloc_memory_lower(struct core *c, struct job *j, uint64_t mb)
+{
+	j->pn_min_memory = mb;
+	for (struct step *s = j->steps; s; s = s->next) {
+		step_use(c, j, s, false);
+		for (uint32_t i = 0; s->mem_mb && i < s->node_count; i++)
+			if (s->mem_mb[i] > mb)
+				s->mem_mb[i] = mb;
+		step_use(c, j, s, true);
+	}
+	for (struct job_share *s = j->alloc->share; s < j->alloc->share + j->alloc->node_count; s++) {
+		if (s->mem_mb <= mb)
+			continue;
+		if (j->alloc->charged) {
+			c->node[s->node]->mem_alloc_mb -= s->mem_mb - mb;
+			node_settle(c, c->node[s->node]);
+		}
+		s->mem_mb = mb;
+	}
+}
+
 void alloc_lift(struct core *c, struct job *j, bool devices, bool back)
 {
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {

@@ -70,6 +70,10 @@ struct job_alloc {
 	struct bitset *extern_done;     /* ranks that have told the end of the extern step; NULL none.  Not saved, */
 	struct jobacctinfo *extern_usage;       /* nor is what they used */
 	uint32_t extern_status;
+	uint32_t mem_awaited;           /* answers of nodes about its memory (job/less_memory.c); none of this is saved */
+	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
+	int64_t cred_from;              /* they refuse credentials up to the second in which they set it */
+	bool mem_failed, mem_looked;
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
@@ -82,6 +86,8 @@ struct job_alloc {
 	bool apart;                     /* was charged as one that keeps away from sharers */
 	bool counted;                   /* nodes count it as running (run_jobs), else completing */
 };
+/* It has no more than that on any node, nor has any of its steps. */
+void alloc_memory_lower(struct core *c, struct job *j, uint64_t mb);
 /* Are its nodes still there, as they were? */
 bool alloc_is_whole(const struct core *c, const struct job_alloc *a);
 /* Does another sharing job have a core of this allocation?  The allocation must be charged already. */

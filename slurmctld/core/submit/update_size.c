@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Changes to a job's size: nodes, CPUs, tasks, memory, gres.  Of a running job nodes can be
- * given back. */
+ * Changes to a job's size: nodes, CPUs, tasks, memory, gres.  Of a running job nodes and memory
+ * can be given back. */
 #include <stdlib.h>
 
 #include "slurmctld/core/sched/gate.h"
@@ -154,7 +154,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	}
 	if (job_is_running(j) && d->pn_min_memory != NO_VAL64 &&
 	    !wire_version_in(k->ev->caller.version, UNTIL(25_11)))  /* they may give some back */
-		return c->conf->prologflags & PROLOG_FLAG_CONTAIN ? E_NOT_SUPPORTED : E_EXTERN_ONLY;
+		return job_memory_lower(c, j, d->pn_min_memory, out);
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;
 	if (d->min_cpus != NO_VAL && !d->min_cpus)

@@ -1,0 +1,76 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A running job gives memory back (26.05): by scontrol update, and by itself with --mem-update."""
+# own
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+from slclock import Clock  # noqa: E402
+from sltest import *  # noqa: E402,F403
+
+ASK = "-p normal -N2 -w c1,c2 --mem=800"
+
+
+def running(c, options, script):
+    j = sbatch(f"{ASK} {options} -o out.%j", script=f"echo up\n{script}", c=c)
+    slurp(shared(f"out.{j}", c), 30)
+    return j
+
+
+def has(c, j, memory):
+    return wait_for(lambda: job(j, c).get("MinMemoryNode") == memory, 30)
+
+
+def by_hand(c):
+    pause = 0 if OURS else 2        # under stock's controller nodes refuse the steps of that second
+    j = running(c, "", f"until [ -e go ]; do sleep .1; done; sleep {pause}; srun --mem=0 sh -c 'scontrol show step $SLURM_JOB_ID.0'; sleep 100")
+    other = sbatch("-p normal -w c2 --mem=600 -o none", wrap="sleep 100", c=c)
+    for asked in ("MinMemoryNode=900", "MinMemoryNode=0", "MinMemoryCPU=100"):
+        check(f"scontrol update jobid={j} {asked}", f"{asked} is refused", rc=1, err=rx("Memory required by task is not available"), c=c)
+    same(state(other, c), "PENDING", "another job waits for memory")
+    check(f"scontrol update jobid={j} MinMemoryNode=300", "less is taken", c=c)
+    same(wait_state(other, "RUNNING", c=c), "RUNNING", "and the other job gets the rest")
+    open(shared("go", c), "w").close()
+    ok(wait_for(lambda: "mem=600M" in slurp(shared(f"out.{j}", c)), 30), "a new step has what is left", slurp(shared(f"out.{j}", c)))
+    c.kill("slurmctld")
+    c.start_ctld()
+    ok(has(c, j, "300M"), "it stays so after a restart", job(j, c))
+    like(run("scontrol -o show node c2", c=c).out, " AllocMem=900 ", "on the node, too")
+    if OURS:
+        c.kill("c2")
+        run(f"scontrol update jobid={j} MinMemoryNode=100", c=c)
+        ok(wait_for(lambda: f"JobId={j} keeps its memory: node c2" in slurp(c.path("log", "slurmctld.log")), 30), "a node is away")
+        same(job(j, c)["MinMemoryNode"], "300M", "nobody gets memory that the job may still use there")
+        c.start_node("c2")
+    cancel_all(c)
+
+
+def by_itself(c, clock):
+    """Stock needs a step manager and jobacct_gather/cgroup for that."""
+    j = running(c, "--mem-update=50@10", "perl -e '$x = q(x); $x x= 100 << 20; open F, q(>full); print F 1; close F; sleep 100'")
+    slurp(shared("full", c), 30)
+    same(job(j, c)["MinMemoryNode"], "800M", "--mem-update: nothing before its time")
+    clock.set(601)
+    ok(wait_for(lambda: run("sbatch --test-only --wrap true", c=c) and job(j, c)["MinMemoryNode"] != "800M", 30), "then less", job(j, c))
+    ok(150 <= int(job(j, c)["MinMemoryNode"][:-1]) <= 200, "what it uses, and the margin", job(j, c))
+
+
+def everything():
+    if VER < (26, 5):
+        return skip("less memory", "it came with 26.05")
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain"})
+    c.start(nodes=["c1", "c2"], clients=[REL])
+    by_hand(c)
+    if DAEMONS == "ours":
+        clock = Clock(c.path("clock"))
+        for name in ("slurmctld", "c1", "c2"):
+            c.kill(name)
+        c.start_ctld(env=clock.env)
+        for node in ("c1", "c2"):
+            c.start_node(node, env=clock.env)
+        c.wait_idle(60, nodes=["c1", "c2"])
+        by_itself(c, clock)
+
+
+main(everything)
