@@ -84,13 +84,33 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|job_requeued_in\w+",
+          "the PrologSlurmctld of its last run goes on: ours tells what it waits for after that"),
+    Known(ANY, "prolog_slurmd", r"^job \S+ Reason$", "None", "Prolog", "ours says what the job is waiting for on its other nodes"),
+    Known(ANY, " away|^restart slurmctld", r"^job \S+ NumTasks$", "0", "N/A", "stock has no number after it has read its state again"),
+    Known(ANY, "state=down", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|([^|]*\|){3}billing.*", r"(\S+\|){2}PENDING\|([^|]*\|){3}\|.*",
+          "stock's record of a requeued job has what it had in its last run"),
+    Known(ANY, "srun .*-K1", " DerivedExitCode$", "0:15|2:0", "0:15|2:0", "the task that failed counts, or those that were killed for it"),
+    Known(ANY, "hook.sh", r"^job \S+\+\d+ prolog_slurmd-\w+ SLURM_(HET|PACK)_JOB_ID$", r"j\d+", "",
+          "where a step makes the Prolog run, only the user's message could say that"),
+    Known(ANY, "--core-spec=", r"^job \S+ OverSubscribe$", "OK", "NO", "it has whole nodes on both"),
+    Known(ANY, "MaxMemPerCPU=", r"^job \S+ NumCPUs$", r"\d+", r"\d+",
+          "of a job for several partitions stock shows the CPUs that its memory needs in the one that it looked at last", "PENDING"),
+    Known(ANY, "--time-min", "^command err$", ".*Invalid qos specification", ".*Invalid time-min.*", "it is refused for two reasons: either is told"),
+    Known(ANY, "modify account sub set parent=", "^command (err|out)$", r".*privilege.*|Modified account associations\.\.\.", "(.*Nothing modified)?",
+          "there is no such account, and he may not: either is told"),
+    Known(ANY, "delete user", "^command err$", r".*Job\(s\) active.*", r".*Job\(s\) active.*", "stock tells the accounts of a new job some seconds later"),
+    Known(ANY, r"Partition=\w+,", "^command (err|status)$", r"j\d+_\S+: Job is no longer pending execution|1", "|0",
+          "tasks that run are told the partitions that they have named: ours finds nothing to refuse"),
+    Known(ANY, r" -p \w+,", r"^sacct \S+ [^.]+$", r"(\S+\|){4}365-00:00:00\|.*", r"(\S+\|){4}\d\d:\d\d:00\|.*",
+          "its first partition has no default time: ours gives it that of the one where it runs"),
     Known(ANY, "MinMemoryNode=", "^sacct ", r".*\|RESIZING\|.*", r".*\|RESIZING\|.*",
           "of a job that has given memory back stock writes the new request into the earlier record, too"),
     Known(ANY, r"-C '\[", r"^job \S+ Reason$", "Resources", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "too few nodes of one kind are up: ours names those that are missing"),
     Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),
     Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
-    Known(ANY, "requeuehold", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING"),
+    Known(ANY, "requeue", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING"),
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "^set .*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
           "of a job that does not run ours shows the defaults for GPUs as they are now", "PENDING|COMPLETED|CANCELLED|FAILED"),
@@ -175,7 +195,7 @@ TABLE: tuple[Known, ...] = (
           "a job of several partitions that never ran is told in the one that was looked at last", "CANCELLED"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+_\d+ jobcomp DB_FLAGS$", "None", "StartReceived",
           "stock has not told the accounts yet of a task that never ran", "CANCELLED"),
-    Known(ANY, r"srun .*--gpu-bind", "^command out$", r"(\d+ on [^\n]* gpus=:[1-9]: cuda= [^\n]*\n?)+", r".*cuda=\d.*",
+    Known(ANY, r"srun .*--(gpu|tres)-bind", "^command out$", r"(\d+ on [^\n]* gpus=:[1-9]: cuda= [^\n]*\n?)+", r".*cuda=\d.*",
           "stock counts the GPU of which such a task has shards, and hides it from the task"),
     Known(ANY, r"scontrol u?hold ", "^command err$", r"\(null\): No error.*", r".*Job has already finished.*",
           "stock has forgotten which tasks were cancelled while they waited"),
@@ -207,6 +227,8 @@ TABLE: tuple[Known, ...] = (
           "stock has counted the restart by then when a job is requeued by hand, and not when its node fails; ours always"),
     Known(ANY, "(?i)state=(down|future)|on.prolog", r"^sacct \S+ \S+\.batch$", r".*\|CANCELLED\|(0:0)?\|.*", r".*\|(CANCELLED\|0:15|(RUNNING|SUSPENDED)\|0:0)\|.*",
           "stock closes the record of a script when its node is set down, however it ends, and also if it goes on (--no-kill)"),
+    Known(ANY, " -k ", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:0\|.*", r".*\|SUSPENDED\|0:0\|.*",
+          "when a suspended job loses a node stock closes the records of steps that go on"),
     Known(ANY, r"scancel .*\.\d", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED by 2\d+\|.*", r".*\|CANCELLED by 0\|.*",
           "on stock the step's srun cancels it once more, and is named for it"),
     Known(ANY, "hook.sh", r"^job \S+ prolog_slurmd-\w+ SLURM_(JOB_)?NODELIST$", r"\S+", r"\S+",
@@ -533,6 +555,9 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^job \S+ said$", r"\n|s\w+: Licenses currently unavailable", "behind another job stock has not looked at its licenses", " -L "),
+    Idle("^command out$", r"\w+\|(?!PENDING)[A-Z][^\n]*|\n", "a job counts as one that waited if it began a second after it came", "sacct .* -s PD"),
+    Idle(r"^job \S+ ReqTRES$", r"\b(mem|billing)=\w+,?", "stock reckons these for the new partition when its scheduler looks at the job", "Partition="),
     Idle(r"^job \S+ said$", r"\n|s\w+: (Pending job allocation \w+|job \w+ queued and waiting for resources|job \w+ has been allocated resources)",
          "stock queues a job with a deadline, that one of its partitions refuses, or whose nodes another's queue wants, before it looks for nodes",
          r"--deadline|-p (\w+,|shared)"),
@@ -550,7 +575,7 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command err$", r"\n?sacctmgr: error: Getting response to message type: DBD_FINI", "stock's service may hang up first", "sacctmgr"),
     Idle(r"^sacct \S+ \S+\.", r"mem=0,", "where memory is not counted"),
     Idle("^command err$", r"error: _get_single_usable_gres [^\n]*\n?", "stock's node tells that tasks share a GPU", "srun"),
-    Idle(r"^job \S+ (Licenses|env SLURM_JOB_LICENSES)$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf|requeue"),
+    Idle(r"^job \S+ (Licenses|env SLURM_JOB_LICENSES)$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf|requeue| away"),
     Idle(r"^job \S+ JOB_GRES$|^job \S+ on \S+ GRES$", r",?gpu:\w+:0(\(IDX:(N/A)?\))?(?!\w)",
          "stock also names the types of GPU of which a job has none"),
     Idle(r"^job \S+\+\d+ AllocTRES$", r",billing=\d+", UNBILLED),
@@ -571,6 +596,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) .*-n\d+ -C '\w+\*\d'", "Requested nodes are busy", r"\1",
+           "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*--ntasks-per-node=3 -n4", "Requested node configuration is not available", r"\1",
            "with GPUs for the whole job the last node may not have fewer tasks on stock"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gpus=0", "More processors requested", r"\1",
@@ -618,6 +645,11 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, "conf .*DefaultTime=NONE", "Reason", "PartitionTimeLimit", "None",
+          "it has named no time: stock gives it a MaxWall above MaxTime and lets it wait for ever, ours the smaller one"),
+    Apart(ANY, "sbatch", "JobState", "RUNNING", "COMPLETED", "its script ended while slurmctld was away: stock's node tells that later", r" away \{"),
+    Apart(ANY, r"(?=.*(-G|--gpus|--gres)).* -w [ab]\d", "JobState", "PENDING", "",
+          "it names a node without GPUs: while that is FUTURE stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"(?=.*-C '\w+\*\d').*--sockets-per-node", "JobState", "PENDING", "RUNNING",
           "with a count of features and of sockets stock does not take a node that has a job, and room"),
     Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than its tasks need: stock never starts it",
@@ -737,6 +769,10 @@ APART: tuple[Apart, ...] = (
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
+    Known(ANY, "^pass ", r"^node \S+ State$", r"IDLE(\+NOT_RESPONDING)?", r"DOWN\+NOT_RESPONDING",
+          "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
+    Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ Reason$", "", "ResumeTimeout reached.*",
+          "when stock starts anew it forgets why a node that is powered down has failed"),
     Known(ANY, "^restart slurmctld| away", r"^partition \S+ State$", "UP", "DOWN|DRAIN|INACTIVE|",
           "what scontrol has done to a partition outlives a start of ours, as one of stock with -R"),
     Known(ANY, "^pass ", r"^reservation \S+ Flags$", r".*PURGE_COMP.*", "", "stock counts its idle time from the next scan, which the clock has jumped over"),
@@ -854,6 +890,19 @@ def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", ""), ("PENDING", "FAILED")) and \
         stock.get((key[0], "Reason")) == "Resources" and not any(name.startswith("reservation") for name, _ in stock) and \
         all(state == "IDLE" for (name, field), state in stock.items() if name.startswith("node") and field == "State")
+
+
+def miscounts(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """Stock has started a job with fewer GPUs than it asked for, or with more CPUs on a node than that has; ours has not."""
+    def gpus(seen: Seen, field: str) -> int:
+        return max(map(int, re.findall(r"gres/gpu=(\d+)", seen.get((key[0], field), ""))), default=0)
+
+    def wrong(seen: Seen) -> bool:
+        nodes = node_names(seen.get((key[0], "NodeList"), "")) if seen.get((key[0], "JobState")) == "RUNNING" else set()
+        cpus = max(map(int, re.findall(r"^cpu=(\d+)", seen.get((key[0], "AllocTRES"), ""))), default=0)
+        return bool(nodes) and (gpus(seen, "AllocTRES") < gpus(seen, "ReqTRES") or
+                                cpus > sum(int(seen[f"node {node}", "CPUTot"]) for node in nodes))
+    return key[1] in ("JobState", "AllocTRES") and wrong(stock) and not wrong(ours)
 
 
 def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:

@@ -193,7 +193,7 @@ PriorityType=priority/basic\nSchedulerType=sched/builtin\nEnforcePartLimits=ALL\
 MaxMemPerNode=6000\nDependencyParameters=kill_invalid_depend\nJobRequeue=0\nRequeueExit=1\nRequeueExitHold=1\nPriorityWeightJobSize=1000
 PriorityWeightJobSize=1000; PriorityFavorSmall=YES\nPriorityWeightJobSize=1000; PriorityFlags=SMALL_RELATIVE_TO_TIME
 PriorityWeightTRES=CPU=1000,Mem=500,GRES/gpu=2000\nPriorityFlags=NO_NORMAL_ALL\nAccountingStorageEnforce=associations,limits,qos,safe
-AccountingStorageEnforce=associations\nPrologFlags=Alloc\nMaxArraySize=6\nMaxStepCount=2\nMaxTasksPerNode=3\nPrivateData=jobs,reservations
+AccountingStorageEnforce=associations\nPrologFlags=Alloc\nPrologFlags=Contain\nMaxArraySize=6\nMaxStepCount=2\nMaxTasksPerNode=3\nPrivateData=jobs,reservations
 JobSubmitPlugins=all_partitions\nJobSubmitPlugins=require_timelimit\nMCSPlugin=mcs/account; MCSParameters=enforced,select
 MCSPlugin=mcs/user; MCSParameters=ondemand,ondemandselect\nDefCpuPerGPU=3\nDefMemPerGPU=700\nDisableRootJobs=YES\nAllowSpecResourcesUsage=YES
 PreemptType=preempt/partition_prio; PreemptMode=REQUEUE\nPreemptType=preempt/partition_prio; PreemptMode=CANCEL
@@ -206,7 +206,8 @@ PartitionName=main TRESBillingWeights=CPU=1.5,Mem=0.25G\nPartitionName=gpu TRESB
 PartitionName=main SelectTypeParameters=CR_Socket_Memory\nPartitionName=gpu Hidden=YES\nPartitionName=main MaxCPUsPerNode=4""")
 
 # Those of them that a running cluster may get
-EDITS = ["set " + line for line in SITES if "; " not in line and not line.startswith(("Select", "Scheduler", "PriorityType", "JobSubmit"))]
+EDITS = ["set " + line for line in SITES if "; " not in line and
+         not line.startswith(("Select", "Scheduler", "PriorityType", "JobSubmit", "PrologFlags=Contain"))]
 
 
 def machines(nodes: str, hardware: str) -> str:

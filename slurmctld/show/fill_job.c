@@ -74,6 +74,12 @@ static bool waits_for_resv(const struct core *c, const struct job *j)
 	return r && !resv_is_active(c, r);
 }
 
+/* Its srun or salloc has given up waiting, and listens no more.  What scancel ends starts at its end. */
+static bool was_withdrawn(const struct job *j)
+{
+	return job_base(j) == JOB_CANCELLED && !j->batch && !j->run->total_nodes && !j->other_port;
+}
+
 /* Expected times are never in the past; that is when the record expires. */
 static int64_t fill_times(const struct core *c, const struct job *j, struct job_info_members *m)
 {
@@ -97,7 +103,9 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 	}
 	if (j->reason == WAIT_RESERVATION && job_is_pending(j) && waits_for_resv(c, j))
 		m->eligible_time = m->accrue_time = 0;
-	if (reason_is_outside_queue(j->reason))
+	/* an array at its throttle is not eligible, whatever else it waits for */
+	if (reason_is_outside_queue(j->reason) ||
+	    (j->array && job_is_pending(j) && j->rare->begin_time <= c->now && array_is_full(c, j)))
 		m->eligible_time = 0;
 	m->preempt_time = j->run->preempt_time;
 	m->preemptable_time = preempt_from(c, j);
@@ -106,7 +114,7 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 							       : j->time_limit_min;
 	m->time_min = j->rare->time_min_min == NO_VAL ? 0 : j->rare->time_min_min;
 	if (!job_is_pending(j)) {
-		m->start_time = j->start_time;
+		m->start_time = was_withdrawn(j) ? 0 : j->start_time;
 		m->end_time = j->run->end_time;
 		return expires;
 	}

@@ -290,7 +290,8 @@ void fill_node(const struct core *c, const struct node *n, uint16_t show_flags,
 	m->slurmd_start_time = n->slurmd_start_time;
 	m->alloc_cpus = node_cpus_held(n);
 	m->alloc_memory = n->mem_alloc_mb;
-	m->alloc_tres_fmt_str = node_tres(c, n, true, mem);
+	/* under select/linear a job has all of a node */
+	m->alloc_tres_fmt_str = node_tres(c, n, !(m->alloc_cpus && streq(c->conf->selecttype, "select/linear")), mem);
 	m->alloc_tres_weighted = m->alloc_cpus;
 	m->arch = n->arch;
 	m->features = n->features;

@@ -718,7 +718,7 @@ static bool attempt_run(struct attempt *a)
 	if (network_rules(a))
 		return (r->topo->kind == CONF_TOPO_BLOCK ? choose_block : choose_cells)(a, r->topo) &&
 			attempt_good(a);
-	if (choose_by_network(a, &good))
+	if (!one_node(a) && choose_by_network(a, &good))
 		return good && attempt_good(a);
 	if (attempt_done(a))
 		return true;

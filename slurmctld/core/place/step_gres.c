@@ -234,9 +234,13 @@ static uint64_t mark_with(const struct step_req *q, uint32_t t, uint64_t least, 
 			  uint32_t *nodes, uint64_t *units)
 {
 	uint64_t next = 0;
+	uint32_t from = 0;
 
+	/* 26.05 reads the place where the last step ended as a number among all nodes */
+	while (from < q->n && q->alloc->share[from].node < q->from)
+		from++;
 	for (uint32_t i = 0; i < q->n; i++) {
-		uint32_t k = (q->from + i) % q->n;
+		uint32_t k = (from + i) % q->n;
 		uint64_t have = q->avail[k] && !take[k] ? units_left(q, k, t, false, NULL) : 0;
 
 		if (have && have >= least) {
