@@ -84,6 +84,8 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"-d after:\{j\d+\}", r"^job \S+ Reason$", "Dependency", "BeginTime",
+          "it waited for the start of an array that was cancelled: stock has not counted the tasks that never ran"),
     Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|job_requeued_in\w+",
           "the PrologSlurmctld of its last run goes on: ours tells what it waits for after that"),
     Known(ANY, "prolog_slurmd", r"^job \S+ Reason$", "None", "Prolog", "ours says what the job is waiting for on its other nodes"),
@@ -882,6 +884,14 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
         any(field == "Reason" and re.fullmatch(KEPT, why) for (_, field), why in stock.items())
+
+
+def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Stock's backfill has started a job that waits for its turn here, where a job for several partitions comes before it:
+    stock plans that one in its first partition, ours where it begins first, and keeps its promise."""
+    return key[1] == "JobState" and found[key] == ("RUNNING", "PENDING") and stock.get((key[0], SCHEDULER)) == "Backfill" and \
+        any(field == START and "," in stock[name, "Partition"] and behind(ours, key[0], name) and
+            0 < int(ours.get((name, START), "0")) < int(at) - 120 for (name, field), at in stock.items())
 
 
 def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:

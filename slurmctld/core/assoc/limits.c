@@ -24,6 +24,8 @@ static const uint16_t reasons[][9] = {
 #undef REASONS
 };
 
+#define FIRST_LIMIT 40          /* the least of these numbers, and of the next */
+
 /* The same, where it is no resource that is short. */
 enum {
 	QOS_GRP_JOB = 43, QOS_GRP_SUBMIT = 46, QOS_GRP_WALL = 47, QOS_JOB_WALL = 51,
@@ -52,6 +54,9 @@ bool assoc_is_limit(uint32_t reason)
 		ASSOC_JOBS, ASSOC_JOB_WALL, QOS_ACCT_JOBS,
 	};
 
+	/* backfill asks of each job that waits, and most wait for their turn */
+	if (reason < FIRST_LIMIT)
+		return false;
 	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
 		if (reason == others[i])
 			return true;
