@@ -143,7 +143,7 @@ FULL = """sbatch -J full -H -A phys --acctg-freq=30 --comment=c -c2 -n3 --nodes=
 
 
 # numbers that the accounting service gave, a plugin that nobody has, and what 24.11 does not tell
-OTHERWISE = r"(tres_req_str|assoc_list|sluid|original_sluid|selinux_context)$"
+OTHERWISE = r"(tres_req_str|assoc_list|sluid|original_sluid)$"
 SINCE_25 = r"(core_spec|thread_spec|segment_size)$"
 
 

@@ -584,7 +584,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct \S+ \S+\+\d+$", r"\b(billing|mem)=\w+,?|(?<=\|)(\d+-)?\d\d:\d\d:\d\d(?=\|)",
          "the same as for the fields of these jobs: memory, bill, time"),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory there as it was until its scheduler looks at the job",
-         r"(?i)(numcpus|numtasks|numnodes|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
+         r"(?i)(numcpus|reqprocs|numtasks|numnodes|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts, of a task that begins before its scheduler has looked again",
          r"(?i)(numcpus|numtasks|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "26.05 reckons memory that comes with GPUs", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",

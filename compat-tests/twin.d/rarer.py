@@ -22,7 +22,7 @@ OPTIONS = rows("""
 -C '[ib*1&big*1]'\n-C '(amd|intel)&ib'\n-C 'ib*2' -N3\n--prefer=intel -C ib\n--prefer=nosuch\n-w 'a[1-3]'\n-w a1,a1\n-w nosuch\n-x nosuch
 -w a1 -x a1\n-w a1,b1 -n1\n-x 'a[1-3],b[1-2]'\n--gres=gpu\n--gres=gpu:0\n--gres=none\n--gres=nosuch:1\n--gres=gpu:1,gpu:1\n--gpus=0
 --gres-flags=enforce-binding\n--gres-flags=allow-task-sharing\n-L lic:0\n-L lic,lic\n--parsable\n-Q\n--wckey='*w'\n--stepmgr
---resv-ports\n--segment=1\n--cluster-constraint=x\n--bb=x\n--container-id=x\n-p main,main\n-p nosuch,main\n-A CHEM\n-q HIGH
+--resv-ports\n--segment=1\n--cluster-constraint=x\n--context=x\n--mem-update=10@600\n--bb=x\n--container-id=x\n-p main,main\n-p nosuch,main\n-A CHEM\n-q HIGH
 --kill-on-invalid-dep=yes\n-a 0-3:2,7\n-a 3-1\n-a 1001\n-a 1-3%0\n-a 1,1\n--requeue=expedite\n--core-spec=0\n-O -n20 -N2""")
 STEP = rows("""
 -w {N}\n-x {N}\n-N1 -w {N}\n-n2 --mem=0\n--mem=100G\n--whole -n1\n-O -n9\n-n2 --ntasks-per-core=1\n--threads-per-core=1 -n1

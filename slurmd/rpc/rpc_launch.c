@@ -38,6 +38,8 @@ static enum err cred_check(struct req *q, struct cred_signed *c, uint16_t versio
 		log_error("Invalid job credential from uid %u: %s", q->who.uid, why.text);
 		return E_D_INVALID_JOB_CREDENTIAL;
 	}
+	if (c->cred.job_selinux_context)
+		log_error("JobId=%u: its SELinux context is not set here", c->cred.step_id.job_id);
 	q->cred = &c->cred;
 	return E_OK;
 }
