@@ -31,6 +31,7 @@
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmd/job/energy.h"
+#include "slurmd/job/overuse.h"
 #include "slurmd/job/children.h"
 #include "slurmd/site/confless.h"
 #include "slurmd/net/ctld.h"
@@ -132,6 +133,7 @@ void daemon_reconfigure(struct daemon *d)
 	machine_tell(d);
 	device_checks_follow(d);
 	energy_follow(d);
+	overuse_follow(d);
 	register_send(d, 0, false);
 }
 
@@ -356,6 +358,7 @@ static int daemon_serve(struct daemon *d)
 		health_check_run(d, NULL);
 	device_checks_follow(d);
 	energy_follow(d);
+	overuse_follow(d);
 	register_send(d, 0, true);
 	loop_run(d->loop);
 	rest_end();

@@ -61,6 +61,8 @@ struct daemon {
 	char *tres;                     /* stepd_start.tres; NULL: the controller has not said */
 	struct device_checks *checks;   /* NULL: gres.conf has none */
 	struct node_energy *energy;
+	struct event *overuse;          /* when jobs are weighed (job/overuse.c), */
+	uint32_t weighing;              /* and how many have not been yet */
 	struct children *children;      /* processes we started */
 	struct steps *steps;            /* step daemons on this node */
 	struct node_jobs *jobs;

@@ -175,6 +175,11 @@ def memory():
     same(got.get("ExitCode"), "0:9", "OverMemoryKill: the job is killed", out, got)
     like(out, STDERR + r"StepId=\d+\.batch exceeded memory limit \(\d+ > 31457280\), being killed$",
          "and told why", out)
+    if DAEMONS == "ours":              # stock looks when it is pinged, minutes later
+        hog = "perl -e '$x = q(a); $x x= 70 << 20; sleep 25'"
+        got, out = batch("--mem=100", wrap=f"srun {hog} & {hog}")
+        same(got.get("JobState"), "CANCELLED", "the steps of a job count together", out, got)
+        like(out, "Exceeded job memory limit", "and it is told why")
 
 
 main(setup, processes, script, binding, memory_binding, failures, words_of_the_end, environment, prolog, memory)

@@ -48,7 +48,8 @@ enum stepd_op {
 	STEPD_TIMELIMIT,        /* say why, then end it: text, with KILL_FULL_JOB, is more about it; signal: 0 time limit, 1 preempted, 2 node fail */
 	STEPD_SET_DEBUG,        /* flags: level */
 	STEPD_MANAGE,           /* extern step, the job's step manager: type, body: any of its requests */
-	STEPD_MEMORY            /* the job has less memory now; flags: MB */
+	STEPD_MEMORY,           /* the job has less memory now; flags: MB */
+	STEPD_WEIGH             /* reply body: stepd_weight */
 };
 
 /* Build the socket's path. */

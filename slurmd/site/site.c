@@ -365,3 +365,10 @@ enum err site_node_addr(const struct site *s, const char *node, bool bcast,
 	addr = bcast && n->bcast_addr ? n->bcast_addr : n->addr;
 	return rpc_resolve(addr ? addr : n->name, n->port ? n->port : s->conf->slurmdport, out);
 }
+
+long site_task_seconds(const char *text)
+{
+	const char *task = words_value(text, "task");
+
+	return task ? atol(task) : text && *text >= '0' && *text <= '9' ? atol(text) : -1;
+}

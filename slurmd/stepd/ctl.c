@@ -144,6 +144,18 @@ static void do_timelimit(struct step *s, const struct stepd_request *q)
 	life_terminate(s, false);
 }
 
+static void do_weigh(struct step *s, struct stepd_reply *r, struct wire_out *o)
+{
+	struct stepd_weight w = { .job_mb = s->job_mem_mb };
+
+	acct_sample(s);
+	w.used_bytes = acct_memory_now(s);
+	for (uint32_t i = 0; i < s->login_count; i++)
+		w.used_bytes += s->logins[i].rss;
+	wire_pack(o, &stepd_weight_desc, &w, WIRE_VERSION_KEPT);
+	r->body = (struct wire_mem){ o->base, (uint32_t)o->len };
+}
+
 static void do_stat(struct step *s, const struct stepd_request *q, struct stepd_reply *r,
 		    struct arena *mem, struct wire_out *o)
 {
@@ -304,6 +316,9 @@ enum err ctl_request(struct step *s, const struct stepd_request *q, struct stepd
 		s->job_mem_mb = q->flags;
 		cgroup_memory(s);
 		manage_memory(q->flags);
+		return E_OK;
+	case STEPD_WEIGH:
+		do_weigh(s, r, o);
 		return E_OK;
 	case STEPD_SET_DEBUG:
 		log_set_levels(LVL_ERROR, (enum log_level)q->flags);

@@ -471,13 +471,10 @@ static void on_exits(evutil_socket_t fd, short what, void *arg)
 /* JobAcctGatherParams=OverMemoryKill, where no cgroup keeps the limit. */
 static void memory_check(struct step *s)
 {
-	uint64_t limit = s->mem_mb << 20, used = 0;
+	uint64_t limit = s->mem_mb << 20, used = acct_memory_now(s);
 
 	if (!limit || !conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, OverMemoryKill)))
 		return;
-	for (uint32_t i = 0; i < s->task_count; i++)
-		if (!s->tasks[i].reaped)
-			used += s->tasks[i].rss;
 	if (used <= limit || s->over_memory)
 		return;
 	log_error("StepId=%s exceeded memory limit (%llu > %llu), being killed", s->name,
@@ -779,14 +776,6 @@ static void life_launch(struct step *s)
 	step_go(s);
 }
 
-/* "30" or "task=30,energy=0"; -1: it does not say. */
-static long sample_sec_of(const char *text)
-{
-	const char *task = words_value(text, "task");
-
-	return task ? atol(task) : text && *text >= '0' && *text <= '9' ? atol(text) : -1;
-}
-
 static const char *acctg_freq(const struct step *s)
 {
 	return s->launch ? s->launch->acctg_freq : s->batch ? s->batch->acctg_freq : NULL;
@@ -795,8 +784,8 @@ static const char *acctg_freq(const struct step *s)
 /* --acctg-freq, or what the site says. */
 static long sample_sec(const struct step *s)
 {
-	long own = sample_sec_of(acctg_freq(s));
-	long site = sample_sec_of(s->conf->jobacctgatherfrequency);
+	long own = site_task_seconds(acctg_freq(s));
+	long site = site_task_seconds(s->conf->jobacctgatherfrequency);
 
 	if (!s->conf->jobacctgathertype)
 		return 0;

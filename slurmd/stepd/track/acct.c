@@ -305,6 +305,16 @@ void acct_step(const struct step *s, struct acct *a, bool lately)
 	acct_energy_add(s, a, lately);
 }
 
+uint64_t acct_memory_now(const struct step *s)
+{
+	uint64_t used = 0;
+
+	for (uint32_t i = 0; i < s->task_count; i++)
+		if (!s->tasks[i].reaped)
+			used += s->tasks[i].rss;
+	return used;
+}
+
 void acct_login_began(struct step *s, pid_t pid)
 {
 	if (!s->acct_logins) {
