@@ -158,7 +158,7 @@ void step_env_batch(struct step *s)
 		envv_set(e, "SLURM_NPROCS", "%u", ntasks);
 	}
 	/* what is there may be of the job that this one was submitted from */
-	if (hosts && !wire_version_in(s->start.version, SINCE(26_05))) {
+	if (hosts && !(wire_version_in(s->version, SINCE(26_05)) && envv_get(e, "SLURM_TASKS_PER_NODE"))) {
 		text = tasks_per_node(s, hosts, ntasks, per_task);
 		envv_set(e, "SLURM_TASKS_PER_NODE", "%s", text);
 		free(text);
