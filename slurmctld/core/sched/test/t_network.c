@@ -39,7 +39,7 @@ static const struct row by_tree[] = {
 	{"c2,q1", "-N1-5 -n5", "c[1,3-4],q2"}, {"c1,c2,q2", "-N3", "c[3-4],q1"},
 	{"c2,c4", "-N4", "c[1,3],q[1-2]"},
 };
-/* All of one weight: 24.11 and 26.05. */
+/* All of one weight: 24.11 and 26.05.  A single node is the first that will do, as on 26.05. */
 static const struct conf_topo_unit near_units[] = {
 	{.name = (char *)"s1", .nodes = (char *)"c[1-2]"},
 	{.name = (char *)"s2", .nodes = (char *)"c[3-4]"},
@@ -48,9 +48,9 @@ static const struct conf_topo_unit near_units[] = {
 	{.name = (char *)"top", .children = (char *)"left,s3"},
 };
 static const struct row by_near[] = {
-	{"c4", "-N1", "c3"}, {"c4", "-N2", "c[1-2]"}, {"c4", "-N3", "c[1-3]"},
+	{"c4", "-N1", "c1"}, {"c4", "-N2", "c[1-2]"}, {"c4", "-N3", "c[1-3]"},
 	{"c4", "-N4", "c[1-2],q[1-2]"}, {"c1", "-N2 -n4", "c[3-4]"}, {"c3", "-N3 -n6", "c[1-2,4]"},
-	{"q2", "-N1", "q1"}, {"c3,c4", "-N3", "c1,q[1-2]"}, {"", "-N2 -w q2", "q[1-2]"},
+	{"q2", "-N1", "c1"}, {"c3,c4", "-N3", "c1,q[1-2]"}, {"", "-N2 -w q2", "q[1-2]"},
 	{"", "-N3 -w c4", "c[1,3-4]"}, {"c1", "-N2 --contiguous", "c[2-3]"},
 };
 /* Two trees that do not meet. */
