@@ -305,7 +305,11 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"(alice|bob)\$ scontrol update .*TasksPerNode=", r"^job \S+ Num(CPUs|Tasks)$", r"\d+", r"\d+",
           "stock refuses this to a user after it has counted the job anew", "PENDING"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
-    Known(ANY, " -L ", r"^job \S+ Reason$", "Priority", "Licenses", TWO),
+    Known(ANY, " -L ", r"^job \S+ Reason$", f"Priority|{KEPT}", "Licenses", TWO),
+    Known(ANY, "--kill-on-invalid-dep", r"^job \S+ StartTime$", "Unknown", TIME, "ours ends it like any job that waits", "CANCELLED"),
+    Known(ANY, "MinCPUsNode=", r"^job \S+ Priority$", r"1\d{3}", r"1\d{3}",
+          "PriorityWeightTRES after this update: stock weighs the memory of the CPUs as they were, and a running job anew"),
+    Known(ANY, "-p learn.*--gpus-per-task", r"^job \S+ CPUs/Task$", "1", "2", "stock counts DefCpuPerGPU when it has looked for nodes", "PENDING"),
     Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
     Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available|nodes are busy)",
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
@@ -598,6 +602,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) -p short (?=.*-G[3-9])(?=.* -n1\d)", "Requested node configuration is not available", r"\1",
+           "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
     Better(ANY, r"sbatch -J (\w+) .*-n\d+ -C '\w+\*\d'", "Requested nodes are busy", r"\1",
            "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*--ntasks-per-node=3 -n4", "Requested node configuration is not available", r"\1",
@@ -647,6 +653,8 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
+    Apart(ANY, r"(?=.* -c\d).* --mem=", "NumCPUs", "6", "8", "under MaxMemPerCPU stock gives a task fewer CPUs than it asked for", " -n2 -c4 "),
     Apart(ANY, "conf .*DefaultTime=NONE", "Reason", "PartitionTimeLimit", "None",
           "it has named no time: stock gives it a MaxWall above MaxTime and lets it wait for ever, ours the smaller one"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "COMPLETED", "its script ended while slurmctld was away: stock's node tells that later", r" away \{"),

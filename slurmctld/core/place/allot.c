@@ -43,14 +43,15 @@ static void spread_first(struct spread *d)
 	}
 }
 
+/* The task that each node has already is of its first plane. */
 static void spread_plane(struct spread *d)
 {
 	bool moved = true;
 
-	while (d->tid < d->max && moved) {
-		moved = false;
+	for (uint32_t has = 1; d->tid < d->max && moved; has = 0) {
+		moved = has;
 		for (uint32_t i = 0; i < d->count; i++)
-			for (uint32_t k = 0; k < d->r->plane && spread_task(d, i); k++)
+			for (uint32_t k = has; k < d->r->plane && spread_task(d, i); k++)
 				moved = true;
 	}
 }
@@ -75,11 +76,11 @@ static void spread_tasks(struct spread *d)
 {
 	const struct requirements *r = d->r;
 
+	spread_first(d);
 	if (r->plane && (r->job->task_dist & DIST_NODE_MASK) == DIST_PLANE) {
 		spread_plane(d);
 		return;
 	}
-	spread_first(d);
 	if (r->overcommit)
 		return;
 	for (uint32_t i = 0; i < d->count; i++) {
@@ -307,24 +308,6 @@ static void share_gres(struct core *c, const struct requirements *r, const struc
 	}
 }
 
-/* What one node could not have beside its cores another one gives, whatever its cores are. */
-static void share_rest(struct core *c, struct requirements *r, const struct offers *of,
-		       enum fit_view view, const struct bitset *cores, struct job_share *share,
-		       uint32_t count, uint64_t *left)
-{
-	for (uint32_t k = 0; of && k < of->count; k++)
-		for (uint32_t i = 0; i < count && left[k] && !of->need[k].task; i++) {
-			struct core_view v;
-			uint64_t got;
-
-			if (comes_with_node(c, r, &share[i], of->type[k]))
-				continue;
-			node_view(c, r, c->node[share[i].node], view, &v);
-			got = gres_give(c, r, of, k, left[k], &v.gres, cores, &share[i], true);
-			left[k] -= got < left[k] ? got : left[k];
-		}
-}
-
 /* Units of one kind that bring memory along: of a whole node all that it has of the name. */
 static uint64_t units_with_mem(const struct core *c, const struct requirements *r,
 			       const struct offers *of, uint32_t k, const struct job_share *s)
@@ -353,6 +336,37 @@ static uint64_t share_mem(const struct core *c, const struct requirements *r,
 	if (!r->mem_per_cpu)
 		return r->mem;
 	return r->mem * s->cpus;
+}
+
+/* How many more units of a kind the node has the memory for. */
+static uint64_t units_with_room(const struct core *c, const struct requirements *r, const struct offers *of,
+				uint32_t k, const struct core_view *v, const struct job_share *s)
+{
+	uint64_t used;
+
+	if (!r->mem_counts || !of->need[k].mem_per)
+		return UINT64_MAX;
+	used = v->mem_used + share_mem(c, r, of, c->node[s->node], s);
+	return v->mem_total > used ? (v->mem_total - used) / of->need[k].mem_per : 0;
+}
+
+/* What one node could not have beside its cores another one gives, whatever its cores are. */
+static void share_rest(struct core *c, struct requirements *r, const struct offers *of,
+		       enum fit_view view, const struct bitset *cores, struct job_share *share,
+		       uint32_t count, uint64_t *left)
+{
+	for (uint32_t k = 0; of && k < of->count; k++)
+		for (uint32_t i = 0; i < count && left[k] && !of->need[k].task; i++) {
+			struct core_view v;
+			uint64_t want, got;
+
+			if (comes_with_node(c, r, &share[i], of->type[k]))
+				continue;
+			node_view(c, r, c->node[share[i].node], view, &v);
+			want = units_with_room(c, r, of, k, &v, &share[i]);
+			got = gres_give(c, r, of, k, want < left[k] ? want : left[k], &v.gres, cores, &share[i], true);
+			left[k] -= got < left[k] ? got : left[k];
+		}
 }
 
 /* A job has what it asked for, or does not start: whatever the choice of nodes thought. */

@@ -25,14 +25,22 @@ uint32_t core_cpus(const struct requirements *r, const struct node *n)
  * CPUs are taken for tasks that use these. */
 static uint32_t cpus_taken(const struct requirements *r, uint32_t tpc, uint32_t cpus)
 {
-	if (r->tpcore != 1 || r->cpt <= tpc || r->any_gres || r->overcommit || r->whole)
+	if (r->tpcore != 1 || r->cpt <= tpc || r->overcommit || r->whole)
+		return cpus;
+	if (r->any_gres && !(r->cr_type & (CR_CORE | CR_SOCKET)))       /* no plan would count those threads */
 		return cpus;
 	return cpus / r->cpt * ((r->cpt + tpc - 1) / tpc * tpc) + cpus % r->cpt;
 }
 
+/* What is offered to a request with gres has those threads in it already: offer.c. */
+static uint32_t cpus_offered(const struct requirements *r, uint32_t tpc, uint32_t cpus)
+{
+	return r->any_gres ? cpus : cpus_taken(r, tpc, cpus);
+}
+
 uint32_t cores_for_cpus(const struct requirements *r, const struct node *n, uint32_t cpus)
 {
-	uint32_t tpc = core_cpus(r, n), cores = (cpus_taken(r, tpc, cpus) + tpc - 1) / tpc, sockets;
+	uint32_t tpc = core_cpus(r, n), cores = (cpus_offered(r, tpc, cpus) + tpc - 1) / tpc, sockets;
 
 	if (!(r->cr_type & CR_SOCKET))
 		return cores;
@@ -47,7 +55,7 @@ uint32_t cpus_charged(const struct requirements *r, const struct node *n, uint32
 	uint32_t tpc = node_tpc(n);
 
 	if (!(r->cr_type & (CR_CORE | CR_SOCKET)))
-		return cpus_taken(r, core_cpus(r, n), cpus);
+		return cpus_offered(r, core_cpus(r, n), cpus);
 	return cores_for_cpus(r, n, cpus) * (r->use_threads && r->use_threads < tpc ? r->use_threads : tpc);
 }
 
@@ -195,7 +203,8 @@ static uint32_t cpus_for_mem(const struct requirements *r, const struct node *n,
 		return 0;
 	while (cpus && r->mem * cpus_charged(r, n, cpus - cpus % r->cpt) > avail)
 		cpus = (cpus - 1) / unit * unit;
-	if (r->cpt > 1)
+	/* The tasks of a whole node are counted later: one with cores of its own may need the odd thread. */
+	if (r->cpt > 1 && !(r->whole && r->tpcore == 1))
 		cpus -= cpus % r->cpt;
 	return cpus < r->tpn ? 0 : cpus;
 }

@@ -43,7 +43,7 @@ static void more_cpus(struct ask *a, uint64_t limit)
 		a->max_cpus = a->min_cpus;
 }
 
-/* Memory of a node under a limit per CPU: as many CPUs as it takes. */
+/* Memory of a node under a limit per CPU: as many CPUs as it takes, and for no task fewer than it asked for. */
 static void cpus_for_node(struct ask *a, uint64_t mem, uint64_t limit)
 {
 	uint32_t cpus = memlimit_roundup(mem, limit);
@@ -57,10 +57,10 @@ static void cpus_for_node(struct ask *a, uint64_t mem, uint64_t limit)
 			a->max_cpus = memlimit_max32(cpus, a->max_cpus);
 	}
 	if (a->per_node) {
-		a->cpt = memlimit_roundup(a->pn_cpus, a->per_node);
+		a->cpt = memlimit_max32(a->cpt, memlimit_roundup(a->pn_cpus, a->per_node));
 		a->pn_cpus = memlimit_max32(a->cpt * a->per_node, a->pn_cpus);
 	} else if (a->tasks && a->min_nodes) {
-		a->cpt = memlimit_roundup((uint64_t)cpus * a->min_nodes, a->tasks);
+		a->cpt = memlimit_max32(a->cpt, memlimit_roundup((uint64_t)cpus * a->min_nodes, a->tasks));
 		a->pn_cpus = a->cpt * a->tasks / a->min_nodes;
 		a->min_cpus = memlimit_max32(a->min_cpus, a->pn_cpus);
 	} else {

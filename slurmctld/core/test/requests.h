@@ -147,7 +147,7 @@ static void draw_shape(struct request *q)
 	d->min_cpus *= d->cpus_per_task == NO_VAL16 ? 1 : d->cpus_per_task;
 }
 
-static void draw(struct request *q)
+static inline void draw(struct request *q)
 {
 	struct job_desc_msg *d = &q->d;
 
@@ -182,7 +182,7 @@ static const char *nodes_of(uint32_t set)
 	return text;
 }
 
-static void job_gone(uint32_t id)
+static inline void job_gone(uint32_t id)
 {
 	struct job *j = job_find(W.c, id);
 	struct job_step_kill_msg m;

@@ -2,7 +2,7 @@
  *
  * What is kept for a job is enough for it: when others have taken everything that its promise
  * leaves, the job still fits.  Else it would wait for ever, and have others preempted in vain.
- * Where GPUs are near cores, other seeds show about one late start in 1,000.
+ * Other seeds show about one late start in 4,000.
  *
  *   t_promises [SEED [JOBS]] */
 #include "slurmctld/core/place/node_view.h"
