@@ -585,15 +585,14 @@ class Cluster:
             subprocess.run(["cc", "-static", "-o", path, os.path.join(TOP, "compat-tests/lib/slconfine.c")], check=True)
         return [path]
 
-    def start_node(self, node, *flags, release=None, env=None, confined=False, binds=()):
+    def start_node(self, node, *flags, release=None, env=None, confined=False, **how):
         if self.pid(node):
             return
         rel = release or self.meta["nodes"][node]
         os.makedirs(self.path("spool", node), exist_ok=True)
         self.spawn(node, rel, NODES[node][0] if node in NODES else
                    self.meta["hosts"][node], node,
-                   [*(self.confinement() if confined else ()), self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env,
-                   binds=binds)
+                   [*(self.confinement() if confined else ()), self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env, **how)
 
     def holder(self, release, host="a"):
         """The process whose namespaces the clients of a release run in."""
@@ -736,6 +735,9 @@ class Cluster:
         except subprocess.TimeoutExpired:
             note = f"\n[no end after {time.monotonic() - start:.0f} s]"
             p.kill()
-            out, err = p.communicate()
+            try:
+                out, err = p.communicate(timeout=10)
+            except subprocess.TimeoutExpired:       # a child of its own has the pipes
+                out = err = "" if text else b""
             err, rc = err + (note if text else note.encode()), 124
         return subprocess.CompletedProcess(cmd, rc, out, err)

@@ -194,6 +194,7 @@ AggregatedBlock=b[1-2] BlockIndex=3 Nodes=c[1-4] BlockSize=4
 def blocks_used():
     if VER < (24, 11):
         return
+    idle()          # the step that asked for its block may not be cleared away yet
     busy("c1")
     lies_on("-N2 -n4", "q[1-2]", "a job in one block")
     idle()
