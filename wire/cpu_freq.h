@@ -19,7 +19,7 @@
 #define FREQ_USERSPACE    0x80800000u
 #define FREQ_SCHEDUTIL    0x80400000u
 
-/* NULL: it is none. */
+/* The word that a number stands for; NULL if it stands for none. */
 static inline const char *cpu_freq_word(uint32_t v)
 {
 	static const struct { uint32_t v; const char *word; } all[] = {

@@ -74,7 +74,7 @@ static bool waits_for_resv(const struct core *c, const struct job *j)
 	return r && !resv_is_active(c, r);
 }
 
-/* Its srun or salloc has given up waiting, and listens no more.  What scancel ends starts at its end. */
+/* Has the job's srun or salloc given up waiting?  Such a job shows no start; one that scancel has ended shows its end as that. */
 static bool was_withdrawn(const struct job *j)
 {
 	return job_base(j) == JOB_CANCELLED && !j->batch && !j->run->total_nodes && !j->other_port;

@@ -3,49 +3,12 @@
  * See overuse.h.  A step that does not answer, or is of a build that does not know the question, counts nothing. */
 #include "slurmd/job/overuse.h"
 
-#include <signal.h>
-
 #include "conf/suboptions.h"
 #include "slurmd/job/steps.h"
 #include "slurmd/net/ctld.h"
 #include "wire/base/log.h"
-#include "wire/proto/job.h"
-#include "wire/proto/step.h"
 
 #define USUAL_SEC 30
-
-static void job_id_put(struct step_id_members *id, uint32_t job_id)
-{
-	id->job_id = job_id;
-	id->step_id = id->step_het_comp = NO_VAL;
-}
-
-/* When its user has been told, or could not be. */
-static void overuse_end(struct ctld_call *told)
-{
-	const struct job_notify *said = told->body;
-	struct ctld_call *c = ctld_call_new(told->d, REQUEST_CANCEL_JOB_STEP);
-	struct job_step_kill_msg *m = arena_alloc(&c->mem, sizeof *m);
-
-	wire_init(&job_step_kill_msg_desc, m);
-	job_id_put(&m->step_id, said->step_id.job_id);
-	m->signal = SIGKILL;
-	c->body = m;
-	ctld_call_start(c);
-}
-
-static void overuse_tell(struct daemon *d, uint32_t job_id)
-{
-	struct ctld_call *c = ctld_call_new(d, REQUEST_JOB_NOTIFY);
-	struct job_notify *m = arena_alloc(&c->mem, sizeof *m);
-
-	wire_init(&job_notify_desc, m);
-	job_id_put(&m->step_id, job_id);
-	m->message = "Exceeded job memory limit";
-	c->body = m;
-	c->done = overuse_end;
-	ctld_call_start(c);
-}
 
 static void weighed(struct ask *a)
 {
@@ -67,7 +30,7 @@ static void weighed(struct ask *a)
 		return;
 	log_info("Job %u exceeded memory limit (%llu>%llu), cancelling it", a->ids[0][0], (unsigned long long)(used >> 20),
 		 (unsigned long long)limit);
-	overuse_tell(a->d, a->ids[0][0]);
+	ctld_job_kill(a->d, a->ids[0][0], "Exceeded job memory limit");
 }
 
 static void on_overuse_due(evutil_socket_t fd, short what, void *arg)

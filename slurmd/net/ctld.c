@@ -271,17 +271,24 @@ static void kill_start(struct daemon *d, uint32_t job_id)
 	ctld_call_start(c);
 }
 
-/* For the job's own output, or its srun. */
-static void prolog_failure_tell(struct daemon *d, uint32_t job_id)
+static void kill_told(struct ctld_call *c)
+{
+	const struct job_notify *m = c->body;
+
+	kill_start(c->d, m->step_id.job_id);
+}
+
+void ctld_job_kill(struct daemon *d, uint32_t job_id, const char *why)
 {
 	struct ctld_call *c = ctld_call_new(d, REQUEST_JOB_NOTIFY);
 	struct job_notify *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&job_notify_desc, m);
 	m->step_id.job_id = job_id;
-	m->step_id.step_id = NO_VAL;
-	m->message = arena_printf(&c->mem, "Prolog failure on node %s", d->site->name);
+	m->step_id.step_id = m->step_id.step_het_comp = NO_VAL;
+	m->message = arena_strdup(&c->mem, why);
 	c->body = m;
+	c->done = kill_told;
 	ctld_call_start(c);
 }
 
@@ -296,8 +303,9 @@ static void requeue_done(struct ctld_call *c)
 	log_info("Could not launch job %u and not able to requeue it, cancelling job",
 		 m->step_id.job_id);
 	if ((uintptr_t)c->arg == E_D_PROLOG_FAILED)
-		prolog_failure_tell(c->d, m->step_id.job_id);
-	kill_start(c->d, m->step_id.job_id);
+		ctld_job_kill(c->d, m->step_id.job_id, arena_printf(&c->mem, "Prolog failure on node %s", c->d->site->name));
+	else
+		kill_start(c->d, m->step_id.job_id);
 }
 
 /* As stock: the controller drains the node and lets the job try another one. */

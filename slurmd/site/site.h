@@ -68,7 +68,8 @@ enum err site_node_addr(const struct site *s, const char *node, bool bcast,
 /* --send-libs: this file, of a program's path and a job's id, tells its tasks that the libraries beside it are for them. */
 #define BCAST_LIBS_MARK "%s_libs/.job%u"
 
-/* Of JobAcctGatherFrequency or --acctg-freq, "30" or "task=30,energy=0"; -1: it does not say. */
+/* The seconds between readings of tasks in a JobAcctGatherFrequency or --acctg-freq, such as "30" or
+ * "task=30,energy=0".  -1: the text names none. */
 long site_task_seconds(const char *text);
 
 #endif

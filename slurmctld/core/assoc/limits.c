@@ -24,7 +24,7 @@ static const uint16_t reasons[][9] = {
 #undef REASONS
 };
 
-#define FIRST_LIMIT 40          /* the least of these numbers, and of the next */
+#define FIRST_LIMIT 40          /* no reason in the table above or the list below has a lower number */
 
 /* The same, where it is no resource that is short. */
 enum {

@@ -234,12 +234,18 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 /* Keep only those nodes (NodeList=), or so many of them (NumNodes=). */
 enum err job_resize_to(struct core *c, struct job *j, const char *list, struct effects *out);
 enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct effects *out);
-/* Its nodes have limited it to that. */
+/* The job has mb on each node from now on, and a new record: its nodes have set that limit already. */
 void job_shrink_memory(struct core *c, struct job *j, uint64_t mb, struct effects *out);
-/* less_memory.c: they are told to; when --mem-update is due, asked what it uses; and what one answers to either. */
+
+/* ---- less_memory.c -------------------------------------------------------- */
+
+/* Tell the job's nodes to lower its memory limit to mb. */
 enum err job_memory_lower(struct core *c, struct job *j, uint64_t mb, struct effects *out);
+/* When --mem-update is due; NEVER if it is not. */
 int64_t job_memory_due(const struct job *j);
+/* Ask the job's nodes how much memory it uses, if --mem-update is due. */
 void job_memory_look(struct core *c, struct job *j, struct effects *out);
+/* A node has answered job_memory_lower() or job_memory_look(). */
 void job_memory_answer(struct core *c, struct job *j, const struct node *n, const struct core_event *ev, uint32_t code,
 		       struct effects *out);
 

@@ -72,7 +72,7 @@ struct job_alloc {
 	uint32_t extern_status;
 	uint32_t mem_awaited;           /* answers of nodes about its memory (job/less_memory.c); none of this is saved */
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
-	int64_t cred_from;              /* they refuse credentials up to the second in which they set it */
+	int64_t cred_from;              /* nodes refuse credentials up to the second in which they set that limit */
 	bool mem_failed, mem_looked;
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
@@ -86,7 +86,7 @@ struct job_alloc {
 	bool apart;                     /* was charged as one that keeps away from sharers */
 	bool counted;                   /* nodes count it as running (run_jobs), else completing */
 };
-/* It has no more than that on any node, nor has any of its steps. */
+/* Cut the memory of the job and of its steps to mb on each node; the nodes have the rest free again. */
 void alloc_memory_lower(struct core *c, struct job *j, uint64_t mb);
 /* Are its nodes still there, as they were? */
 bool alloc_is_whole(const struct core *c, const struct job_alloc *a);

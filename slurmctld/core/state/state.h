@@ -204,7 +204,7 @@ struct core {
 	uint32_t gang_waiting;          /* jobs without cores of their own; maybe, at start */
 	bool gang_newcomer;             /* a job was launched on cores that others have */
 	uint32_t gang_gen;              /* placer->holders_gen as last seen */
-	int64_t energy_at;              /* when nodes are next asked for theirs */
+	int64_t energy_at;              /* when nodes are next asked for the energy that they take */
 	int64_t roll_at;                /* when the next nodes register again */
 	uint32_t roll_turn;
 	int64_t health_at;              /* next HealthCheckProgram; 0 not yet begun */

@@ -61,7 +61,7 @@ void acct_task_ended(struct task *t, const struct rusage *ru);
 void acct_orphan_ended(const struct step *s, struct task *t, const struct rusage *ru);
 /* The kernel's peak of resident memory, or 0 where the site counts memory otherwise. */
 uint64_t acct_peak(const struct step *s, uint64_t resident);
-/* The bytes that its tasks had at the last look. */
+/* The bytes of memory that the step's tasks had at the last look. */
 uint64_t acct_memory_now(const struct step *s);
 /* The extern step has adopted a process; nothing is left of s->logins[i], whose place the last one takes. */
 void acct_login_began(struct step *s, pid_t pid);

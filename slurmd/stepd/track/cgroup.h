@@ -20,7 +20,7 @@ void cgroup_add(pid_t pid);
 void cgroup_add_task(const struct step *s, const struct task *t);
 /* How many of its processes the kernel has ended because the memory was used up. */
 unsigned cgroup_oom_kills(void);
-/* Can its processes run on the CPUs of the step alone? */
+/* Does a cgroup keep the step's processes on the step's CPUs? */
 bool cgroup_confines(void);
 /* Remove the groups when their processes are gone. */
 void cgroup_close(void);
