@@ -156,6 +156,8 @@ enum err signing_prepare(struct auth *a, uint16_t type, void *body, enum wire_ve
 		wire_version_find(m->use_protocol_ver, &v);
 		return signing_sign(a, &m->cred, v, u, mem, why);
 	}
+	case REQUEST_LAUNCH_TASKS:
+		return signing_sign(a, &((struct launch_tasks_request_msg *)body)->cred, v, u, mem, why);
 	case RESPONSE_JOB_SBCAST_CRED: {
 		struct job_sbcast_cred_msg *m = body;
 

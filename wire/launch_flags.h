@@ -20,4 +20,7 @@ enum launch_flag {
 	LAUNCH_LOCAL_IO = 1 << 12
 };
 
+/* srun --accel-bind */
+enum accel_bind { ACCEL_BIND_VERBOSE = 1, ACCEL_BIND_GPU = 2, ACCEL_BIND_NIC = 8 };
+
 #endif

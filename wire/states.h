@@ -201,6 +201,7 @@ enum node_base_state {
 #define PREEMPT_MODE_GANG    0x8000
 
 #define CPU_BIND_OFF         0x80000
+#define OOM_KILL_STEP        0x100000   /* of TaskPluginParam alone */
 
 #define PROLOG_FLAG_ALLOC    0x0001
 #define PROLOG_FLAG_NOHOLD   0x0002
@@ -225,6 +226,9 @@ enum node_base_state {
 #define SSF_OVERLAP_FORCE BIT(6)
 #define SSF_NO_SIG_FAIL  BIT(7)
 #define SSF_EXT_LAUNCHER BIT(8)
+#define SSF_TASK_SHARING BIT(9)         /* tasks are bound to GPUs and not fenced in */
+#define SSF_WAIT_FOR_CHILDREN BIT(10)
+#define SSF_KILL_ON_BAD_EXIT BIT(11)
 #define SSF_ASYNC        BIT(12)        /* launched by the step manager: no srun stays */
 
 #define OPEN_MODE_APPEND   1

@@ -47,8 +47,8 @@ static enum err cred_check(struct req *q, struct cred_signed *c, uint16_t versio
 /* Options of srun that reach us and change nothing. */
 static void idle_options_tell(const struct req *q, const struct launch_tasks_request_msg *m)
 {
-	if (m->accel_bind_type)
-		log_info("StepId=%u.%u: --accel-bind has no effect here, --gpu-bind=closest has",
+	if (m->accel_bind_type & ACCEL_BIND_NIC)
+		log_info("StepId=%u.%u: --accel-bind=n has no effect here: tasks are bound to GPUs alone",
 			 q->job_id, q->step_id);
 }
 

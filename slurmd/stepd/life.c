@@ -58,6 +58,7 @@ enum phase { PHASE_RUN, PHASE_KILL, PHASE_CONTAINER, PHASE_KILL_AGAIN, PHASE_DRA
 	     PHASE_SETTLE, PHASE_CHILDREN, PHASE_REPORT };
 
 static struct life {
+	bool bad_exit_told;
 	enum phase phase;
 	struct event *sigchld, *exits, *phase_timer, *kill_timer, *stop_timer, *stuck_timer,
 		*sample;
@@ -320,7 +321,16 @@ static void out_of_memory_check(struct step *s)
 		  "OOM Killed.", n, n == 1 ? "" : "s", s->name);
 	/* --oom-kill-step: its tasks on other nodes end too */
 	if (s->launch ? s->launch->oom_kill_step : s->batch && s->batch->oom_kill_step)
-		report_kill_step(s);
+		report_kill_step(s, SIGKILL);
+}
+
+/* --kill-on-bad-exit of a step that has no srun to see to that. */
+static void bad_exit_check(struct step *s, const struct task *t)
+{
+	if (!t->status || t->killed_by_cmd || life.bad_exit_told || !(s->flags & LAUNCH_LOCAL_IO) || !(s->flags & LAUNCH_KILL_ON_BAD_EXIT))
+		return;
+	life.bad_exit_told = true;
+	report_kill_step(s, WSIG_TERM_KILL);
 }
 
 static void task_reaped(struct step *s, struct task *t, int status,
@@ -330,6 +340,7 @@ static void task_reaped(struct step *s, struct task *t, int status,
 	t->status = status;
 	acct_task_ended(t, ru);
 	out_of_memory_check(s);
+	bad_exit_check(s, t);
 	if (WIFSIGNALED(status))
 		log_verbose("task %u (%d) exited. Killed by signal %d%s.", t->gtid,
 			    (int)t->pid, WTERMSIG(status),

@@ -11,6 +11,7 @@
 #include "slurmd/site/pid_space.h"
 #include "slurmd/site/site.h"
 #include "slurmd/core/step_name.h"
+#include "slurmd/stepd/given/gresdev.h"
 #include "slurmd/stepd/given/bind.h"
 #include "slurmd/stepd/given/node.h"
 #include "slurmd/stepd/io/pattern.h"
@@ -150,6 +151,17 @@ static uint16_t cpus_per_task_at(const struct launch_tasks_request_msg *m, uint3
 	return m->cpus_per_task;
 }
 
+/* --accel-bind=g is the older way to say --gpu-bind=closest; where both speak of GPUs, the newer counts. */
+static const char *tres_bind_of(struct step *s, const struct launch_tasks_request_msg *m)
+{
+	bool verbose;
+
+	if (!(m->accel_bind_type & ACCEL_BIND_GPU) || gres_bind_word(m->tres_bind, "gpu", &verbose))
+		return m->tres_bind;
+	return arena_printf(&s->mem, "gres/gpu:%sclosest%s%s", m->accel_bind_type & ACCEL_BIND_VERBOSE ? "verbose," : "",
+			    m->tres_bind ? "+" : "", m->tres_bind ? m->tres_bind : "");
+}
+
 static enum err load_tasks(struct step *s, struct err_text *why)
 {
 	const struct launch_tasks_request_msg *m = s->launch;
@@ -162,6 +174,7 @@ static enum err load_tasks(struct step *s, struct err_text *why)
 	/* steps that the controller does not know of are root's to start */
 	if (s->start.auth_uid != 0 && s->start.auth_uid != s->conf->slurm_uid)
 		s->flags &= ~(uint32_t)LAUNCH_NO_ALLOC;
+	s->tres_bind = tres_bind_of(s, m);
 	s->ntasks = m->ntasks;
 	s->open_mode = m->open_mode;
 	s->node_offset = m->het_job_node_offset != NO_VAL ? m->het_job_node_offset : 0;

@@ -117,6 +117,7 @@ struct step {
 	char *user, *home, *group;      /* group: NULL without a name */
 	const char *cwd;
 	uint32_t flags;                 /* enum launch_flag */
+	const char *tres_bind;          /* of srun, with what --accel-bind means; NULL none */
 	uint32_t node_count, node_id, node_offset, task_offset;
 	uint32_t ntasks;                /* of the whole step */
 	uint32_t cpus;                  /* SLURM_CPUS_ON_NODE */

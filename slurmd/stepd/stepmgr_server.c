@@ -7,11 +7,14 @@
  * step manager that dies takes its job's steps with it, as stock's does. */
 #include "slurmd/stepd/stepmgr_server.h"
 
+#include <errno.h>
 #include <event2/event.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/time.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "auth/signing.h"
 #include "slurmctld/core/core.h"
@@ -32,7 +35,9 @@ static struct manage {
 	struct manage_config cfg;
 	struct core *core;
 	struct courier *courier;
-	struct event *tick;
+	struct courier *records;        /* to the accounts, where a step's start must not pass its end */
+	struct event *tick, *missed;
+	int misses[2];                  /* the courier writes to the second */
 	bool over;                      /* the job's clients were told of its end */
 	struct err_text broken;         /* why there is none */
 } manage;
@@ -110,7 +115,7 @@ static void to_nodes(struct manage *m, const struct effect *e)
 		const struct node *n = m->core->node[i];
 		enum wire_version v = n->version_known ? n->version : WIRE_VERSION_NEWEST;
 
-		courier_send(m->courier, n->addr, n->port, NULL, v, m->cfg.conf->slurmd_uid,
+		courier_send(m->courier, n->addr, n->port, i, NULL, v, m->cfg.conf->slurmd_uid,
 			     e->type, e->body);
 	}
 }
@@ -121,7 +126,7 @@ static void to_client(struct manage *m, const struct effect *e)
 
 	if (!wire_version_find(e->client_version, &v))
 		v = WIRE_VERSION_NEWEST;
-	courier_send(m->courier, NULL, 0, &e->addr, v, m->cfg.cred->id.uid, e->type, e->body);
+	courier_send(m->courier, NULL, 0, 0, &e->addr, v, m->cfg.cred->id.uid, e->type, e->body);
 }
 
 /* Who the user is was signed by the controller: no look-up here. */
@@ -133,8 +138,29 @@ static void identity_put(const struct manage *m, uint16_t type, void *body)
 		return;
 	if (type == RESPONSE_JOB_STEP_CREATE)
 		((struct job_step_create_response_msg *)body)->cred.cred.id = *id;
+	else if (type == REQUEST_LAUNCH_TASKS)
+		((struct launch_tasks_request_msg *)body)->cred.cred.id = *id;
 	else if (type == RESPONSE_JOB_SBCAST_CRED)
 		((struct job_sbcast_cred_msg *)body)->cred.cred.id = *id;
+}
+
+/* The launch of a step without an srun: one credential for all its nodes.  If that cannot be signed they refuse the
+ * step, and it fails as for any other reason. */
+static void launch_on_nodes(struct manage *m, const struct effect *e)
+{
+	struct launch_tasks_request_msg launch = *(const struct launch_tasks_request_msg *)e->body;
+	enum wire_version v = WIRE_VERSION_NEWEST;
+	struct err_text why = { "" };
+	struct arena mem = { 0 };
+
+	(void)wire_version_find(e->client_version, &v);
+	identity_put(m, e->type, &launch);
+	if (signing_prepare(m->cfg.auth, e->type, &launch, v, &mem, &why))
+		log_error("StepId=%u.%u has no credential: %s", e->job_id, e->step_id, why.text);
+	bitset_foreach(i, e->nodes)
+		courier_send(m->courier, m->core->node[i]->addr, m->core->node[i]->port, i, NULL, v, m->cfg.conf->slurmd_uid,
+			     e->type, &launch);
+	arena_fini(&mem);
 }
 
 static void stepmgr_server_answer(struct manage *m, const struct effect *e, enum wire_version v,
@@ -185,7 +211,7 @@ static void to_accounting(struct manage *m, const struct effect *e)
 	wire_init(&dbd_relay_desc, &relay);
 	relay.msg_type = (uint16_t)(e->image[2] << 8 | e->image[3]);
 	relay.data = (struct wire_mem){ e->image + 4, (uint32_t)e->image_len - 4 };
-	courier_send(m->courier, conf_callers(conf)[0], conf->slurmctldport, NULL, WIRE_VERSION_KEPT,
+	courier_send(m->records, conf_callers(conf)[0], conf->slurmctldport, 0, NULL, WIRE_VERSION_KEPT,
 		     conf->slurm_uid, REQUEST_DBD_RELAY, &relay);
 }
 
@@ -202,7 +228,10 @@ static void carry_out(struct manage *m, const struct effects *out, enum wire_ver
 				stepmgr_server_answer(m, e, v, r, mem, o);
 			break;
 		case EFF_NODES:
-			to_nodes(m, e);
+			if (e->type == REQUEST_LAUNCH_TASKS)
+				launch_on_nodes(m, e);
+			else
+				to_nodes(m, e);
 			break;
 		case EFF_CLIENT:
 		case EFF_CLIENT_PING:
@@ -256,6 +285,27 @@ static void tick_arm(struct manage *m)
 	event_add(m->tick, &tv);
 }
 
+/* The end of an event that nobody waits for an answer to. */
+static void manage_finish(struct manage *m, struct effects *out)
+{
+	carry_out(m, out, WIRE_VERSION_NEWEST, NULL, NULL, NULL);
+	effects_fini(out);
+	tick_arm(m);
+}
+
+static void on_missed(evutil_socket_t fd, short what, void *arg)
+{
+	struct manage *m = arg;
+	struct effects out = { 0 };
+	struct courier_miss miss;
+
+	(void)what;
+	if (recv((int)fd, &miss, sizeof miss, MSG_DONTWAIT) != sizeof miss)
+		return;
+	stepmgr_launch_failed(m->core, time(NULL), miss.step_id, miss.node, miss.rc, &out);
+	manage_finish(m, &out);
+}
+
 static void on_tick(evutil_socket_t fd, short what, void *arg)
 {
 	struct manage *m = arg;
@@ -263,9 +313,7 @@ static void on_tick(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd, (void)what;
 	stepmgr_tick(m->core, time(NULL), &out);
-	carry_out(m, &out, WIRE_VERSION_NEWEST, NULL, NULL, NULL);
-	effects_fini(&out);
-	tick_arm(m);
+	manage_finish(m, &out);
 }
 
 /* Who a waiting swait is, in an address. */
@@ -314,9 +362,7 @@ void manage_suspended(bool suspended)
 	if (!manage.core)
 		return;
 	stepmgr_suspended(manage.core, time(NULL), suspended, &out);
-	carry_out(&manage, &out, WIRE_VERSION_NEWEST, NULL, NULL, NULL);
-	effects_fini(&out);
-	tick_arm(&manage);
+	manage_finish(&manage, &out);
 }
 
 void manage_memory(uint64_t mb)
@@ -328,15 +374,25 @@ void manage_memory(uint64_t mb)
 enum err manage_start(const struct manage_config *cfg, struct err_text *why)
 {
 	struct manage *m = &manage;
+	struct courier_config by = { .auth = cfg->auth, .timeout_ms = (int)cfg->conf->messagetimeout * 1000,
+				     .launch_ms = (int)(cfg->conf->messagetimeout + cfg->conf->batchstarttimeout) * 1000 };
 	enum err e;
 
 	m->cfg = *cfg;
-	e = core_make(m, why);
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, m->misses) < 0)
+		e = err_set(why, E_FAIL, "socketpair: %s", strerror(errno));
+	else
+		e = core_make(m, why);
 	if (e) {
 		m->broken = *why;
 		return e;
 	}
-	m->courier = courier_new(cfg->auth, (int)cfg->conf->messagetimeout * 1000);
+	by.misses = m->misses[1];
+	m->courier = courier_new(&by);
+	by.in_order = true;
+	m->records = courier_new(&by);
+	m->missed = event_new(cfg->base, m->misses[0], EV_READ | EV_PERSIST, on_missed, m);
+	event_add(m->missed, NULL);
 	m->tick = evtimer_new(cfg->base, on_tick, m);
 	return E_OK;
 }
@@ -362,7 +418,11 @@ void manage_stop(void)
 
 	if (!m->core)
 		return;
+	event_free(m->missed);
+	close(m->misses[0]);
 	courier_free(m->courier, STOP_WAIT_MS);
+	courier_free(m->records, STOP_WAIT_MS);
+	close(m->misses[1]);
 	event_free(m->tick);
 	core_free(m->core);
 	m->core = NULL;

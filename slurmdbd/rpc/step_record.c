@@ -22,7 +22,7 @@ enum err step_start(struct request *r)
 	    " :tres_alloc_str, :node_cnt, :total_tasks, :nodes, :node_inx, :task_dist,"
 	    " :req_cpufreq_max, :req_cpufreq_min, :req_cpufreq_gov, :cwd, :std_err, :std_in,"
 	    " :std_out, :submit_line, :container, ?, ?, ?) ON CONFLICT DO UPDATE SET"
-	    " nnodes=excluded.nnodes, ntasks=excluded.ntasks, end=0,"
+	    " start=iif(start, start, excluded.start), nnodes=excluded.nnodes, ntasks=excluded.ntasks, end=0,"
 	    " timelimit=excluded.timelimit, state=excluded.state, nodes=excluded.nodes,"
 	    " node_inx=excluded.node_inx, task_dist=excluded.task_dist,"
 	    " tres_alloc_str=excluded.tres_alloc_str";

@@ -23,20 +23,26 @@ const char *job_cpus_per_node(struct effects *out, const struct job *j)
 	return s;
 }
 
-const char *job_tasks_per_node(const struct core *c, struct effects *out, const struct job *j)
+const char *counts_text(struct effects *out, const uint16_t *count, uint32_t n)
 {
-	uint32_t n = j->alloc->node_count, run;
-	uint16_t *tasks = arena_zalloc(&out->mem, (n + 1) * sizeof(*tasks));
 	char *s = NULL;
 
-	job_layout_tasks(c, j, tasks, &out->mem);
-	for (uint32_t i = 0; i < n; i += run) {
-		for (run = 1; i + run < n && tasks[i + run] == tasks[i]; run++)
+	for (uint32_t i = 0, run; i < n; i += run) {
+		for (run = 1; i + run < n && count[i + run] == count[i]; run++)
 			;
 		s = arena_printf(&out->mem, run > 1 ? "%s%s%u(x%u)" : "%s%s%u", s ? s : "",
-				 s ? "," : "", tasks[i], run);
+				 s ? "," : "", count[i], run);
 	}
 	return s;
+}
+
+const char *job_tasks_per_node(const struct core *c, struct effects *out, const struct job *j)
+{
+	uint32_t n = j->alloc->node_count;
+	uint16_t *tasks = arena_zalloc(&out->mem, (n + 1) * sizeof(*tasks));
+
+	job_layout_tasks(c, j, tasks, &out->mem);
+	return counts_text(out, tasks, n);
 }
 
 /* Plugins of the submitting command passed these on: "X=y" 0x1f ...  With SPANK_ before

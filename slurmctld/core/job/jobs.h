@@ -93,6 +93,8 @@ uint32_t batch_environment(struct core *c, struct effects *out, const struct job
 /* "4(x2),1" and "2(x3),1", node by node. */
 const char *job_cpus_per_node(struct effects *out, const struct job *j);
 const char *job_tasks_per_node(const struct core *c, struct effects *out, const struct job *j);
+/* "4(x2),2" of 4, 4, 2. */
+const char *counts_text(struct effects *out, const uint16_t *count, uint32_t n);
 
 /* ---- cred.c: what a node daemon believes ---------------------------------- */
 

@@ -282,7 +282,7 @@ static void batch_fill(struct core *c, struct job *j, struct effects *out,
 	m->cpu_freq_max = j->rare->cpu_freq_max;
 	m->cpu_freq_gov = j->rare->cpu_freq_gov;
 	m->oom_kill_step = j->rare->oom_kill_step != NO_VAL16 ? j->rare->oom_kill_step :
-		(c->conf->taskpluginparam & 0x100000) != 0;
+		(c->conf->taskpluginparam & OOM_KILL_STEP) != 0;
 	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
 	m->environment_count = batch_environment(c, out, j, &m->environment);
 	m->envc = m->environment_count;

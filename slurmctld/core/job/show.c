@@ -45,7 +45,7 @@ static const char *index_text(const struct core *c, const struct step *s, struct
 static void show_waiting(const struct job *j, struct job_step_info_members *m)
 {
 	m->start_time = m->run_time = 0;
-	m->name = NULL;
+	m->name = m->step_id.step_id == STEP_PENDING ? NULL : m->name;
 	m->nodes = job_str(j, JS_NODES);
 	m->node_inx = j->alloc ? j->alloc->nodes : NULL;
 	m->task_dist = DIST_UNKNOWN;

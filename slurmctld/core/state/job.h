@@ -267,6 +267,13 @@ bool het_all_pending(const struct job *leader);
 struct job *job_find_task(const struct core *c, uint32_t array_job_id, uint32_t task_id);
 
 /* ---- steps ------------------------------------------------------------- */
+/* What srun --async has asked for, kept while its step waits.  In a step manager alone, and never stored. */
+struct step_order {
+	struct arena mem;
+	struct job_step_create_request_msg *asked;
+	enum wire_version version;
+};
+
 struct step {
 	uint32_t id, het_comp;
 	uint32_t next_step;             /* what job_alloc has when it has started */
@@ -300,6 +307,7 @@ struct step {
 	bool overlap, external, whole;
 	bool recorded;                  /* its start was told to the accounting service */
 	struct jobacctinfo *usage;      /* sum of what its nodes reported; NULL nothing yet */
+	struct step_order *order;       /* NULL: it is none that waits without an srun */
 	struct wire_addr peer;
 	struct step *next;
 };

@@ -420,9 +420,9 @@ static void step_start_put(struct core *c, const struct job *j, struct dbd_step_
 	m->assoc_id = j->assoc_id;
 	m->db_index = record_index(j);
 	m->job_submit_time = record_submit(j);
-	if (m->start_time < j->run->resize_time)
+	if (m->start_time && m->start_time < j->run->resize_time)
 		m->start_time = j->run->resize_time;
-	m->state = JOB_RUNNING;
+	m->state = m->start_time ? JOB_RUNNING : JOB_PENDING;
 	m->step_id.job_id = j->id;
 	m->step_id.sluid = j->sluid;
 	record_put(c, DBD_STEP_START, m);
@@ -484,7 +484,7 @@ static void step_end_put(struct core *c, struct job *j, struct dbd_step_complete
 			 const struct jobacctinfo *usage)
 {
 	/* one that began before the job's size changed is the earlier record's */
-	bool earlier = m->start_time < j->run->resize_time;
+	bool earlier = m->start_time && m->start_time < j->run->resize_time;
 
 	m->assoc_id = j->assoc_id;
 	m->db_index = earlier ? j->sluid : record_index(j);
@@ -509,7 +509,7 @@ void record_step_end(struct core *c, struct job *j, struct step *s)
 	wire_init(&dbd_step_complete_desc, &m);
 	/* nobody reported: it was ended with its job, or is about to get SIGTERM because that is requeued */
 	m.exit_code = s->exit_code != NO_VAL ? s->exit_code : s->state != JOB_RUNNING ? 9 : job_is_pending(j) ? 15 : 0;
-	m.state = (uint16_t)(s->exit_code == NO_VAL && s->state == JOB_RUNNING ? JOB_CANCELLED :
+	m.state = (uint16_t)(s->exit_code == NO_VAL && (s->state == JOB_RUNNING || s->order) ? JOB_CANCELLED :
 			     s->state);
 	m.start_time = s->start_time;
 	m.step_id.step_id = s->id;

@@ -71,6 +71,9 @@ void step_free(struct step *s)
 	bitset_free(s->cores);
 	bitset_free(s->done);
 	step_usage_free(&s->usage);
+	if (s->order)
+		arena_fini(&s->order->mem);
+	free(s->order);
 	free(s);
 }
 

@@ -13,11 +13,6 @@
 #include "wire/proto/base.h"
 #include "wire/proto/step.h"
 
-static bool retry_later(enum err rc)
-{
-	return rc == E_NODES_BUSY || rc == E_PORTS_BUSY || rc == E_DISABLED;
-}
-
 /* CpuBind of the job's nodes if those that have one agree, else that of its partition, else of the site. */
 static uint32_t usual_binding(const struct core *c, const struct job *j)
 {
@@ -217,8 +212,7 @@ static enum err may_meet(struct core *c, const struct core_event *ev, const stru
 	return rc;
 }
 
-static void layout_fill(struct effects *out, const struct step *s, uint16_t release,
-			struct step_layout *l)
+void step_layout_fill(struct effects *out, const struct step *s, uint16_t release, struct step_layout *l)
 {
 	uint32_t n = s->node_count;
 	uint16_t *cpt = arena_alloc(&out->mem, sizeof(*cpt));
@@ -305,7 +299,7 @@ static void step_rpc_created(struct core *c, const struct core_event *ev, struct
 	r->step_id.step_het_comp = s->het_comp;
 	r->resv_ports = arena_strdup(&out->mem, s->resv_ports);
 	r->def_cpu_bind_type = usual_binding(c, j);
-	layout_fill(out, s, s->start_protocol, &r->step_layout);
+	step_layout_fill(out, s, s->start_protocol, &r->step_layout);
 	if (c->stepmgr)
 		r->stepmgr = arena_strdup(&out->mem, job_str(j, JS_BATCH_HOST));
 	r->has_cred = true;
@@ -319,32 +313,38 @@ static bool same_addr(const struct wire_addr *a, const struct wire_addr *b)
 	return a->family == b->family && memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
 }
 
-/* Not now: remember who asked. */
-static void step_wait(struct core *c, const struct core_event *ev, struct job *j,
-		      const struct job_step_create_request_msg *m, struct step *s)
+struct step *step_waiting(struct core *c, const struct core_event *ev, const struct job *j)
 {
-	bool known = m->immediate || !m->port;
+	const struct job_step_create_request_msg *m = ev->body;
+	struct step *s = step_new();
 
-	for (const struct step *o = j->steps; o; o = o->next)
-		known |= o->id == STEP_PENDING && o->port == m->port &&
-			same_addr(&o->peer, &ev->caller.peer);
-	if (known) {
-		step_free(s);
-		return;
-	}
 	step_copy(s, ev, j, m, c->now);
 	s->kill_time = 0;
 	s->state = JOB_PENDING;
 	s->id = STEP_PENDING;
 	s->num_tasks = m->num_tasks;
 	s->cpu_count = m->cpu_count;
-	step_add(j, s);
+	return s;
+}
+
+/* Not now: remember who asked. */
+static void step_wait(struct core *c, const struct core_event *ev, struct job *j)
+{
+	const struct job_step_create_request_msg *m = ev->body;
+	bool known = m->immediate || !m->port;
+
+	for (const struct step *o = j->steps; o; o = o->next)
+		known |= o->id == STEP_PENDING && o->port == m->port &&
+			same_addr(&o->peer, &ev->caller.peer);
+	if (known)
+		return;
+	step_add(j, step_waiting(c, ev, j));
 	job_dirty(c, j);
 }
 
 /* Steps of all components are numbered together, so that one over several has
  * the same number in each: the leader counts. */
-static uint32_t next_step_id(struct core *c, struct job *j)
+uint32_t step_next_id(struct core *c, struct job *j)
 {
 	struct job *l = het_is_part(j) ? het_leader(c, j) : NULL;
 	uint32_t id;
@@ -358,16 +358,42 @@ static uint32_t next_step_id(struct core *c, struct job *j)
 	return id;
 }
 
-/* The record is complete: it starts. */
-static void step_start(struct core *c, const struct core_event *ev, struct job *j, struct step *s,
-		       struct effects *out)
+/* The record is complete: it has its resources from now on. */
+static void step_start(struct core *c, struct job *j, struct step *s)
 {
 	s->done = bitset_new(s->node_count);
 	step_add(j, s);
 	step_use(c, j, s, true);
 	record_step_start(c, j, s);
-	step_rpc_created(c, ev, j, s, out);
 	job_dirty(c, j);
+}
+
+void step_begin(struct core *c, struct job *j, struct step *s)
+{
+	tres_note(c, s);
+	j->alloc->next_step = s->next_step;
+	step_start(c, j, s);
+}
+
+enum err step_make(struct core *c, const struct core_event *ev, struct job *j, struct step **made, struct err_text *why)
+{
+	const struct job_step_create_request_msg *m = ev->body;
+	struct step *s = step_new();
+	enum err rc = step_place(c, j, m, s, why);
+
+	if (rc == E_OK)
+		rc = ports_take(c, j, s, m->resv_port_cnt);
+	if (rc == E_OK)
+		rc = may_meet(c, ev, s, why);
+	if (rc != E_OK) {
+		step_free(s);
+		return rc;
+	}
+	step_copy(s, ev, j, m, c->now);
+	s->start_protocol = wire_version_number(step_version(c, ev, s));
+	s->het_comp = m->step_id.step_het_comp;
+	*made = s;
+	return E_OK;
 }
 
 /* The one step of its kind that a job may have. */
@@ -393,7 +419,8 @@ static void interactive_create(struct core *c, const struct core_event *ev, stru
 	}
 	interactive_copy(s, ev, l, m);
 	s->tres_alloc = tres_format(c, l->alloc->share->cpus, s->mem_mb[0], 1, l->alloc->share->gres, 0);
-	step_start(c, ev, l, s, out);
+	step_start(c, l, s);
+	step_rpc_created(c, ev, l, s, out);
 }
 
 void rpc_step_create(struct core *c, const struct core_event *ev, struct effects *out)
@@ -408,7 +435,7 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 		rc = E_NODES_BUSY;
 	if (rc != E_OK) {
 		if (rc == E_DISABLED || rc == E_NODES_BUSY)
-			step_wait(c, ev, j, m, step_new());
+			step_wait(c, ev, j);
 		effect_reply_rc(out, ev, rc);
 		return;
 	}
@@ -416,51 +443,38 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 		return;
 	/* srun has gone by then: only a step manager could run it */
 	if (m->flags & SSF_ASYNC) {
-		effect_reply_rc(out, ev, E_INVALID_FEATURE);
+		if (c->stepmgr)
+			async_create(c, ev, j, out);
+		else
+			effect_reply_rc(out, ev, E_INVALID_FEATURE);
 		return;
 	}
 	if (m->flags & SSF_INTERACTIVE) {
 		interactive_create(c, ev, j, m, out);
 		return;
 	}
-	s = step_new();
-	rc = step_place(c, j, m, s, &why);
-	if (rc == E_OK)
-		rc = ports_take(c, j, s, m->resv_port_cnt);
-	if (rc != E_OK) {
-		if (rc == E_PORTS_BUSY) {       /* it was placed: nothing of that is kept */
-			step_free(s);
-			s = step_new();
-		}
-		if (rc == E_NODES_BUSY || rc == E_PORTS_BUSY)
-			step_wait(c, ev, j, m, s);
-		else
-			step_free(s);
-		if (retry_later(rc))
-			effect_reply_rc(out, ev, rc);
-		else
-			effect_reply_rc_msg(out, ev, rc, why.text);
+	rc = step_make(c, ev, j, &s, &why);
+	if (step_lacks_room(rc))
+		step_wait(c, ev, j);
+	if (rc == E_PROTOCOL_VERSION_ERROR)
+		effect_log(out, 3, "%s", why.text);
+	if (step_lacks_room(rc) || rc == E_DISABLED) {
+		effect_reply_rc(out, ev, rc);
 		return;
 	}
-	rc = may_meet(c, ev, s, &why);
 	if (rc != E_OK) {
-		step_free(s);
-		effect_log(out, 3, "%s", why.text);
 		effect_reply_rc_msg(out, ev, rc, why.text);
 		return;
 	}
-	step_copy(s, ev, j, m, c->now);
 	if (m->step_id.step_id < STEP_MAX_NORMAL) {
 		s->id = m->step_id.step_id;
 		if (s->id >= j->run->next_step_id)
 			job_run(j)->next_step_id = s->id + 1;
 	} else {
-		s->id = next_step_id(c, j);
+		s->id = step_next_id(c, j);
 	}
-	s->het_comp = m->step_id.step_het_comp;
-	tres_note(c, s);
-	j->alloc->next_step = s->next_step;
-	step_start(c, ev, j, s, out);
+	step_begin(c, j, s);
+	step_rpc_created(c, ev, j, s, out);
 }
 
 /* ---- completion -------------------------------------------------------- */
@@ -487,7 +501,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	/* The daemon's own steps are known to the accounting service only. */
 	if (!s && m->step_id.step_id == STEP_EXTERN)
 		record_extern_end(c, j, m);
-	if (!s) {
+	if (!s || s->order) {
 		effect_reply_rc(out, ev, m->step_id.step_id >= STEP_MAX_NORMAL ? E_OK :
 				E_ALREADY_DONE);
 		return;
@@ -523,11 +537,13 @@ void rpc_step_layout(struct core *c, const struct core_event *ev, struct effects
 				job_is_finished(j) ? E_ALREADY_DONE : E_INVALID_JOB_ID);
 	else if (!job_may_act(c, ev, j))
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
+	else if (s->order)
+		effect_reply_rc(out, ev, E_JOB_PENDING);
 	else if (may_meet(c, ev, s, &why) != E_OK)
 		effect_reply_rc(out, ev, E_PROTOCOL_VERSION_ERROR);
 	else {
 		l = effect_reply(out, ev, RESPONSE_STEP_LAYOUT);
-		layout_fill(out, s, wire_version_number(step_version(c, ev, s)), l);
+		step_layout_fill(out, s, wire_version_number(step_version(c, ev, s)), l);
 		for (s = s->next; s && id->step_het_comp == NO_VAL; s = s->next)
 			if (step_matches(s, id) && s->het_comp != NO_VAL)
 				layout_merge(c, out, s, l);
@@ -556,7 +572,8 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 		if (m->time_limit == NO_VAL)
 			continue;
 		s->time_limit_min = m->time_limit;
-		step_limit_follow(c, j, s);
+		if (!s->order)
+			step_limit_follow(c, j, s);
 		if (s->recorded)
 			record_step_start(c, j, s);     /* once more, with this limit */
 		any = true;

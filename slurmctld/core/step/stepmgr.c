@@ -288,19 +288,6 @@ static void stepmgr_at(struct core *c, int64_t now)
 	c->now_usec = now * 1000000;
 }
 
-void stepmgr_suspended(struct core *c, int64_t now, bool suspended, struct effects *out)
-{
-	struct job *j = the_job(c);
-
-	stepmgr_at(c, now);
-	steps_stop_clocks(c, j);
-	job_run(j)->suspend_time = now;
-	job_move(c, j, suspended ? JOB_SUSPENDED : JOB_RUNNING);
-	if (!suspended)
-		steps_go_on(c, j, out);
-	stepmgr_forget(c);
-}
-
 /* Steps keep what they have, but no more than the job. */
 void stepmgr_memory(struct core *c, uint64_t mb)
 {
@@ -350,6 +337,30 @@ static void waiters_tell(struct core *c, struct effects *out)
 	c->waiter_count = 0;
 }
 
+/* What follows from an event; `freed`: steps that wait may have room now. */
+static void stepmgr_go_on(struct core *c, bool freed, struct effects *out)
+{
+	if (freed)
+		async_run(c, the_job(c), out);
+	if (!stepmgr_busy(c))
+		waiters_tell(c, out);
+	record_flush(c, out);
+	stepmgr_forget(c);
+}
+
+void stepmgr_suspended(struct core *c, int64_t now, bool suspended, struct effects *out)
+{
+	struct job *j = the_job(c);
+
+	stepmgr_at(c, now);
+	steps_stop_clocks(c, j);
+	job_run(j)->suspend_time = now;
+	job_move(c, j, suspended ? JOB_SUSPENDED : JOB_RUNNING);
+	if (!suspended)
+		steps_go_on(c, j, out);
+	stepmgr_go_on(c, !suspended, out);
+}
+
 static void rpc_steps_info(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_step_info_req_msg *q = ev->body;
@@ -377,6 +388,7 @@ static void rpc_steps_info(struct core *c, const struct core_event *ev, struct e
 static void rpc_job_complete(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	(void)ev;
+	async_drop(c, the_job(c));
 	job_srun_complete(c, the_job(c), out);
 }
 
@@ -441,23 +453,11 @@ static void rpc_cancel(struct core *c, const struct core_event *ev, struct effec
 		effect_reply_rc(out, ev, E_NOT_SUPPORTED);
 }
 
-static void rpc_create(struct core *c, const struct core_event *ev, struct effects *out)
-{
-	const struct job_step_create_request_msg *m = ev->body;
-
-	/* --async of 26.05: no srun is left to run it */
-	if (m->flags & SSF_ASYNC)
-		effect_reply_rc_msg(out, ev, E_INVALID_FEATURE,
-				    "srun --async is not supported by this node's step manager");
-	else
-		rpc_step_create(c, ev, out);
-}
-
 static const struct {
 	uint16_t type;
 	core_rpc *handler;
 } served[] = {
-	{ REQUEST_JOB_STEP_CREATE, rpc_create },
+	{ REQUEST_JOB_STEP_CREATE, rpc_step_create },
 	{ REQUEST_STEP_COMPLETE, rpc_step_complete },
 	{ REQUEST_STEP_LAYOUT, rpc_step_layout },
 	{ REQUEST_CANCEL_JOB_STEP, rpc_cancel },
@@ -495,10 +495,14 @@ void stepmgr_serve(struct core *c, const struct stepmgr_request *q, struct effec
 		handler(c, &ev, out);
 	else
 		effect_reply_rc(out, &ev, E_NOT_SUPPORTED);
-	if (!stepmgr_busy(c))
-		waiters_tell(c, out);
-	record_flush(c, out);
-	stepmgr_forget(c);
+	stepmgr_go_on(c, q->type != REQUEST_JOB_STEP_CREATE, out);
+}
+
+void stepmgr_launch_failed(struct core *c, int64_t now, uint32_t step_id, uint32_t node, enum err rc, struct effects *out)
+{
+	stepmgr_at(c, now);
+	async_launch_failed(c, the_job(c), step_id, node, rc, out);
+	stepmgr_go_on(c, true, out);
 }
 
 void stepmgr_tick(struct core *c, int64_t now, struct effects *out)

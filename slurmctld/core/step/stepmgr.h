@@ -30,6 +30,8 @@ struct stepmgr_request {
 };
 /* Effects: one reply, and messages to nodes and clients, and log lines. */
 void stepmgr_serve(struct core *c, const struct stepmgr_request *q, struct effects *out);
+/* A node (of core->node) has not taken the REQUEST_LAUNCH_TASKS of an effect. */
+void stepmgr_launch_failed(struct core *c, int64_t now, uint32_t step_id, uint32_t node, enum err rc, struct effects *out);
 /* Time limits of steps: to be called at stepmgr_next_time, INT64_MAX never. */
 void stepmgr_tick(struct core *c, int64_t now, struct effects *out);
 int64_t stepmgr_next_time(const struct core *c);

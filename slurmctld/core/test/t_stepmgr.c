@@ -247,7 +247,7 @@ static void ends(struct world *w, struct manager *m, uint32_t id)
 	ok(s && streq(s->step_layout.node_list, "c1"), "on the node that is left");
 	c.flags |= SSF_ASYNC;
 	ask(m, w->uid, REQUEST_JOB_STEP_CREATE, &c, RESPONSE_JOB_STEP_CREATE);
-	ok(rc_of(m) == E_INVALID_FEATURE, "--async is refused");
+	ok(rc_of(m) == E_INVALID_FEATURE, "--async without a program is refused");
 	wire_init(&step_id_members_desc, &over);
 	over.job_id = id;
 	ok(ask(m, 0, SRUN_JOB_COMPLETE, &over, SRUN_JOB_COMPLETE) != NULL, "the job ends");

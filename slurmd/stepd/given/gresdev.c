@@ -196,7 +196,7 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h)
 	struct gres_near *near;
 	uint64_t mask, *parts;
 
-	if (!s->launch || !s->launch->tres_bind || gres_of_job(s))
+	if (!s->tres_bind || gres_of_job(s))
 		return false;
 	/* behind a fence, which hides the others, devices are counted from 0 */
 	at = mem_alloc((all + 1) * sizeof *at);
@@ -204,8 +204,8 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h)
 		at[i] = gres_fenced(s) ? i : h->v[i];
 	parts = gres_parts(s, h);
 	near = gpus_near(s, t->ltid, h);
-	mask = parts ? gres_bind_parts(s->launch->tres_bind, t->ltid, parts, all, near) :
-		       gres_bind(s->launch->tres_bind, t->ltid, at, all, near);
+	mask = parts ? gres_bind_parts(s->tres_bind, t->ltid, parts, all, near) :
+		       gres_bind(s->tres_bind, t->ltid, at, all, near);
 	free(near);
 	free(parts);
 	free(at);

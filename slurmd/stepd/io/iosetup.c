@@ -18,6 +18,7 @@
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
+#include "wire/proto/cred.h"
 
 #define CONNECT_TIMEOUT_MS 10000
 
@@ -26,9 +27,17 @@ struct named_file {
 	struct io_file *file;
 };
 
-static int file_flags(const struct step *s)
+/* Without an srun the nodes of a step open a common file each for itself: what the first have written is not cut off. */
+static bool written_by_peers(const struct step *s, const char *name)
 {
-	bool append = s->open_mode == 1 || (s->open_mode != 2 && s->conf->jobfileappend);
+	struct stat st;
+
+	return s->flags & LAUNCH_LOCAL_IO && s->node_count > 1 && stat(name, &st) == 0 && st.st_mtime >= s->cred->ctime;
+}
+
+static int file_flags(const struct step *s, const char *name)
+{
+	bool append = s->open_mode == 1 || (s->open_mode != 2 && s->conf->jobfileappend) || written_by_peers(s, name);
 
 	return O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC | (append ? 0 : O_TRUNC);
 }
@@ -55,7 +64,7 @@ static int open_output(const struct step *s, const char *what, const char *name)
 {
 	int fd, rc;
 
-	while ((fd = open(name, file_flags(s), 0666)) < 0 && errno == EINTR)
+	while ((fd = open(name, file_flags(s, name), 0666)) < 0 && errno == EINTR)
 		;
 	if (fd < 0 && errno == ENOENT && wire_version_in(s->release, SINCE(23_02))) {
 		if ((rc = make_parents(name)) != 0) {
@@ -63,7 +72,7 @@ static int open_output(const struct step *s, const char *what, const char *name)
 				  what, name, strerror(ENOENT), strerror(rc));
 			return -1;
 		}
-		fd = open(name, file_flags(s), 0666);
+		fd = open(name, file_flags(s, name), 0666);
 	}
 	if (fd < 0)
 		log_error("Could not open %s file %s: %s", what, name, strerror(errno));

@@ -8,9 +8,11 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <time.h>
 
 #include "wire/base/log.h"
+#include "wire/proto/step.h"
 
 #define THREADS_MAX 8
 
@@ -23,11 +25,11 @@ struct parcel {
 	uid_t only_uid;
 	uint16_t type;
 	const void *body;
+	uint32_t node;                  /* of a launch */
 };
 
 struct courier {
-	struct auth *auth;
-	int timeout_ms;
+	struct courier_config cfg;
 	pthread_mutex_t lock;           /* protects everything below */
 	pthread_cond_t wake, quiet;
 	struct parcel *first, **last;
@@ -37,12 +39,11 @@ struct courier {
 	unsigned thread_count;
 };
 
-struct courier *courier_new(struct auth *auth, int timeout_ms)
+struct courier *courier_new(const struct courier_config *cfg)
 {
 	struct courier *c = mem_zalloc(sizeof *c);
 
-	c->auth = auth;
-	c->timeout_ms = timeout_ms;
+	c->cfg = *cfg;
 	c->last = &c->first;
 	pthread_mutex_init(&c->lock, NULL);
 	pthread_cond_init(&c->wake, NULL);
@@ -61,13 +62,14 @@ static void courier_deliver(struct courier *c, struct parcel *p)
 	struct rpc_reply reply = { 0 };
 	struct err_text why = { "" };
 	bool answered = wire_message_answered(p->type, p->version);
+	const struct launch_tasks_request_msg *launch = p->type == REQUEST_LAUNCH_TASKS ? p->body : NULL;
 	enum err e = E_OK;
 
 	if (p->host)
 		e = rpc_resolve(p->host, p->addr.port, &p->addr);
 	if (!e)
-		e = rpc_call(c->auth, &p->addr, p->version, p->only_uid, p->type, p->body,
-			     c->timeout_ms, answered ? &reply : NULL, &why);
+		e = rpc_call(c->cfg.auth, &p->addr, p->version, p->only_uid, p->type, p->body,
+			     launch ? c->cfg.launch_ms : c->cfg.timeout_ms, answered ? &reply : NULL, &why);
 	if (!e && answered) {
 		e = rpc_reply_code(&reply);
 		rpc_reply_fini(&reply);
@@ -76,6 +78,11 @@ static void courier_deliver(struct courier *c, struct parcel *p)
 		log_verbose("%s to %s: %s", wire_type_name(p->type),
 			    p->host ? p->host : "a client",
 			    why.text[0] ? why.text : err_str((int)e));
+	if (e && launch) {
+		struct courier_miss miss = { .step_id = launch->step_id.step_id, .node = p->node, .rc = e };
+
+		(void)!send(c->cfg.misses, &miss, sizeof miss, MSG_NOSIGNAL);
+	}
 }
 
 static void *courier_main(void *arg)
@@ -106,7 +113,7 @@ static void *courier_main(void *arg)
 	return NULL;
 }
 
-void courier_send(struct courier *c, const char *host, uint16_t port,
+void courier_send(struct courier *c, const char *host, uint16_t port, uint32_t node,
 		  const struct wire_addr *addr, enum wire_version v, uid_t only_uid,
 		  uint16_t type, const void *body)
 {
@@ -124,6 +131,7 @@ void courier_send(struct courier *c, const char *host, uint16_t port,
 	else
 		p->addr.port = port;
 	p->host = host ? arena_strdup(&p->mem, host) : NULL;
+	p->node = node;
 	p->version = v;
 	p->only_uid = only_uid;
 	p->type = type;
@@ -137,7 +145,7 @@ void courier_send(struct courier *c, const char *host, uint16_t port,
 	*c->last = p;
 	c->last = &p->next;
 	c->waiting++;
-	if (c->waiting + c->busy > c->thread_count && c->thread_count < THREADS_MAX &&
+	if (c->waiting + c->busy > c->thread_count && c->thread_count < (c->cfg.in_order ? 1 : THREADS_MAX) &&
 	    pthread_create(&c->threads[c->thread_count], NULL, courier_main, c) == 0)
 		c->thread_count++;
 	pthread_cond_signal(&c->wake);

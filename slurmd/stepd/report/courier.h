@@ -9,9 +9,22 @@
 
 struct courier;
 
-struct courier *courier_new(struct auth *auth, int timeout_ms);
-/* The message is copied.  host NULL: to addr, else to that host's port. */
-void courier_send(struct courier *c, const char *host, uint16_t port,
+/* A REQUEST_LAUNCH_TASKS that its node has not taken. */
+struct courier_miss {
+	uint32_t step_id, node;
+	enum err rc;
+};
+
+struct courier_config {
+	struct auth *auth;
+	int timeout_ms, launch_ms;
+	int misses;                     /* a socket that gets each courier_miss as a packet */
+	bool in_order;                  /* no message passes another */
+};
+
+struct courier *courier_new(const struct courier_config *cfg);
+/* The message is copied.  host NULL: to addr, else to that host's port; node: the sender's number for that host. */
+void courier_send(struct courier *c, const char *host, uint16_t port, uint32_t node,
 		  const struct wire_addr *addr, enum wire_version v, uid_t only_uid,
 		  uint16_t type, const void *body);
 /* Wait until all are out, at most so long; then end. */

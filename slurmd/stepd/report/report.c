@@ -585,7 +585,7 @@ void report_batch(struct step *s, uint32_t job_rc)
 }
 
 /* As stock has it: the controller tells srun, and has the step killed. */
-void report_kill_step(struct step *s)
+void report_kill_step(struct step *s, uint16_t signal)
 {
 	struct job_step_kill_msg *kill_it;
 	struct message *m;
@@ -594,7 +594,7 @@ void report_kill_step(struct step *s)
 	m = message_new(REQUEST_CANCEL_JOB_STEP, &job_step_kill_msg_desc, &body);
 	kill_it = body;
 	kill_it->step_id = s->id;
-	kill_it->signal = SIGKILL;
+	kill_it->signal = signal;
 	m->to_ctld = true;
 	m->version = s->version;
 	report_post(s, m);
@@ -613,7 +613,7 @@ void report_over_memory(struct step *s)
 	m->to_ctld = true;
 	m->version = s->version;
 	report_post(s, m);
-	report_kill_step(s);
+	report_kill_step(s, SIGKILL);
 }
 
 void report_drain(struct step *s, const char *reason)

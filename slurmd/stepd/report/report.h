@@ -29,6 +29,6 @@ void report_over_memory(struct step *s);
 /* This node takes no more jobs, and why. */
 void report_drain(struct step *s, const char *reason);
 /* The controller shall end it on all its nodes. */
-void report_kill_step(struct step *s);
+void report_kill_step(struct step *s, uint16_t signal);
 
 #endif

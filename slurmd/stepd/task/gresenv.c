@@ -177,7 +177,7 @@ void gres_env_task(const struct step *s, const struct task *t, struct envv *e)
 static bool bind_is_told(const struct step *s)
 {
 	static const char *const names[] = { "gpu", "shard", "mps" };
-	const char *bind = s->launch && !gres_of_job(s) ? s->launch->tres_bind : NULL;
+	const char *bind = gres_of_job(s) ? NULL : s->tres_bind;
 	bool verbose = false;
 
 	for (size_t i = 0; i < sizeof names / sizeof *names && !verbose; i++)
@@ -199,16 +199,16 @@ void gres_bind_say(const struct step *s, const struct task *t)
 	struct strbuf global = {0}, local = {0};
 	uint64_t usable = 0, given = 0, unused = 0;
 
-	if (!s->launch || !s->launch->tres_bind)
+	if (!s->tres_bind)
 		return;
 	h = gres_have(s, "gpu");
 	(void)gres_part(s, t, &h);
-	if (h.missed && strcasestr(s->launch->tres_bind, "per_task:"))
+	if (h.missed && strcasestr(s->tres_bind, "per_task:"))
 		log_error("Not enough gres to bind %d per task",
-			  atoi(strcasestr(s->launch->tres_bind, "per_task:") + strlen("per_task:")));
+			  atoi(strcasestr(s->tres_bind, "per_task:") + strlen("per_task:")));
 	if (h.missed)
 		log_error("Bind request %s does not specify any devices within the allocation for task %u. "
-			  "Binding to the first device in the allocation instead.", s->launch->tres_bind, t->ltid);
+			  "Binding to the first device in the allocation instead.", s->tres_bind, t->ltid);
 	if (!bind_is_told(s)) {
 		free(h.v);
 		return;
