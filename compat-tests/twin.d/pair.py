@@ -11,6 +11,7 @@ from typing import Self, TypeVar
 
 import known
 import newest
+import referee
 import sight
 from half import Half, Said, with_options
 from known import Differences
@@ -61,6 +62,7 @@ class Pair:
         self.muted: set[tuple[str, str]] = set()        # told already; (object, "*"): all of it
         self.typed: list[str] = []                      # since the clusters were empty
         self.before: sight.Seen = {}                    # what stock showed when the last line was typed
+        self.earlier: sight.Seen = {}                   # the same, until the next line is typed
         self.seen: sight.Seen = {}                      # and at the last look
         self.ours: sight.Seen = {}                      # what the other showed then
         self.changed = self.limited = False
@@ -136,6 +138,7 @@ class Pair:
         if any((f"job {job}", "*") in self.muted for job in re.findall(r"\{(j\d+)", line)):
             return self.seen, {}        # that job has gone its own way
         self.typed.append(line)
+        self.earlier = self.seen
         self.changed |= bool(CHANGES.search(line))
         self.limited |= "sacctmgr" in line
         said: list[Said] = self.both(lambda half: half.type(line))
@@ -146,6 +149,8 @@ class Pair:
             return self.settle()
         alone = all(answer.status for answer in (said[0], *said[2:])) and not said[1].status
         back = known.taken_back(self.release, self.told()[-1], said[0].err) if alone else ""
+        if alone and not back and referee.takes_job(*self.halves[:2], line, said[0].err):
+            back = re.search(r"-J (\w+)", line)[1]
         if back:
             self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
@@ -199,6 +204,17 @@ class Pair:
         self.both(lambda half: half.type(f"root# touch j.{{{job}}}.over; scancel -n {job}"))
         self.muted |= {(f"{kind} {job}", "*") for kind in ("job", "step", "sacct")}
 
+    def queues(self) -> str:
+        """Remarks for who reads a difference: the jobs that have not ended, before the last line and on both sides now."""
+        def one(seen: sight.Seen, job: str) -> str:
+            start = int(seen.get((job, sight.START), "0"))
+            words = [seen.get((job, field), "") for field in ("JobState", "Reason", "NodeList", sight.PLANNED, sight.SCHEDULER)]
+            return " ".join(w for w in [*words, time.strftime("%H:%M", time.localtime(start)) * bool(start)] if w not in ("", "None", "(null)"))
+        jobs = dict.fromkeys(name for side in (self.earlier, self.seen, self.ours) for (name, field), state in side.items()
+                             if field == "JobState" and state not in sight.ENDED)
+        return "".join(f"# | {job[4:]} {self.seen.get((job, 'Partition'))} {self.seen.get((job, 'Priority'))} | " +
+                       " | ".join(one(side, job) for side in (self.earlier, self.seen, self.ours)) + "\n" for job in jobs)
+
     def rest(self) -> tuple[sight.Seen, Differences]:
         """What still comes by itself when nothing more is typed."""
         return self.part(*self.settle(least=SURE))
@@ -209,6 +225,7 @@ class Pair:
                  known.overtakes(seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
                  known.stuck(seen, found, k) or known.miscounts(seen, self.ours, k) or
                  known.shares(seen, self.ours, found, k) or known.plans_otherwise(seen, self.ours, found, k)}
+        apart = apart or {k: found[k] for k in found if referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
         if not apart:

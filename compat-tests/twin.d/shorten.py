@@ -64,6 +64,7 @@ class Found(NamedTuple):
     differs: Differences
     kind: Kind
     again: bool = True          # was it seen again on empty clusters?
+    queues: str = ""            # what Pair.queues said
 
     def text(self, newest: Seen) -> str:
         """The commands, and the answers as remarks: what `twin --play` reads.  newest: what a third cluster showed."""
@@ -73,7 +74,8 @@ class Found(NamedTuple):
                 third = [("newest", newest[name, field])] if (name, field) in newest else []
                 for who, said in (("stock", stock), ("ours ", ours), *third):
                     out.append(f"#   {name} {field}: {who} " + said[:2000].replace("\n", "\n#       "))
-        return "\n".join(out) + "\n"
+        placed = any(field in HARD for name, field, _ in self.kind if name == "job")
+        return "\n".join(out) + "\n" + self.queues * placed
 
 
 def read_found(path: str) -> list[Found]:
@@ -100,6 +102,7 @@ class Shortener:
 
     def __init__(self, pair: Pair, seconds: float) -> None:
         self.pair, self.seconds, self.end = pair, seconds, 0.0
+        self.queues = ""        # of the last trial that showed the difference
 
     def trial(self, lines: list[str], kind: Kind) -> tuple[Differences, int] | None:
         """What differs, and after how many of these commands, if one of the kind does."""
@@ -107,6 +110,7 @@ class Shortener:
         for number, line in enumerate(lines, 1):
             found = self.pair.step(line, quiet=1.5, least=SURE if number == len(lines) else 0)[1]
             if kind_of(found) & kind:
+                self.queues = self.pair.queues()
                 return found, number
             self.pair.muted |= {k for k in found if k[0] != "command"}
         found = self.pair.books() if any(k[0] == "sacct" for k in kind) else {}
@@ -160,7 +164,7 @@ class Shortener:
             differs, lines = self.options(lines, at, differs, kind)
         if self.pair.of_newest:                             # the last trial may have been one without the difference
             self.trial(lines, kind)
-        return Found(lines, differs, kind_of(differs))
+        return Found(lines, differs, kind_of(differs), queues=self.queues)
 
     def options(self, lines: list[str], at: int, differs: Differences, kind: Kind) -> tuple[Differences, list[str]]:
         """The same commands with fewer options in one of them."""
