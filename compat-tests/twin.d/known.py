@@ -7,7 +7,7 @@ import functools
 import re
 from typing import NamedTuple
 
-from sight import MOMENT, PLANNED, SCHEDULER, START, Seen, node_names
+from sight import MOMENT, PLANNED, PROMISED, SCHEDULER, START, Seen, node_names
 
 Differences = dict[tuple[str, str], tuple[str, str]]    # (object, field): stock's value, ours
 
@@ -115,7 +115,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "requeue", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING"),
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "^set .*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
-          "of a job that does not run ours shows the defaults for GPUs as they are now", "PENDING|COMPLETED|CANCELLED|FAILED"),
+          "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
@@ -558,6 +558,33 @@ TABLE: tuple[Known, ...] = (
           "stock names all partitions that were asked for, not the one where it runs"),
     Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|TIMEOUT|CANCELLED[^|]*)\|.*",
           "a job that runs and is held is no longer eligible on stock, and sacct leaves it out from then on"),
+    Known(ANY, "-m arbitrary", "^command err$", ".*submission failed.*", ".*Task count specification invalid.*", "it is refused for two reasons: either is told"),
+    Known(ANY, r"sbatch.* -p \w+,(?!.*job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
+          "the record of a job that could not start at once has what was tried last", "FAILED|CANCELLED"),
+    Known(ANY, r"update jobid=\S+ NodeList=", r"^job \S+ ResizeTime$", TIME, "", "the job keeps all its nodes: ours notes no new size"),
+    Known(ANY, r" -c\d.* --mem=", r"^job \S+ env SLURM_TRES_PER_TASK$", r"cpu=\d+", r"cpu=\d+",
+          "MaxMemPerCPU has raised -c: stock leaves the old number here, and the job's srun ends at the contradiction"),
+    Known(ANY, "-q nosuch", r"^job \S+ (QOS|env SLURM_JOB_QOS)$", "", "nosuch", "where QOS are not enforced ours keeps the name of one that is not there"),
+    Known(ANY, "modify user .* qos-?=", r"^job \S+ Reason$", LIMIT, "InvalidQOS", TWO),
+    Known(ANY, r"--reservation=\w+,", r"^job \S+ (Ages|EligibleTime)$", "from the first|" + TIME, "no|Unknown",
+          "none of its reservations has begun: stock takes that into account for a job with a single one alone"),
+    Known(ANY, r"--reservation=", "^command err$", ".*not available\nsbatch: error: .*", ".*configuration is not available.*",
+          "stock's remark is about the nodes of the reservation that it has looked at last, ours about those of the partition"),
+    Known(ANY, r" -p \w+,.*-w \w", r"^job \S+ Reason$", "None", "Requested_nodes_not_in_this_partition",
+          "one partition lacks the node and the other refuses the job: stock tells neither"),
+    Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Unspecified error.*", ".*Insufficient GRES available in allocation.*",
+          "the step has too few nodes for the GPUs that it inherits: ours says so"),
+    Known(ANY, r"sbatch.* -O ", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d+,.*", r".*\|cpu=1,.*", "stock counts a CPU for each task of an exact step that overcommits one"),
+    Known(ANY, "TresPerTask=gres", r"^job \S+ ReqTRES$", r"(?!.*gres).*", r".*gres/gpu=\d+", "stock counts the GPUs of each task only where the job has named its tasks"),
+    Known(ANY, "modify user .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}PENDING\|.*", "stock's sacct no longer lists a job whose QOS was taken away"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
+          "it cannot start at once for two reasons: either is told"),
+    Known(ANY, "--time-min", "^command err$", ".*Invalid time-min.*", ".*Preemption is required.*", "it is refused for two reasons: either is told"),
+    Known(ANY, "NumNodes=", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", GUESS),
+    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER", "NO", "stock keeps the ExclusiveUser of a partition where the job does not run"),
+    Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "RUNNING"),
+    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED", "ALLOCATED", "stock lets jobs share CPUs while others are idle, ours takes those first"),
+    Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -590,12 +617,13 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory there as it was until its scheduler looks at the job",
          r"(?i)(numcpus|reqprocs|numtasks|numnodes|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts, of a task that begins before its scheduler has looked again",
-         r"(?i)(numcpus|numtasks|cpuspertask|mincpusnode|partition|defmempercpu)="),
+         r"(?i)(numcpus|numtasks|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "26.05 reckons memory that comes with GPUs", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",
          "22.05|24.11"),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",
          "22.05|24.11"),
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
+    Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -651,6 +679,11 @@ BETTER: tuple[Better, ...] = (
            "stock wants all memory of a node for some of its cores, unless a partition with DefMemPerCPU is named"),
     Better("22.05|24.11", r"sbatch -J (\w+) .*-L '[^']*\|", "Invalid license specification", r"root# scancel -n \1",
            "a choice of licenses came with 25.05"),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*--prefer=", "Requested nodes are busy", r"\1",
+           "the nodes that it prefers are busy: stock does not try the others for a job that may not wait"),
+    Better(ANY, r"sbatch -J (\w+) (?=.* -G\d -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
+           "--mincpus says which nodes will do: stock refuses where it is more than the tasks of a node need"),
+    Better(ANY, r"sbatch -J (\w+) (?=.* -O )(?=.* -c\d)", "Requested nodes are busy", r"\1", "with -O and -c stock finds no node, though all are idle"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
@@ -707,7 +740,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf .*CR_Socket", "JobState", "RUNNING", "PENDING", "stock gives a job a socket of which another partition's has cores"),
     Apart(ANY, r"--(core|thread)-spec=", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole nodes: ours gives it the memory of all their CPUs, "
           "as with --exclusive, stock of those that it asked for"),
-    Apart(ANY, "--thread-spec=", "JobState|env SLURM_CPUS_ON_NODE", r"RUNNING|\d+", r"PENDING|\d*",
+    Apart(ANY, "--thread-spec=", "JobState|env SLURM_(CPUS_ON_NODE|JOB_CPUS_PER_NODE)", r"RUNNING|[\d,]+", r"PENDING|[\d,]*",
           "on a node with CpuSpecList ours leaves those CPUs to the system, and these threads, too"),
     Apart(ANY, "conf MaxMemPerNode=", "Reason", "MaxMemPerLimit", "None",
           "stock holds the memory of the largest node against the limit; the job has less where it runs"),
@@ -775,6 +808,9 @@ APART: tuple[Apart, ...] = (
           "stock has not counted the tasks that never ran", "scancel"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
+    Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
+    Apart(ANY, "conf .*CR_Socket", r"on \w+ Mem", r"\d+", r"\d+", "stock gives a job a socket of which another partition's has cores, and memory for the others alone"),
+    Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -845,8 +881,9 @@ def passes(seen: Seen, found: Differences, job: str) -> bool:
 
 
 def delays_nobody(stock: Seen, ours: Seen, job: str) -> bool:
-    """Do the other jobs that wait begin here no later than stock expects them to?"""
-    starts = [(int(at), int(ours.get(k, "0"))) for k, at in stock.items() if k[1] == START and re.split("[_+]", k[0])[0] != job]
+    """Do the other jobs that wait begin here no later than stock expects them to, or than ours did before the last line?"""
+    starts = [(int(at) and max(int(at), int(ours.get((k[0], PROMISED), "0"))), int(ours.get(k, "0")))
+              for k, at in stock.items() if k[1] == START and re.split("[_+]", k[0])[0] != job]
     return all(here <= there + 120 for there, here in starts if there)
 
 
@@ -868,11 +905,11 @@ def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str,
 
 
 def other_victims(before: Seen, stock: Seen, ours: Seen, typed: list[str]) -> bool:
-    """Both have preempted, and ours others: no more of them, and of no QOS and partition that stock has spared altogether.
+    """Both have preempted, and ours others: no more of them, and of no QOS and tier that stock has spared altogether.
     Stock takes jobs in their order until there is room; ours looks for the fewest."""
     running = {name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING")}
     there, here = ({job for job in running if seen.get((job, "JobState")) in ("PENDING", "PREEMPTED", "SUSPENDED")} for seen in (stock, ours))
-    kinds = [{(before[job, "QOS"], before[job, "Partition"]) for job in jobs} for jobs in (there, here)]
+    kinds = [{(before[job, "QOS"], rank(before, job)[0]) for job in jobs} for jobs in (there, here)]
     return any(line.startswith("conf PreemptType") for line in typed) and here != there and 0 < len(here) <= len(there) and kinds[1] <= kinds[0]
 
 
@@ -900,6 +937,17 @@ def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) 
     return key[1] == "JobState" and found[key] == ("RUNNING", "PENDING") and stock.get((key[0], SCHEDULER)) == "Backfill" and \
         any(field == START and "," in stock[name, "Partition"] and behind(ours, key[0], name) and
             0 < int(ours.get((name, START), "0")) < int(at) - 120 for (name, field), at in stock.items())
+
+
+def planned_elsewhere(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Stock's backfill has started a job on a node that ours keeps for one ahead of it.  Stock plans that one on other
+    nodes, and no earlier: which of several nodes a plan takes is arbitrary."""
+    if key[1] != "JobState" or found[key] != ("RUNNING", "PENDING") or stock.get((key[0], SCHEDULER)) != "Backfill":
+        return False
+    taken = node_names(stock[key[0], "NodeList"])
+    return any(field == PLANNED and behind(ours, key[0], name) and taken & node_names(nodes) and
+               stock.get((name, PLANNED)) and not taken & node_names(stock[name, PLANNED]) and
+               0 < int(ours[name, START]) <= int(stock[name, START]) + 120 for (name, field), nodes in ours.items())
 
 
 def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -936,7 +984,8 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
     Too few cores are free.  Stock sorts the jobs of a partition into layers and takes the fullest layer that
     has room, if one has; ours takes the cores that the fewest jobs use.
 
-    Or its node has jobs that share and jobs that do not, each kind on cores of its own.  Stock keeps them on different nodes."""
+    Or its node has jobs that share and jobs that do not, each kind on cores of its own.  Stock keeps them on different nodes,
+    and takes for one that shares also a job that has asked to in a partition that does not allow it."""
     def running(seen: Seen, node: str) -> list[str]:
         return [name for name, field in seen if field == f"on {node} CPUs" and seen.get((name, "JobState")) == "RUNNING"]
 
@@ -946,12 +995,18 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
 
     def may(job: str) -> bool:
         return ours.get((job, "OverSubscribe")) == "YES" and ours[job, "Partition"] != "short"
+
+    def mixed(nodes: str) -> bool:
+        there = [job for node in node_names(nodes) for job in running(stock, node)]
+        return any(stock[job, "OverSubscribe"] == "YES" for job in there) and \
+            any(stock.get((f"partition {stock[job, 'Partition']}", "OverSubscribe"), "NO") != "NO" for job in there)
     if key[1] == "NodeList" and all(found[key]):
-        return may(key[0]) and (overfull(stock) or overfull(ours))
+        return (overfull(stock) or overfull(ours)) if may(key[0]) else mixed(found[key][1])
     if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING"):
         return False
-    beside = [job for node in node_names(ours.get((key[0], "NodeList"), "")) for job in running(ours, node)]
-    return may(key[0]) and overfull(ours) or len(set(map(may, beside))) > 1
+    nodes = ours.get((key[0], "NodeList"), "")
+    beside = [job for node in node_names(nodes) for job in running(ours, node)]
+    return (overfull(ours) if may(key[0]) else mixed(nodes)) or len(set(map(may, beside))) > 1
 
 
 def counted_late(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
@@ -973,11 +1028,11 @@ def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
     return len(ended) > 1 and node_names(stock) - node_names(ours) <= ended
 
 
-def other_devices(before: Seen, seen: Seen, node: str, stock: str, ours: str) -> bool:
-    """As many GPUs of the same types, but others: ours starts who waited for a job's end while the node still cleans
+def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> bool:
+    """As many GPUs on the same nodes, but others: ours starts who waited for a job's end while a node still cleans
     that job's GPUs, stock some moments later."""
-    kinds = {re.sub(r"\(IDX:[\d,-]*\)|gpu:\w+:0\(IDX:\)", "", gres).strip(",") for gres in (stock, ours)}
-    return bool(stock) and len(kinds) == 1 and node in just_left(before, seen)
+    return before.get((job, "JobState")) != "RUNNING" and not {(job, "AllocTRES"), (job, "NodeList")} & set(found) and \
+        bool(node_names(seen.get((job, "NodeList"), "")) & just_left(before, seen))
 
 
 def taken_back(release: str, line: str, stock: str) -> str:
@@ -1028,7 +1083,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
             passes(seen, found, key[0]):
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
-    lines = [line for line in typed if f" -J {job} " in line or line.startswith("conf ")]
+    lines = [re.sub("^set ", "conf ", line) for line in typed if f" -J {job} " in line or line.startswith(("conf ", "set "))]
     ends = re.match(r"end |pass |.*(scancel|requeue)", typed[-1])
     if key[1] == "NodeList" and stock and ours and typed[-1].startswith("pass ") and just_left(before, seen):
         return True         # ends and starts are due in one moment
@@ -1036,7 +1091,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
         return True
     if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):
         return True
-    if re.fullmatch(r"on \w+ GRES", key[1]) and ends and other_devices(before, seen, key[1].split()[1], stock, ours):
+    if re.fullmatch(r"on \w+ GRES|JOB_GRES", key[1]) and ends and other_devices(before, seen, found, key[0]):
         return True
     limit = any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", found.get(k, ("", ""))[1]) for k in ((key[0], "Reason"), ("command", "err")))
     cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())

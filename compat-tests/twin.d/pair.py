@@ -65,6 +65,7 @@ class Pair:
         self.earlier: sight.Seen = {}                   # the same, until the next line is typed
         self.seen: sight.Seen = {}                      # and at the last look
         self.ours: sight.Seen = {}                      # what the other showed then
+        self.promised: sight.Seen = {}                  # and when it meant to start jobs, before the last line
         self.changed = self.limited = False
         self.first = [{k: h.meta[k] for k in ("conf", "part_lines", "node_lines")} for h in self.halves]
         self.first = [{k: dict(v) if isinstance(v, dict) else v for k, v in m.items()} for m in self.first]
@@ -94,7 +95,7 @@ class Pair:
         time.sleep(min(least, SOON))
         while True:
             stock, ours, *third = views = self.both(Half.look)
-            self.seen, self.ours = stock, ours
+            self.seen, self.ours = stock, ours | self.promised
             found, now = self.unknown(either(stock, ours)), time.monotonic()
             found, self.as_newest = self.beside_newest(found, *third)
             busy = any(map(sight.busy, views))
@@ -139,6 +140,7 @@ class Pair:
             return self.seen, {}        # that job has gone its own way
         self.typed.append(line)
         self.earlier = self.seen
+        self.promised = {(job, sight.PROMISED): at for (job, field), at in self.ours.items() if field == sight.START}
         self.changed |= bool(CHANGES.search(line))
         self.limited |= "sacctmgr" in line
         said: list[Said] = self.both(lambda half: half.type(line))
@@ -223,8 +225,9 @@ class Pair:
         """Without the jobs that may go their own way: they are cancelled."""
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
                  known.overtakes(seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
-                 known.stuck(seen, found, k) or known.miscounts(seen, self.ours, k) or
-                 known.shares(seen, self.ours, found, k) or known.plans_otherwise(seen, self.ours, found, k)}
+                 known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
+                 known.miscounts(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
+                 known.plans_otherwise(seen, self.ours, found, k)}
         apart = apart or {k: found[k] for k in found if referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
@@ -233,7 +236,8 @@ class Pair:
         taken = all(any(whole(name) == whole(job) and field == "JobState" and state != "FAILED" for (name, field), state in side.items())
                     for job, _ in apart for side in (seen, self.ours))
         answers = {k: v for k, v in found.items() if k in (("command", "status"), ("command", "err")) and taken and " sbatch " in self.typed[-1]}
-        return seen, self.drop(apart) | answers     # that a job starts otherwise explains no other answer to sbatch
+        rest = self.drop(apart)         # who gets their nodes may go its own way, too
+        return seen, (self.part(self.seen, rest)[1] if rest else {}) | answers     # that a job starts otherwise explains no other answer to sbatch
 
     def books(self) -> Differences:
         """What sacct says of the jobs of this round."""

@@ -40,6 +40,7 @@ TIME = re.compile(MOMENT.pattern + r"|\[?\d\d:\d\d:\d\d\.\d+\]?")
 FORGOTTEN = "4294967294"    # which tasks the rest of an array were, when stock has cancelled them
 HELD = "held by"        # the field of a job for which programs of the site's are running
 PLANNED, SCHEDULER, START = "~planned", "~scheduler", "~start"      # a field that begins with ~ is not compared
+PROMISED = "~promised"  # START as it was before the last line
 
 
 @functools.lru_cache(4096)

@@ -543,6 +543,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	if (j->bitflags & JOB_TIME_USUAL)       /* the next run may be in another partition */
 		j->time_limit_min = NO_VAL;
 	assoc_time_follow(c, j);
+	job_per_gpu_forget(j);
 	if (job_str(j, JS_PARTITIONS) || (job_str(j, JS_PARTITION) && strchr(job_str(j, JS_PARTITION), ',')))
 		mem_limit_undo(j);
 	job_dirty(c, j);

@@ -411,8 +411,8 @@ static enum err fit_limits(struct core *c, struct requirements *r, struct arena 
 	return r->limit ? E_ACCOUNTING_POLICY : E_OK;
 }
 
-enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
-		     struct arena *mem, struct placement *out)
+static enum err fit_within_limits(struct core *c, struct requirements *r, enum fit_view view, struct arena *mem,
+				  struct placement *out)
 {
 	struct requirements liked;
 	enum err e;
@@ -433,6 +433,41 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 		return E_NODES_BUSY;
 	e = fit_sized(c, r, view, mem, out);
 	return e == E_OK && (view == FIT_NOW || c->placer->trial) ? fit_limits(c, r, mem, out) : e;
+}
+
+/* Those nodes of a placement that an ended job has not left yet, with those that were closed before; NULL: there are none. */
+static struct bitset *closed_while_cleaned(struct core *c, const struct requirements *r, const struct placement *p)
+{
+	struct bitset *set = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
+
+	bitset_init(set, c->node_count);
+	for (uint32_t i = 0; i < p->node_count; i++)
+		if (c->node[p->share[i].node]->comp_jobs)
+			bitset_set(set, p->share[i].node);
+	if (!bitset_count(set))
+		return NULL;
+	if (r->closed)
+		bitset_or(set, r->closed);
+	return set;
+}
+
+/* What is left of a node that is being cleaned spreads a job over more nodes, which may cost more than its limits allow
+ * (GPUs for each node).  Those behind it would then use up the limit, so it is tried once more without such nodes. */
+enum err fit_request(struct core *c, struct requirements *r, enum fit_view view, struct arena *mem, struct placement *out)
+{
+	enum err e = fit_within_limits(c, r, view, mem, out);
+	struct requirements clean;
+
+	if (e != E_ACCOUNTING_POLICY || view != FIT_NOW || out->node_count <= r->min_nodes)
+		return e;
+	clean = *r;
+	clean.closed = closed_while_cleaned(c, r, out);
+	if (!clean.closed)
+		return e;
+	clean.limit = 0;
+	e = fit_within_limits(c, &clean, view, mem, out);
+	r->limit = clean.limit;
+	return e;
 }
 
 bool fit_alone(struct core *c, const struct requirements *r)

@@ -200,7 +200,8 @@ static enum err look_at_nodes(struct step_req *q)
 		q->gres_impossible += q->gres && now < by_mem && !ever;
 		q->usable[k] = now;
 		q->mem_blocked_cpus += ever > now ? ever - now : 0;
-		if (now / cpt)
+		/* as stock: a step that counts neither memory nor gres may have a task where the job has fewer CPUs */
+		if (now / cpt || !(q->gres || (q->mem_counts && q->mem_mb)))
 			continue;
 		if (all_needed(q)) {
 			if (ever / cpt == 0 && q->gres && !step_gres_limit(q, k, before, true))
@@ -210,7 +211,7 @@ static enum err look_at_nodes(struct step_req *q)
 			return E_NODES_BUSY;    /* who lacks memory waits, on stock for ever */
 		}
 		q->avail[k] = false;
-		q->mem_blocked_nodes++;
+		q->mem_blocked_nodes += q->alloc->share[k].cpus >= cpt;        /* else no end of a step helps */
 	}
 	return E_OK;
 }

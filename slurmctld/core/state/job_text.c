@@ -131,7 +131,7 @@ const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, cha
 
 	if (text && *text)
 		return text;
-	if (!j->part || !asks_for_gpu(j) || (!mem && j->bitflags & JOB_CPUS_SET))
+	if (!j->part || j->bitflags & JOB_PER_GPU_KEPT || !asks_for_gpu(j) || (!mem && j->bitflags & JOB_CPUS_SET))
 		return NULL;
 	v = words_value(j->part->job_defaults, mem ? "DefMemPerGPU" : "DefCpuPerGPU");
 	if (v)
@@ -142,6 +142,32 @@ const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, cha
 		return NULL;
 	snprintf(buf, 40, "gpu:%llu", (unsigned long long)n);
 	return buf;
+}
+
+static const struct { enum job_string text; uint64_t note; } per_gpu[] = {
+	{ JS_CPUS_PER_TRES, JOB_GPU_CPUS_USUAL }, { JS_MEM_PER_TRES, JOB_GPU_MEM_USUAL },
+};
+
+void job_per_gpu_keep(const struct core *c, struct job *j)
+{
+	char buf[40];
+
+	if (!asks_for_gpu(j))
+		return;
+	for (size_t i = 0; i < 2; i++)
+		if (job_per_gpu(c, j, per_gpu[i].text == JS_MEM_PER_TRES, buf) == buf) {
+			job_str_set(j, per_gpu[i].text, buf);
+			j->bitflags |= per_gpu[i].note;
+		}
+	j->bitflags |= JOB_PER_GPU_KEPT;
+}
+
+void job_per_gpu_forget(struct job *j)
+{
+	for (size_t i = 0; i < 2; i++)
+		if (j->bitflags & per_gpu[i].note)
+			job_str_set(j, per_gpu[i].text, NULL);
+	j->bitflags &= ~JOB_PER_GPU_NOTES;
 }
 
 uint16_t job_cpus_per_task(const struct core *c, const struct job *j)

@@ -123,6 +123,9 @@ void feature_str_set(struct job *j, enum job_string which, const char *expr);
 /* CPUs or memory that come with each of the job's GPUs: "gres/gpu:2" where the user says so,
  * "gpu:2", in buf, where the partition does; NULL: neither, or it asks for no GPU. */
 const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, char buf[40]);
+/* A job that starts keeps the defaults of that moment; one that waits again follows the configuration. */
+void job_per_gpu_keep(const struct core *c, struct job *j);
+void job_per_gpu_forget(struct job *j);
 /* CPUs of a task: its own, or those that its GPUs bring by default. */
 uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 /* Notes in job->bitflags, for nobody else: an administrator chose its time, CPUs, memory or nodes,
@@ -139,7 +142,12 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_NODE_FAULT BIT64(57)
 /* And: it has started on nodes with the features of --prefer. */
 #define JOB_PREFER_MET BIT64(56)
-#define JOB_NOTES (JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
+/* And: its CPUs and memory for each GPU are those of its start; of these the defaults gave the one, or the other. */
+#define JOB_PER_GPU_KEPT BIT64(55)
+#define JOB_GPU_CPUS_USUAL BIT64(54)
+#define JOB_GPU_MEM_USUAL BIT64(53)
+#define JOB_PER_GPU_NOTES (JOB_PER_GPU_KEPT | JOB_GPU_CPUS_USUAL | JOB_GPU_MEM_USUAL)
+#define JOB_NOTES (JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
 		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
 /* Time in which a job waits for its array's throttle, or is without account or QOS, is no time in the queue. */
 bool reason_is_outside_queue(uint32_t reason);
