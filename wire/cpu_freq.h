@@ -34,4 +34,10 @@ static inline const char *cpu_freq_word(uint32_t v)
 	return NULL;
 }
 
+/* What tasks have measured travels as the sum of their kHz.  A sum that is too large for its field stays UINT32_MAX. */
+static inline uint32_t cpu_freq_sum(uint32_t a, uint32_t b)
+{
+	return a > UINT32_MAX - b ? UINT32_MAX : a + b;
+}
+
 #endif

@@ -7,6 +7,7 @@ import signal
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sldbd  # noqa: E402
 from slsys import Sys  # noqa: E402
 from sltest import *  # noqa: E402,F403
 
@@ -17,7 +18,7 @@ SAY = "cd /sys/devices/system/cpu/cpu0/cpufreq; cat " + " ".join(FILES)
 ON_0 = "srun -n1 --exclusive --cpu-bind=map_cpu:0"
 
 
-def site(**conf):
+def site(accounted=False, **conf):
     c = new_cluster(start=False, node_lines=f"NodeName=c1 NodeAddr=192.168.4.160 Port=6818 CPUs={CPUS} RealMemory=1000\n", gres="",
                     part_lines="PartitionName=all Nodes=c1 Default=YES OverSubscribe=EXCLUSIVE\n",
                     conf={"TaskPlugin": "task/affinity", "MpiDefault": "none", "GresTypes": None, **conf})
@@ -27,7 +28,10 @@ def site(**conf):
                            ("scaling_available_frequencies", "3000000 2400000 1600000 1200000 800000"),
                            ("scaling_available_governors", "ondemand userspace powersave performance")):
             machine.put(f"cpu{cpu}/cpufreq/{name}", text)
-    c.start(nodes=[], clients=[REL], wait=0)
+    if accounted:
+        sldbd.accounted(c, "ours", nodes=())
+    else:
+        c.start(nodes=[], clients=[REL], wait=0)
     machine.start()
     c.wait_idle(60, nodes=["c1"])
     return c, machine
@@ -101,4 +105,16 @@ def of_the_site():
         like(r.err, "CpuFreqGovernors does not allow", "and is told")
 
 
-main(asked, of_the_site)
+def measured():
+    """AveCPUFreq is the mean of the tasks.  Stock reads another file, and only its first seven digits."""
+    if not OURS:
+        return
+    c, _ = site(accounted=True, **sldbd.ACCT, JobAcctGatherType="jobacct_gather/linux", JobAcctGatherFrequency="1")
+    j = sbatch("-o none", c=c, wrap="srun -n2 -O sh -c 'until [ -e measured ]; do sleep .1; done'")
+    for tool in ("sstat", "sacct"):
+        ask = f"{tool} -nP -j {j}.0 -o AveCPUFreq"
+        ok(wait_for(lambda ask=ask: run(ask, c=c).out.strip() == "1.60G", 30, .3), tool, run(ask, c=c))
+        open(shared("measured", c), "w").close()
+
+
+main(asked, of_the_site, measured)

@@ -199,7 +199,10 @@ def answers(service):
     out = []
     for user, lines in ((None, ORDERS + QUESTIONS), ("alice", OTHERS)):
         for line in lines.splitlines():
-            r = run("sacctmgr -i " + line, c=c, rel=STOCK_DBD, user=user)
+            for _ in range(5 if user and service != "ours" else 1):
+                r = run("sacctmgr -i " + line, c=c, rel=STOCK_DBD, user=user)
+                if r.rc != -13:         # SIGPIPE loses what sacctmgr had printed; alice's orders change nothing
+                    break
             # -13: stock's service had closed the connection before all was asked
             out.append(("sacctmgr " + line, 1 if r.rc == -13 else r.rc, norm(r.out + r.err, c=c)))
     for line in LISTS.splitlines():

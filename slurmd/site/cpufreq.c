@@ -238,3 +238,30 @@ void cpufreq_release(const char *root, const char *spool_dir)
 		close(kept_fd);
 	kept_fd = -1;
 }
+
+static uint32_t cpufreq_nominal(void)
+{
+	FILE *f = fopen("/proc/cpuinfo", "re");
+	char line[256];
+	uint32_t mhz = 0;
+
+	while (f && fgets(line, sizeof line, f) && *line != '\n' && sscanf(line, "cpu MHz : %u", &mhz) != 1)
+		;
+	if (f)
+		(void)fclose(f);
+	return mhz * 1000;
+}
+
+uint32_t cpufreq_now(uint32_t cpu)
+{
+	static uint32_t nominal = NO_VAL;
+	char dir[80];
+	uint64_t khz;
+
+	(void)snprintf(dir, sizeof dir, POLICY_DIR, "", cpu);
+	if (sysfile_number(dir, "scaling_cur_freq", &khz))
+		return (uint32_t)khz;
+	if (nominal == NO_VAL)
+		nominal = cpufreq_nominal();
+	return nominal;
+}

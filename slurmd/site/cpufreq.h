@@ -20,5 +20,7 @@ enum err cpufreq_take(const char *root, const char *spool_dir, const cpu_set_t *
 		      struct err_text *why);
 /* Processors that no other living process has taken run as they did before the first took them. */
 void cpufreq_release(const char *root, const char *spool_dir);
+/* At which kHz that processor runs now; without a driver, what /proc/cpuinfo said first.  0: not known. */
+uint32_t cpufreq_now(uint32_t cpu);
 
 #endif

@@ -80,6 +80,8 @@ struct task {
 	uint64_t lost_user_usec, lost_sys_usec; /* of processes that had lost their parents */
 	cpu_set_t *cpus;                /* bind to these; NULL none */
 	uint64_t rss;                   /* bytes, at the last look */
+	uint64_t ticks, khz_ticks;      /* its processor time until then; and the same, each tick times the speed */
+	uint32_t khz;                   /* its mean speed; 0 not known */
 	uint64_t max_rss, max_vsize, read_bytes, write_bytes, pages;
 	struct gpu_time {
 		uint64_t ms, percent_ms;        /* how long its GPUs were watched; use times time */

@@ -492,6 +492,8 @@ static void step_end_put(struct core *c, struct job *j, struct dbd_step_complete
 	m->end_time = j->run->suspend_time > m->start_time && j->run->end_time == j->run->suspend_time ? j->run->end_time : c->now;
 	if (usage)
 		m->jobacct = *usage;
+	/* the accounts keep the mean of what nodes have summed */
+	m->jobacct.act_cpufreq = m->jobacct.act_cpufreq == UINT32_MAX || !m->total_tasks ? 0 : m->jobacct.act_cpufreq / m->total_tasks;
 	m->job_submit_time = earlier ? j->submit_time : record_submit(j);
 	m->step_id.job_id = j->id;
 	m->step_id.sluid = j->sluid;

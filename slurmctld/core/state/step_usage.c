@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/state/records.h"
+#include "wire/cpu_freq.h"
 #include "wire/proto/base.h"
 
 #define UNKNOWN UINT64_MAX
@@ -96,7 +97,7 @@ void step_usage_add(struct jobacctinfo **usage, const struct jobacctinfo *more)
 	}
 	cpu_add(&sum->user_cpu_sec, &sum->user_cpu_usec, more->user_cpu_sec, more->user_cpu_usec);
 	cpu_add(&sum->sys_cpu_sec, &sum->sys_cpu_usec, more->sys_cpu_sec, more->sys_cpu_usec);
-	sum->act_cpufreq += more->act_cpufreq;
+	sum->act_cpufreq = cpu_freq_sum(sum->act_cpufreq, more->act_cpufreq);
 	if (more->energy_consumed != NO_VAL64)
 		sum->energy_consumed = sum->energy_consumed == NO_VAL64 ? more->energy_consumed :
 			sum->energy_consumed + more->energy_consumed;

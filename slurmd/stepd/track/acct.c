@@ -9,6 +9,7 @@
 #include <sys/time.h>
 
 #include "slurmd/stepd/step.h"
+#include "wire/cpu_freq.h"
 
 static void side_init(struct acct_side *s)
 {
@@ -46,6 +47,7 @@ void acct_add_task(struct acct *a, const struct acct_task *t)
 {
 	a->user_usec += t->user_usec;
 	a->sys_usec += t->sys_usec;
+	a->cpu_freq = cpu_freq_sum(a->cpu_freq, t->khz);
 	side_add(&a->in, ACCT_CPU, (t->user_usec + t->sys_usec) / 1000, t->node, t->task);
 	side_add(&a->in, ACCT_MEM, t->rss, t->node, t->task);
 	side_add(&a->in, ACCT_DISK, t->read_bytes, t->node, t->task);
@@ -85,8 +87,7 @@ void acct_merge(struct acct *a, const struct acct *b)
 {
 	a->user_usec += b->user_usec;
 	a->sys_usec += b->sys_usec;
-	if (!a->cpu_freq)
-		a->cpu_freq = b->cpu_freq;
+	a->cpu_freq = cpu_freq_sum(a->cpu_freq, b->cpu_freq);
 	side_merge(&a->in, &b->in);
 	side_merge(&a->out, &b->out);
 }
@@ -284,7 +285,7 @@ static void task_add(const struct step *s, const struct task *t, struct acct *a,
 		.sys_usec = acct_usec(t->rusage.ru_stime) + t->lost_sys_usec,
 		.rss = rss > t->max_rss ? rss : t->max_rss,
 		.vsize = t->max_vsize, .read_bytes = t->read_bytes,
-		.write_bytes = t->write_bytes, .pages = t->pages,
+		.write_bytes = t->write_bytes, .pages = t->pages, .khz = t->khz,
 		.gpus = t->gpu.ms, .gpu_mem = t->gpu_mem, .gpu_most = t->gpu_most,
 		.gpu_mean = gpu_mean(t, lately)
 	};

@@ -23,7 +23,7 @@ struct acct_side {
 };
 struct acct {
 	uint64_t user_usec, sys_usec;
-	uint32_t cpu_freq;
+	uint32_t cpu_freq;              /* kHz, the sum of the tasks (cpu_freq_sum) */
 	struct acct_side in, out;
 };
 
@@ -32,6 +32,7 @@ struct acct_task {
 	uint64_t node, task;
 	uint64_t user_usec, sys_usec;
 	uint64_t rss, vsize, read_bytes, write_bytes, pages;
+	uint32_t khz;
 	bool gpus;                      /* their use was measured: */
 	uint64_t gpu_mem, gpu_most, gpu_mean;   /* the percents of all GPUs added */
 };

@@ -57,9 +57,10 @@ bool proc_stat_read(pid_t pid, struct proc_stat *out)
 	buf[n] = '\0';
 	/* The name may hold blanks and brackets. */
 	p = strrchr(buf, ')');
-	if (!p || sscanf(p + 1, " %c %d %*d %*d %*d %*d %*u %*u %*u %lu %*u %lu %lu %ld %ld %*d %*d %ld %*d %*u %lu %ld",
+	if (!p || sscanf(p + 1, " %c %d %*d %*d %*d %*d %*u %*u %*u %lu %*u %lu %lu %ld %ld %*d %*d %ld %*d %*u %lu %ld"
+			 " %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %u",
 			 &out->state, &ppid, &majflt, &utime, &stime, &cutime,
-			 &cstime, &threads, &vsize, &rss) != 10)
+			 &cstime, &threads, &vsize, &rss, &out->processor) != 11)
 		return false;
 	if (out->state == 'Z' && threads > 1)   /* only its first thread has ended */
 		out->state = 'S';

@@ -21,6 +21,7 @@ struct proc_stat {
 	pid_t ppid;
 	uint64_t utime_ticks, stime_ticks;      /* with those of children that have ended */
 	uint64_t vsize, rss, pages;
+	uint32_t processor;                     /* where it ran last */
 };
 bool proc_stat_read(pid_t pid, struct proc_stat *out);
 

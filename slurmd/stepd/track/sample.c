@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "slurmd/site/cpufreq.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/track/acct.h"
 #include "slurmd/stepd/track/proc.h"
@@ -55,6 +56,8 @@ struct use {
 	uint64_t pss;                   /* with what is shared divided */
 	uint64_t own;                   /* without files and shared memory */
 	uint32_t processes;
+	uint64_t busiest;               /* ticks of the process that has used most, */
+	uint32_t processor;             /* and where that ran last */
 	bool torn;                      /* one ended meanwhile: pages of it may count twice */
 };
 
@@ -63,7 +66,10 @@ static void use_add(struct use *u, const struct proc *p)
 	char text[4096];
 	uint64_t peak;
 
-	u->processes++;
+	if (!u->processes++ || p->st.utime_ticks + p->st.stime_ticks > u->busiest) {
+		u->busiest = p->st.utime_ticks + p->st.stime_ticks;
+		u->processor = p->st.processor;
+	}
 	u->rss += p->st.rss;
 	u->vsize += p->st.vsize;
 	u->pages += p->st.pages;
@@ -130,6 +136,17 @@ static bool use_is_divided(const struct step *s, const struct use *u)
 	return GATHERS(s, UsePss) || (u->processes > 1 && !GATHERS(s, NoShared));
 }
 
+/* AveCPUFreq: the time that a task has used since the last look counts at the speed of this one. */
+static void speed_keep(struct task *t, const struct use *u)
+{
+	uint64_t ticks = sample_more(t->ticks, u->utime + u->stime);
+	uint32_t khz = ticks > t->ticks || !t->khz ? cpufreq_now(u->processor) : t->khz;
+
+	t->khz_ticks += (ticks - t->ticks) * khz;
+	t->ticks = ticks;
+	t->khz = ticks ? (uint32_t)(t->khz_ticks / ticks) : khz;
+}
+
 static void use_keep(const struct step *s, struct task *t, const struct use *u)
 {
 	uint64_t hz = (uint64_t)sysconf(_SC_CLK_TCK), peak = acct_peak(s, u->peak);
@@ -141,6 +158,8 @@ static void use_keep(const struct step *s, struct task *t, const struct use *u)
 		t->rss = peak;
 	}
 	t->max_rss = sample_more(t->max_rss, peak);
+	if (s->kind != KIND_EXTERN)
+		speed_keep(t, u);
 	t->max_vsize = sample_more(t->max_vsize, u->vsize);
 	t->pages = sample_more(t->pages, u->pages);
 	t->read_bytes = sample_more(t->read_bytes, u->rd);
