@@ -585,6 +585,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "RUNNING"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED", "ALLOCATED", "stock lets jobs share CPUs while others are idle, ours takes those first"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
+    Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
+    Known(ANY, r"srun -l .*--pty", "^command out$", ".+", ".+", "srun labels each piece that comes from a terminal, wherever that begins"),
+    Known(ANY, r"scancel \S+\.\d", r"^job \S+ DerivedExitCode$", "0:9", "0:0", "stock keeps the code of a step of the job's earlier run", "PENDING|COMPLETING"),
+    Known(ANY, "prolog_slurmctld", r"^job \S+ held by$", "prolog_slurmctld", "", "ours ends the PrologSlurmctld of a job that was requeued and then cancelled", "CANCELLED"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -650,7 +654,7 @@ BETTER: tuple[Better, ...] = (
            "stock lets nobody start at once behind a job that waits, though that one has no use for the nodes"),
     Better("26.05", r"sbatch -J (\w+) .* : ", "accounting/QOS policy", r"\1",
            "26.05 holds against MinTRESPerJob what a component asks for, not what it will get"),
-    Better(ANY, r"in \{(j\d+)\S*\}: \S+ (?!.*(gres|gpu|-G))", "Invalid generic resource", r"\1",
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ (?!.*(--gres|--gpus|-G))", "Invalid generic resource", r"\1",
            "stock refuses any step of a job that has shards of a named type"),
     Better(ANY, r"sbatch -J (\w+) -p gpu (?=.*-G[3-9])(?=.* -n[34]\d)", "Requested node configuration is not available", r"\1",
            "stock finds no way to share out so few GPUs among the nodes whose CPUs the job needs"),
@@ -684,6 +688,10 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"sbatch -J (\w+) (?=.* -G\d -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks of a node need"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -O )(?=.* -c\d)", "Requested nodes are busy", r"\1", "with -O and -c stock finds no node, though all are idle"),
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ --overlap (?!.*(--gres|--gpus|-G))", "Insufficient GRES available in allocation", r"\1",
+           "stock cannot give a step that overlaps the job's GPUs where its nodes have unequal numbers"),
+    Better(ANY, r"^bob\$ sacctmgr -i modify user bob set DefaultAccount=phys", "sacctmgr: No error", "root# sacctmgr -i modify user bob set DefaultAccount=chem",
+           "stock does not let a user make an account his default that he has left and joined again"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
@@ -811,6 +819,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
     Apart(ANY, "conf .*CR_Socket", r"on \w+ Mem", r"\d+", r"\d+", "stock gives a job a socket of which another partition's has cores, and memory for the others alone"),
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
+    Apart(ANY, r"(?=.*-p learn)(?=.* -N1 ).* -n6 --ntasks-per-node=3", "JobState", "RUNNING", "", "with CPUs by GPUs stock puts more tasks on a node than the job allows"),
+    Apart(ANY, "conf .*CR_Socket", r"on \w+ GRES", ".+", ".+", "with whole sockets and CPUs by GPUs stock lays as many tasks on each node, ours fills the first"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -275,14 +275,16 @@ class Pair:
     def clean(self, nodes_too: bool = False) -> None:
         """Both are empty, and as they were at first."""
         changed, limited = self.changed, self.limited
+        nodes_too |= any(re.match(r"(set|edit) (?!PartitionName)", line) for line in self.typed)      # nodes have read that, too
         first = dict(zip(self.halves, self.first))
 
         def one(half: Half) -> bool:
             meta = {k: dict(v) if isinstance(v, dict) else v for k, v in first[half].items()}
             return half.clean(changed, limited, meta if changed else None, nodes_too)
-        if not all(self.both(one)):
-            print("twin: a cluster did not become idle: it starts anew", file=sys.stderr)
-            self.both(lambda half: half.clean(True, True, dict(first[half])))
+        busy = [half.daemons for half, idle in zip(self.halves, self.both(one)) if not idle]
+        if busy:
+            print(f"twin: {' and '.join(busy)} did not become idle: the clusters start anew", file=sys.stderr)
+            self.both(lambda half: half.clean(True, True, dict(first[half]), True))
         self.changed = self.limited = False
         self.typed.clear()
         self.muted = {k for k in self.muted if not k[0].startswith(("job", "step", "queue", "sacct"))}

@@ -77,6 +77,8 @@ static void add_het(struct env *e, struct core *c, const struct job *j)
 	for (const struct job *k = j; k; k = k->ties->het_next)
 		if (k->alloc)
 			bitset_or(nodes, k->alloc->nodes);
+		else if (job_str(k, JS_NODES))          /* it has ended first */
+			(void)nodes_parse(c, job_str(k, JS_NODES), nodes, NULL);
 	list = effects_hostlist(c, e->out, nodes);
 	add(e, "SLURM_PACK_JOB_NODELIST", list);
 	add(e, "SLURM_HET_JOB_NODELIST", list);
