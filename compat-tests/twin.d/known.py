@@ -89,7 +89,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|job_requeued_in\w+",
           "the PrologSlurmctld of its last run goes on: ours tells what it waits for after that"),
     Known(ANY, "prolog_slurmd", r"^job \S+ Reason$", "None", "Prolog", "ours says what the job is waiting for on its other nodes"),
-    Known(ANY, " away|^restart slurmctld", r"^job \S+ NumTasks$", "0", "N/A", "stock has no number after it has read its state again"),
+    Known(ANY, " away|^restart slurmctld|reconfigure|^set ", r"^job \S+ NumTasks$", "0", "N/A", "stock has no number after it has read its state again"),
     Known(ANY, "state=down", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|([^|]*\|){3}billing.*", r"(\S+\|){2}PENDING\|([^|]*\|){3}\|.*",
           "stock's record of a requeued job has what it had in its last run"),
     Known(ANY, "srun .*-K1", " DerivedExitCode$", "0:15|2:0", "0:15|2:0", "the task that failed counts, or those that were killed for it"),
@@ -106,6 +106,8 @@ TABLE: tuple[Known, ...] = (
           "tasks that run are told the partitions that they have named: ours finds nothing to refuse"),
     Known(ANY, r" -p \w+,", r"^sacct \S+ [^.]+$", r"(\S+\|){4}365-00:00:00\|.*", r"(\S+\|){4}\d\d:\d\d:00\|.*",
           "its first partition has no default time: ours gives it that of the one where it runs"),
+    Known(ANY, "conf PartitionName=shared .*MaxTime=40", r"^sacct \S+ [^.]+$", r"(\S+\|){4}01:00:00\|.*", r"(\S+\|){4}00:40:00\|.*",
+          "a job without a time has the least of MaxWall and of its first partition's, though it runs in another"),
     Known(ANY, "MinMemoryNode=", "^sacct ", r".*\|RESIZING\|.*", r".*\|RESIZING\|.*",
           "of a job that has given memory back stock writes the new request into the earlier record, too"),
     Known(ANY, r"-C '\[", r"^job \S+ Reason$", "Resources", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
@@ -128,7 +130,7 @@ TABLE: tuple[Known, ...] = (
           "an srun or salloc that could not start at once starts when it ends; on stock not if the accounts have heard of it before"),
     Known(ANY, "^pass ", r"^job \S+ PreemptTime$", TIME, TIME, "ours preempts at once, stock in its next round, which may come after the clock's jump"),
     Known(ANY, "update jobid=", r"^sacct \S+ \S+ ReqCPUS$", r"\d+", r"\d+", "stock's accounts keep the number from before an update"),
-    Known(ANY, r"Priority=0|u?hold ", r"^job \S+ EligibleTime$", "Unknown", TIME, "stock forgets since when a job was eligible that is held while it runs",
+    Known(ANY, r"Priority=0|u?hold |suspend ", r"^job \S+ EligibleTime$", "Unknown", TIME, "stock forgets since when a job was eligible that is held while it runs",
           "RUNNING|SUSPENDED|STOPPED|CONFIGURING|COMPLET|FAIL|CANCELLED|TIMEOUT|PREEMPTED"),
     Known(ANY, r"Priority=0|u?hold |-H ", r"^job \S+ EligibleTime$", TIME, "Unknown", "no held job is eligible on ours; on stock some are",
           "PENDING|CANCELLED"),
@@ -142,12 +144,12 @@ TABLE: tuple[Known, ...] = (
           "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
     Known(ANY, "^set |reconf|^restart| away", r"^sacct \S+ [^.]+$", r".*\|TIMEOUT\|0:1[05]\|.*", r".*\|TIMEOUT\|0:0\|.*",
           "when stock starts anew it writes the record of such a job again, now with the signal"),
-    Known(ANY, "flags=(maint|overlap)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
+    Known(ANY, "(?i)flags=(maint|overlap)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
     Known(ANY, "sacctmgr| -q small", r"^job \S+ Reason$", "Priority", LIMIT, "stock has not come as far as to this job; ours tells its limit at once", "BEHIND"),
     Known(ANY, r"-d aftercorr", r"^sacct \S+ \S+_\d+$", "", r".*\|PENDING\|.*", "tasks that wait have records of their own on both: stock tells the "
           "accounts later"),
     Known(ANY, "StartTime=now", r"^sacct ", r"\S+\|\S+\|CANCELLED[^|]*\|.*", "", "StartTime makes a held job eligible on stock, and sacct lists it"),
-    Known(ANY, "StartTime=now", r"^job \S+ Ages$", "no", "", "the task waits for its time and its throttle"),
+    Known(ANY, "StartTime=now|requeue|state=down", r"^job \S+ Ages$", "no", "", "it waits for its time and for something else: ours tells the time"),
     Known(ANY, "create reservationname=", "^command err$", ".*nodes are busy", ".*Duplicate reservation name", "it is refused for two reasons: either is told"),
     Known(ANY, "gres=gpu:0", r"^(partition \S+ TRES|node \S+ CfgTRES)$", r".*gres/gpu=.*", ANY,
           "stock goes on counting GPUs that a node offers no more"),
@@ -156,7 +158,7 @@ TABLE: tuple[Known, ...] = (
           "a job without a limit has a year when it is backfill that starts it"),
     Known(ANY, "slow.sh", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),
     Known(ANY, "slow.sh", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
-    Known(ANY, "slow.sh", r"^job \S+ Reason$", r"\S+", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
+    Known(ANY, "slow.sh|^kill ", r"^job \S+ Reason$", r"\S+", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
           "COMPLETING"),
     Known(ANY, "--signal=B:USR1", r"^job \S+ output$", r"|.*DUE TO TIME LIMIT.*", r"|.*DUE TO TIME LIMIT.*",
           "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
@@ -164,9 +166,11 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "Resume.sh", r"^job \S+ BatchHost$", "", r"\w+", "ours tells where the script will run before the nodes are up"),
     Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "stock goes on showing what a job had that its nodes failed", "PENDING"),
     Known(ANY, "scontrol reboot", r"^node \S+ Reason$", "", r"reboot requested .*", "stock forgets that reason when a job starts there"),
-    Known(ANY, "power_down", r"^node \S+ Reason$", "", r"x .*", "stock forgets the reason of a node that is not drained when it starts anew"),
-    Known(ANY, "Resume.sh", r"^job \S+ Reason$", r"ReqNodeNotAvail,_May_be\S+|Priority", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
+    Known(ANY, "Resume.sh", r"^node \S+ Reason$", "", r"(x|Node unexpectedly rebooted|POWER_DOWN_ASAP) .*",
+          "stock forgets the reason of a node that is powered down when it starts anew or the node boots, and gives none for an order"),
+    Known(ANY, "Resume.sh", r"^job \S+ Reason$", r"ReqNodeNotAvail,_\S+|Priority", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "ours names the nodes that are powering down"),
+    Known(ANY, "Resume.sh", r"^job \S+ Reason$", r"ReqNodeNotAvail,_UnavailableNodes:\S+", "Priority", TWO, "BEHIND"),
     Known(ANY, "Resume.sh", r"^node \S+ State$", r"\w+\+POWERING_UP", r"\w+\+NOT_RESPONDING\+POWERING_UP", "stock forgets that when it starts anew"),
     Known(ANY, "state=future", r"^node \S+ Reason$", "", r"\w+ .*", "stock forgets the reason of a FUTURE node when it starts anew", "FUTURE"),
     Known(ANY, "^kill ", r"^job \S+ Reason$", "None", "NodeDown", "ours says why a job that could not be launched waits again"),
@@ -179,7 +183,7 @@ TABLE: tuple[Known, ...] = (
           "stock counts no CPUs for the step of an srun that has made its own allocation with --exclusive"),
     Known(ANY, "slow.sh", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "stock takes CPUs off for nodes that are down, and not always for clean ones",
           "COMPLETING"),
-    Known(ANY, "prolog_slurmd", r"^sacct \S+ \S+\.batch$", r".*\|CANCELLED\|.*", r"(.*\|CANCELLED\|.*)?",
+    Known(ANY, "prolog_slurmd", r"^sacct \S+ \S+\.batch$", r".*\|(CANCELLED|REQUEUED)\|.*", r"(.*\|CANCELLED\|.*)?",
           "the script of a job that was cancelled during its Prolog never ran: each writes that down in its own way"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)",
           "after a start stock shows what the cancelled rest of an array asked for as allocated", "CANCELLED"),
@@ -588,7 +592,13 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
     Known(ANY, r"srun -l .*--pty", "^command out$", ".+", ".+", "srun labels each piece that comes from a terminal, wherever that begins"),
     Known(ANY, r"scancel \S+\.\d", r"^job \S+ DerivedExitCode$", "0:9", "0:0", "stock keeps the code of a step of the job's earlier run", "PENDING|COMPLETING"),
-    Known(ANY, "prolog_slurmctld", r"^job \S+ held by$", "prolog_slurmctld", "", "ours ends the PrologSlurmctld of a job that was requeued and then cancelled", "CANCELLED"),
+    Known(ANY, "prolog_slurmctld", r"^job \S+ held by$", "prolog_slurmctld", "", "ours ends the PrologSlurmctld of a run that is over", "CANCELLED|PENDING|COMPLETING"),
+    Known(ANY, "DeferBatch", r"^job \S+ env SLURM_(JOB_CPUS_PER_NODE|(JOB_)?NODELIST|JOB_NUM_NODES|NNODES|TASKS_PER_NODE)$", r"\S+", r"1|\w+",
+          "the job has become smaller before its script began: stock tells it the nodes that it had"),
+    Known(ANY, "power_down", r"^node \S+ ActiveFeatures$", "amd,ib", "amd", "stock forgets the active features of a node that is powered down when it starts anew"),
+    Known(ANY, "power_down_asap", r"^node \S+ Reason$", "Node unexpectedly rebooted .*", "x .*", "ours keeps the administrator's words"),
+    Known(ANY, r" -p \w+,", r"^job \S+ Partition$", r"\w+", r"\w+", "of a job that never started either of its partitions is shown", "DEADLINE"),
+    Known(ANY, r"^pass \d+ away", r"^job \S+ EligibleTime$", TIME, TIME, "ours counts from the begin of its reservation, stock from when it was back"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -628,6 +638,7 @@ IDLE: tuple[Idle, ...] = (
          "22.05|24.11"),
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
     Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
+    Idle("^command out$", r"C = linux A = \w+ U = alice\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -692,6 +703,8 @@ BETTER: tuple[Better, ...] = (
            "stock cannot give a step that overlaps the job's GPUs where its nodes have unequal numbers"),
     Better(ANY, r"^bob\$ sacctmgr -i modify user bob set DefaultAccount=phys", "sacctmgr: No error", "root# sacctmgr -i modify user bob set DefaultAccount=chem",
            "stock does not let a user make an account his default that he has left and joined again"),
+    Better(ANY, r"sbatch -J (\w+) -p \w+,\w+ --reservation=", "Requested node configuration is not available", r"\1",
+           "with EnforcePartLimits=ALL stock wants the reservation's nodes in each of the job's partitions"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
@@ -804,7 +817,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"sbatch.* -p \w+,", "Reason", "PartitionNodeLimit", "None",
           "its first partition is closed to the user (RootOnly, AllocNodes): stock takes no number of nodes for the job, and lets it wait for ever"),
     Apart(ANY, "slow.sh", "programs", r".*(\w+_slurmctld) \1.*", ANY, "with a reconfigure stock runs EpilogSlurmctld of a completing job once more", "reconfigure|^set "),
-    Apart(ANY, "log_slurmctld", "JobState", ANY, ANY, "with a reconfigure stock kills PrologSlurmctld and takes that for success, and "
+    Apart(ANY, "log_slurmctld", "JobState|held by", ANY, ANY, "with a reconfigure stock kills PrologSlurmctld and takes that for success, and "
           "kills EpilogSlurmctld; ours lets them finish", "reconfigure|^set "),
     Apart(ANY, "prolog_slurmd", "Reason", "Prolog", "None", "stock waits for the Prolog of a node that the job has given up", "NumNodes="),
     Apart(ANY, "prolog_slurmd", "JobState", "PENDING", "CANCELLED", "stock requeues a cancelled job when its Prolog fails after that", r"\.fail"),
@@ -821,11 +834,16 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
     Apart(ANY, r"(?=.*-p learn)(?=.* -N1 ).* -n6 --ntasks-per-node=3", "JobState", "RUNNING", "", "with CPUs by GPUs stock puts more tasks on a node than the job allows"),
     Apart(ANY, "conf .*CR_Socket", r"on \w+ GRES", ".+", ".+", "with whole sockets and CPUs by GPUs stock lays as many tasks on each node, ours fills the first"),
+    Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", " away"),
+    Apart(ANY, "--time-min", "TimeLimit", "03:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
+    Apart(ANY, "prolog_slurmd", "JobState", "RUNNING", "FAILED", "a signal for a script that has not begun: ours sends it then, stock never", r"rm .*on\.wait"),
+    Apart(ANY, "conf .*Suspend.sh", "JobState", "RUNNING", "PENDING", "when the clock jumps a job and the powering down of its nodes are due together",
+          "^pass ", "BeginTime"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
-    Known(ANY, "^pass ", r"^node \S+ State$", r"IDLE(\+NOT_RESPONDING)?", r"DOWN\+NOT_RESPONDING",
+    Known(ANY, "^pass ", r"^node \S+ State$", r"IDLE(\+DRAIN)?(\+NOT_RESPONDING)?", r"DOWN(\+DRAIN)?\+NOT_RESPONDING",
           "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ Reason$", "", "ResumeTimeout reached.*",
           "when stock starts anew it forgets why a node that is powered down has failed"),
@@ -836,7 +854,7 @@ PARTED: tuple[Known, ...] = (
           "when stock starts anew it forgets that a node is to be powered down after its jobs"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"UNKNOWN\S*", r"\S+NOT_RESPONDING\S*",
           "when stock starts anew it forgets the state of a node that does not answer"),
-    Known(ANY, "state=down", r"^node \S+ State$", "IDLE", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
+    Known(ANY, "state=down", r"^node \S+ State$", "IDLE|MIXED|ALLOCATED", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
 SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEADLINE"))

@@ -20,7 +20,7 @@ create reservationname=res starttime=now+5minutes duration=20 nodes=a3 users=ali
 create reservationname=res starttime=now duration=15 nodes=b1 users=alice flags=no_hold_jobs_after
 create reservationname=res starttime=now duration=95 nodes=b2 users=alice flags=purge_comp=15
 create reservationname=res starttime=now duration=25 nodes=b1 users=alice flags=flex
-create reservationname=res2 starttime=now+25minutes duration=20 nodes=ALL users=root flags=maint,ignore_jobs
+create reservationname=res2 starttime=now+26minutes duration=20 nodes=ALL users=root flags=maint,ignore_jobs
 create reservationname=res2 starttime=now+25minutes duration=20 nodes=a1 users=root flags=time_float
 create reservationname=res2 starttime=now+15minutes duration=20 licenses=lic:3 users=root flags=license_only
 delete reservationname=res\ndelete reservationname=res2\nupdate reservationname=res duration+=20""")]

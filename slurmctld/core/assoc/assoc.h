@@ -192,6 +192,8 @@ void assoc_part_words(const struct core *c, const struct job *j, const struct pa
 /* The QOS that a request will get, before there is a job; may be NULL. */
 const struct qos *assoc_qos_asked(const struct core *c, uint32_t uid, const char *acct,
 				  const char *part, const char *names);
+/* Does the partition allow the account and QOS of such a request? */
+enum err assoc_part_takes(const struct core *c, const struct part *p, uint32_t uid, const char *acct, const char *qos_names);
 /* Does the job's QOS lift a limit of partitions (QOS_PART_*)? */
 bool assoc_lifts(const struct core *c, const struct job *j, uint32_t flag);
 

@@ -41,12 +41,9 @@ static const char *list_of(const char *names)
 	return names && strcasecmp(names, "ALL") != 0 ? names : NULL;
 }
 
-uint32_t assoc_part_refuses(const struct core *c, const struct job *j, const struct part *p)
+static uint32_t part_refuses_of(const struct core *c, const struct part *p, const struct assoc *a, const char *qos)
 {
 	const char *accounts = list_of(p->allow_accounts), *allow = list_of(p->allow_qos);
-	const struct assoc *a = assoc_find(c, j->assoc_id);
-	const struct qos *q = qos_find(c, j->qos_id);
-	const char *qos = q ? q->rec->name : job_str(j, JS_QOS);
 
 	if (!c->records)        /* no database, no QOS */
 		return 0;
@@ -59,6 +56,25 @@ uint32_t assoc_part_refuses(const struct core *c, const struct job *j, const str
 	     p->deny_accounts && account_in_list(p->deny_accounts, a)))
 		return WAIT_ACCOUNT;
 	return 0;
+}
+
+uint32_t assoc_part_refuses(const struct core *c, const struct job *j, const struct part *p)
+{
+	const struct qos *q = qos_find(c, j->qos_id);
+
+	return part_refuses_of(c, p, assoc_find(c, j->assoc_id), q ? q->rec->name : job_str(j, JS_QOS));
+}
+
+static enum err refusal_of(uint32_t reason)
+{
+	return !reason ? E_OK : reason == WAIT_QOS ? E_INVALID_QOS : E_INVALID_ACCOUNT;
+}
+
+enum err assoc_part_takes(const struct core *c, const struct part *p, uint32_t uid, const char *acct, const char *qos_names)
+{
+	const struct qos *q = assoc_qos_asked(c, uid, acct, p->name, qos_names);
+
+	return q ? refusal_of(part_refuses_of(c, p, assoc_of_user(c, uid, acct, p->name), q->rec->name)) : E_OK;
 }
 
 void assoc_part_words(const struct core *c, const struct job *j, const struct part *p,
@@ -238,7 +254,7 @@ static enum err enter_parts(const struct core *c, const struct job *j)
 		if (!reason != (c->conf->enforcepartlimits == ENFORCE_ALL))
 			break;
 	}
-	return !reason ? E_OK : reason == WAIT_QOS ? E_INVALID_QOS : E_INVALID_ACCOUNT;
+	return refusal_of(reason);
 }
 
 /* The least of the limits that there are, or NO_VAL. */

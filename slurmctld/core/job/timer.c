@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/state/resv.h"
 #include "wire/proto/step.h"
 
 /* Nodes that do not report the end of a job are told again. */
@@ -188,6 +189,14 @@ static void running_warn(struct core *c, struct job *j, struct effects *out)
 	e->job_id = j->id;
 }
 
+/* The words for a job that ends with its reservation; NULL: it ends at its own limit. */
+static const char *reservation_over(const struct core *c, const struct job *j, struct effects *out)
+{
+	if (!c->resv_first || resv_job_end(c, j) != job_limit_end(c, j))
+		return NULL;
+	return arena_printf(&out->mem, "Reservation %s, which this job was running under, has ended", resv_of_job(c, j)->name);
+}
+
 static void job_timer(struct core *c, struct job *j, struct effects *out)
 {
 	if (j->keeps_turn && job_is_completing(j)) {
@@ -208,7 +217,7 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 		if (j->run->preempt_time && c->now >= j->run->end_time)
 			job_preempt_due(c, j, out);
 		else if (!configuring && c->now >= job_limit_end(c, j))
-			job_timed_out(c, j, NULL, out);
+			job_timed_out(c, j, reservation_over(c, j, out), out);
 		else
 			steps_time_limits(c, j, out);
 	} else if (job_is_finished(j) && c->now >= purge_due(c, j)) {

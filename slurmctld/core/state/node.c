@@ -445,7 +445,9 @@ enum err node_build_all(struct core *c, struct err_text *why)
 
 void node_drain(struct core *c, struct node *n, const char *reason, uint32_t uid)
 {
-	if (!(n->state & NODE_STATE_DRAIN) || !n->reason)
+	bool set_down = (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN && !streq(n->reason, "Not responding");
+
+	if (!n->reason || !(n->state & NODE_STATE_DRAIN || set_down))   /* else it keeps the reason for which it is out */
 		node_reason(c, n, reason, uid, c->now);
 	node_move(c, n, n->state | NODE_STATE_DRAIN);
 }
