@@ -123,6 +123,8 @@ TABLE: tuple[Known, ...] = (
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
     Known(ANY, "Resume.sh|requeue|state=down", r"^job \S+ AllocTRES$", r"cpu=(\d+),.*billing=(?!\1$)\d+", r"cpu=(\d+),.*billing=\1",
           "of a job that runs again, on other nodes, stock shows the billing of its earlier run"),
+    Known(ANY, "requeue|state=down", r"^sacct \S+ [^.]+$", r"(\S+\|){6}billing=(\d+),cpu=(?!\2,).*", r"(\S+\|){6}billing=(\d+),cpu=\2,.*",
+          "the same in the accounts"),
     Known(ANY, "topology", r"^job \S+ Reason$", r"Exceeded_maximum_node_limit\w+", WAITS, "the nodes are busy: stock tells where its search has ended"),
     Known(ANY, "sbatch", "^command err$", ".*SubmitJob.*", ".*Task count specification invalid", "it is refused for two reasons: either is told"),
     Known("26.05", r"scancel.* --ctld .*\+[1-9]", r"^job \S+\+[1-9]\d* (Ages|StartTime|EndTime)$", r"\S*", ANY, ALONE, "CANCELLED"),
@@ -563,7 +565,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|TIMEOUT|CANCELLED[^|]*)\|.*",
           "a job that runs and is held is no longer eligible on stock, and sacct leaves it out from then on"),
     Known(ANY, "-m arbitrary", "^command err$", ".*submission failed.*", ".*Task count specification invalid.*", "it is refused for two reasons: either is told"),
-    Known(ANY, r"sbatch.* -p \w+,(?!.*job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
+    Known(ANY, r"sbatch.* -p \w+,(?!.* job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
           "the record of a job that could not start at once has what was tried last", "FAILED|CANCELLED"),
     Known(ANY, r"update jobid=\S+ NodeList=", r"^job \S+ ResizeTime$", TIME, "", "the job keeps all its nodes: ours notes no new size"),
     Known(ANY, r" -c\d.* --mem=", r"^job \S+ env SLURM_TRES_PER_TASK$", r"cpu=\d+", r"cpu=\d+",
@@ -585,13 +587,13 @@ TABLE: tuple[Known, ...] = (
           "it cannot start at once for two reasons: either is told"),
     Known(ANY, "--time-min", "^command err$", ".*Invalid time-min.*", ".*Preemption is required.*", "it is refused for two reasons: either is told"),
     Known(ANY, "NumNodes=", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", GUESS),
-    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER", "NO", "stock keeps the ExclusiveUser of a partition where the job does not run"),
+    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE", "stock shows that of the partition which it has looked at last"),
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "RUNNING"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED", "ALLOCATED", "stock lets jobs share CPUs while others are idle, ours takes those first"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
     Known(ANY, r"srun -l .*--pty", "^command out$", ".+", ".+", "srun labels each piece that comes from a terminal, wherever that begins"),
-    Known(ANY, r"scancel \S+\.\d", r"^job \S+ DerivedExitCode$", "0:9", "0:0", "stock keeps the code of a step of the job's earlier run", "PENDING|COMPLETING"),
+    Known(ANY, r"scancel (\S+\.\d|-s )", r"^job \S+ DerivedExitCode$", r"0:\d+", "0:0", "stock keeps the code of a step of the job's earlier run", "PENDING|COMPLETING"),
     Known(ANY, "prolog_slurmctld", r"^job \S+ held by$", "prolog_slurmctld", "", "ours ends the PrologSlurmctld of a run that is over", "CANCELLED|PENDING|COMPLETING"),
     Known(ANY, "DeferBatch", r"^job \S+ env SLURM_(JOB_CPUS_PER_NODE|(JOB_)?NODELIST|JOB_NUM_NODES|NNODES|TASKS_PER_NODE)$", r"\S+", r"1|\w+",
           "the job has become smaller before its script began: stock tells it the nodes that it had"),
@@ -599,6 +601,11 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "power_down_asap", r"^node \S+ Reason$", "Node unexpectedly rebooted .*", "x .*", "ours keeps the administrator's words"),
     Known(ANY, r" -p \w+,", r"^job \S+ Partition$", r"\w+", r"\w+", "of a job that never started either of its partitions is shown", "DEADLINE"),
     Known(ANY, r"^pass \d+ away", r"^job \S+ EligibleTime$", TIME, TIME, "ours counts from the begin of its reservation, stock from when it was back"),
+    Known(ANY, r"sbatch.*(\./job\.sh|sleep 900)", r"^job \S+ said$", ".*queued and waiting for resources.*", "(?!.*queued).*",
+          "stock queues a job behind any that waits, and starts it with its next round; ours at once, where it delays nobody", "RUNNING"),
+    Known(ANY, r"sbatch.*\./job\.sh", r"^job \S+ said$", r".*Job allocation \w+ has been revoked.*", ".*has exceeded its time limit.*", "ours has told salloc why", "TIMEOUT"),
+    Known(ANY, "MaxMemPerCPU=", r"^job \S+ MinCPUsNode$", "1", r"\d+", "stock raises that when the job's partition lets it in", "PENDING|CANCELLED"),
+    Known(ANY, "^kill ", r"^node \S+ Reason$", "", "Not responding .*", "stock forgets since when a node is silent when it starts anew"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -611,7 +618,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"\n|salloc: Job allocation \w+ has been revoked\.|srun: Force Terminated JobId=\w+",
          "a client that gives up may be gone before it hears that its job has ended", r"kill -"),
     Idle(r"^job \S+ said$", r"\n|s\w+: (Partition in DOWN state|Job is in held state, pending scheduler release)",
-         "each tells another of the things that the job waits for", "partitionname=main state=down"),
+         "each tells another of the things that the job waits for", "partitionname=main state=down|sacctmgr"),
     Idle(r"^job \S+ output$", r"(?<=REASON: ).*", "each has its own words for a limit that is used up", "GrpWall|GrpTRESMins|MinsPerJob"),
     Idle("^command err$", r"(?<=_)\[|\](?=:)", THEIRS, "scontrol", OLDER),
     Idle("^command out$", r"DIR/shared/(?=slurm-)", THEIRS, "(?i)stdout", OLDER),
@@ -839,6 +846,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "prolog_slurmd", "JobState", "RUNNING", "FAILED", "a signal for a script that has not begun: ours sends it then, stock never", r"rm .*on\.wait"),
     Apart(ANY, "conf .*Suspend.sh", "JobState", "RUNNING", "PENDING", "when the clock jumps a job and the powering down of its nodes are due together",
           "^pass ", "BeginTime"),
+    Apart(ANY, " -k", "JobState", "RUNNING", "STOPPED", "the node of its script is down: stock does not note the signal", "-s STOP"),
+    Apart(ANY, r"-d afternotok:\S+ \./job\.sh", "JobState", "RUNNING", "", "it waits for a job that was refused, of which stock alone keeps a record"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
