@@ -13,12 +13,14 @@ import sldbd  # noqa: E402
 from sltest import *  # noqa: E402,F403
 
 WAIT = "until [ -e $SLURM_JOB_ID.$SLURM_STEP_ID.end ]; do sleep .1; done"
+MINE = DAEMONS.split(",")[-1] == "ours"      # the step managers
 c = None
 
 
-def up():
+def up(daemons=None):
     global c
-    c = new_cluster(start=False, conf={**sldbd.ACCT, "SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain", "KillWait": "2"},
+    c = new_cluster(daemons, start=False,
+                    conf={**sldbd.ACCT, "SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain", "KillWait": "2"},
                     part_lines="PartitionName=all Default=YES Nodes=c[1-2] DefMemPerCPU=10\n")
     sldbd.accounted(c, "ours" if OURS else REL, nodes=("c1", "c2"))
 
@@ -46,7 +48,9 @@ def booked(j):
 
 
 def soon_is(fn, j, want, what):
-    ok(wait_for(lambda: fn(j) == want, 20, .2), what, fn(j))
+    if fn is booked and MINE and STOCK:
+        return skip(what, "Slurm's controller does not account the steps of our step manager")
+    return ok(wait_for(lambda: fn(j) == want, 20, .2), what, fn(j))
 
 
 def over(j):
@@ -70,7 +74,7 @@ swait; echo waited $?; cat one.$SLURM_JOB_ID
 """)
     same(said, f"Submitted step {j}.0\nSubmitted step {j}.1\nwaited 0\ntext\ny 1 1\n", "swait waits for both steps")
     lines, want = set(slurp(shared(f"slurm-{j}.0.out", c)).splitlines()), {f"{n}: c[1-2] 2 2 1(x2) 0" for n in range(2)}
-    ok(lines == want or STOCK and lines and lines < want, "output goes to a file of the step", lines)      # stock's second node may empty it
+    ok(lines == want or not MINE and lines and lines < want, "output goes to a file of the step", lines)      # stock's second node may empty it
     same(slurp(shared(f"two.{j}", c)), "wrong\n", "--error")
     soon_is(booked, j, {"0": "COMPLETED", "1": "FAILED"}, "sacct")
 
@@ -89,7 +93,7 @@ def queue():
     run(f"touch {j}.0.end", c=c)
     soon_is(steps, j, {"2": "RUNNING", "3": "PENDING"}, "the next starts when there is room")
     over(j)
-    if OURS:        # stock launches the next step while the job ends, and has no start of steps that have waited
+    if MINE and OURS:       # stock launches the next step while the job ends, and has no start of steps that have waited
         soon_is(booked, j, {"0": "COMPLETED", "1": "CANCELLED", "2": "CANCELLED", "3": "CANCELLED"}, "every step has its end")
         like(run(f"sacct -nP -j {j}.2 -o Start", c=c).out, r"^\d{4}-", "and who ran, a start")
         ok(not os.path.exists(shared(f"slurm-{j}.3.out", c)), "nothing starts in a job that is cancelled")
@@ -109,7 +113,7 @@ def many():
 
 
 def unreachable():
-    if not OURS:
+    if not MINE:
         return
     j = allocation()
     c.kill("c2", signal.SIGKILL)
@@ -120,7 +124,16 @@ def unreachable():
     over(j)
 
 
-if VER < (26, 5) or DAEMONS not in ("ours", "26.05"):
+def stock_nodes():
+    """Our controller passes the records of Slurm's step manager on to the accounts."""
+    if DAEMONS != "ours":
+        return
+    up(f"ctld=ours,{REL}")
+    j, _ = inside("srun true; srun --async -N1 -n1 false; swait; sleep 1")
+    soon_is(booked, j, {"0": "COMPLETED", "1": "FAILED"}, "steps of a stock step manager are accounted")
+
+
+if VER < (26, 5) or re.search(r"2[2-5]\.\d\d", DAEMONS):
     skip("all", "srun --async is of 26.05")
     done()
-main(up, in_a_script, queue, bad_exit, many, unreachable)
+main(up, in_a_script, queue, bad_exit, many, unreachable, stock_nodes)

@@ -468,7 +468,7 @@ TABLE: tuple[Known, ...] = (
           "AccountNotAllowed|QOSNotAllowed", "later releases say it in a word"),
     Known("24.11", r"sbatch.* -a \S+%\d", r"^job \S+ ArrayTaskId$", r"\d+", r"\d+%\d+",
           "it forgets the throttle of the last task when its scheduler has looked at that"),
-    Known("22.05|24.11", r"sbatch.* -a ", r"^job \S+ StdOut$", r"\S+_\d+\.out", r"\S+_4294967294\.out", "the same"),
+    Known("22.05|24.11", r"sbatch.* -a ", r"^job \S+ Std(Out|Err)$", r"\S+_\d+\.out", r"\S+_4294967294\.out", "the same"),
     Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "BeginTime", "it waits for both"),
     Known(ANY, r"sbatch.* -d ", r"^job \S+ Dependency$", r"(?=.*\(unfulfilled\))(?=.*\(failed\))\S+", r"\S+\(failed\)",
           "when one of them cannot be met any more, stock looks at the others no longer"),
@@ -606,6 +606,22 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.*\./job\.sh", r"^job \S+ said$", r".*Job allocation \w+ has been revoked.*", ".*has exceeded its time limit.*", "ours has told salloc why", "TIMEOUT"),
     Known(ANY, "MaxMemPerCPU=", r"^job \S+ MinCPUsNode$", "1", r"\d+", "stock raises that when the job's partition lets it in", "PENDING|CANCELLED"),
     Known(ANY, "^kill ", r"^node \S+ Reason$", "", "Not responding .*", "stock forgets since when a node is silent when it starts anew"),
+    Known(ANY, r"jobid=\{j\w+\} (QOS|Gres|TresPer\w+)=", "^command (err|status)$", "(?!.*no longer pending).*", r".*_[\d,-]+: Job is no longer pending execution.*|1",
+          "stock changes one record of an array, and has forgotten the text when it comes to the tasks that run"),
+    Known("22.05", "requeue", r"^job \S+ TRES$", r"cpu=\S+", r"cpu=\S+", "stock goes on showing what a requeued job had", "PENDING"),
+    Known("22.05", "NumCPUs=", r"^job \S+ TRES$", r"cpu=(\d+),mem=500M.*", r"cpu=\d+,mem=\d+M.*", "stock leaves the memory as it was until its scheduler looks at the job", "PENDING"),
+    Known("22.05", "--mem-per-gpu", r"^job \S+ MinMemoryNode$", "", "0", "the job's memory comes with its GPUs: there is none for a node"),
+    Known("22.05|24.11", "scancel", r"^job \S+ output$", r".*CANCELLED AT TIME \*\*\*", ".*DUE to SIGNAL Terminated.*", "our node daemons say why, as those of 25.05 and later"),
+    Known(ANY, "StartTime=now$", r"^job \S+ EligibleTime$", TIME, "Unknown", "stock calls a job eligible from then on though it waits for another", "PENDING|CANCELLED"),
+    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?\d+", r"(cpu=)?\d+", "jobs that may share CPUs lie on the same ones, or on others"),
+    Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?\d\d.*", r"(cpu=)?\d\b.*",
+          "stock asks for a CPU a task then, as ours, but reckons again with -c where the job has GPUs", "PENDING|CANCELLED"),
+    Known(ANY, "NumTasks=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}billing=\d\d,[^|]*gres.*", r"(\S+\|){5}billing=\d,[^|]*gres.*", "the same in the accounts"),
+    Known(ANY, "ReqNodeList=", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says which constraint"),
+    Known(ANY, r"jobid=\{j\d+_\d+\} TimeLimit=\+", "^command (err|status)$", "0?", ".*Access/permission denied|1", "stock lets the owner of a task add to its time"),
+    Known(ANY, "QOS=", r"^job \S+ Ages$", "from the first", "no", "a job that is held after that update goes on ageing on stock", "PENDING"),
+    Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Memory required by task is not available", ".*Insufficient GRES available in allocation",
+          "the step has too few nodes for the GPUs that it inherits: ours says so"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -712,6 +728,9 @@ BETTER: tuple[Better, ...] = (
            "stock does not let a user make an account his default that he has left and joined again"),
     Better(ANY, r"sbatch -J (\w+) -p \w+,\w+ --reservation=", "Requested node configuration is not available", r"\1",
            "with EnforcePartLimits=ALL stock wants the reservation's nodes in each of the job's partitions"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun -c1 --exact", "More processors requested", r"\1", "stock counts the tasks of a core twice in a job with --ntasks-per-core"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task=a100:1)(?=.*--cpus-per-gpu=1).* -n(9|1\d)", "Requested node configuration is not available", r"\1",
+           "stock does not go on to the node that has GPUs of two types"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
@@ -848,6 +867,10 @@ APART: tuple[Apart, ...] = (
           "^pass ", "BeginTime"),
     Apart(ANY, " -k", "JobState", "RUNNING", "STOPPED", "the node of its script is down: stock does not note the signal", "-s STOP"),
     Apart(ANY, r"-d afternotok:\S+ \./job\.sh", "JobState", "RUNNING", "", "it waits for a job that was refused, of which stock alone keeps a record"),
+    Apart(ANY, " -q small -t 2:00:00", "JobState", "PENDING", "RUNNING", "with a least time the job fits its MaxWall: stock takes that into account at submission alone",
+          updated="TimeMin="),
+    Apart(ANY, " -a ", r"on \w+ CPUs", "1", "2", "stock gives the task one CPU though it shows two", updated="CPUsPerTask="),
+    Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than tasks: stock never starts it", updated="NumCPUs="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -81,15 +81,21 @@ void record_put(struct core *c, uint16_t type, const void *body)
 
 void record_relay(struct core *c, uint16_t type, enum wire_version v, const struct wire_mem *m)
 {
-	struct wire_out o = { 0 };
+	const struct wire_type *t = wire_dbd_type_find(type, v);
+	struct wire_in in = { .p = m->p, .end = m->p + m->len, .mem = &c->record_mem };
+	void *body;
 
 	/* its own steps are all that a job may speak of */
-	if (!c->records || (type != DBD_STEP_START && type != DBD_STEP_COMPLETE))
+	if (!c->records || !t || (type != DBD_STEP_START && type != DBD_STEP_COMPLETE))
 		return;
-	wire_put(&o, wire_version_number(v), 2);
-	wire_put(&o, type, 2);
-	wire_put_bytes(&o, m->p, m->len);
-	record_add(c, o.base, o.len);
+	/* Stock's step manager says the type once more, and sends the rest of its buffer after the record. */
+	if (m->len >= 2 && (m->p[0] << 8 | m->p[1]) == type)
+		in.p += 2;
+	body = arena_alloc(&c->record_mem, t->body->size);
+	wire_unpack(&in, t->body, body, v);
+	if (!in.failed)
+		record_put(c, type, body);
+	arena_reset(&c->record_mem);
 }
 
 void record_flush(struct core *c, struct effects *out)

@@ -24,6 +24,7 @@ struct manager {
 	struct arena mem;
 	struct effects out;
 	int64_t now;
+	bool newest;                    /* srun is of 26.05 */
 };
 
 /* Over the wire and into a core, as slurmstepd does it. */
@@ -75,7 +76,7 @@ static const void *ask(struct manager *m, uint32_t uid, uint16_t type, const voi
 		       uint16_t want)
 {
 	struct stepmgr_request q = {
-		.type = type, .body = body, .version = V24_11, .now = m->now, .uid = uid,
+		.type = type, .body = body, .version = m->newest ? V26_05 : V24_11, .now = m->now, .uid = uid,
 		.admin = uid == 0, .peer = { .family = 2, .ip = { 127, 0, 0, 1 } },
 	};
 
@@ -253,6 +254,45 @@ static void ends(struct world *w, struct manager *m, uint32_t id)
 	ok(ask(m, 0, SRUN_JOB_COMPLETE, &over, SRUN_JOB_COMPLETE) != NULL, "the job ends");
 }
 
+static const struct launch_tasks_request_msg *unattended(struct world *w, struct manager *m, struct job_step_create_request_msg *c)
+{
+	static const char *argv[] = { "true" };
+
+	c->flags |= SSF_ASYNC;
+	c->launch_params.present = true;
+	c->launch_params.argv = argv;
+	c->launch_params.argv_count = 1;
+	return ask(m, w->uid, REQUEST_JOB_STEP_CREATE, c, REQUEST_LAUNCH_TASKS);
+}
+
+/* srun --async */
+static void launches(struct world *w, struct manager *m, uint32_t id)
+{
+	struct job_step_create_request_msg c;
+	const struct launch_tasks_request_msg *l;
+	struct step_complete_msg done;
+
+	create_init(&c, w, id, 2, 8);
+	ok(!unattended(w, m, &c) && rc_of(m) == E_NOT_SUPPORTED, "no launch in a release that needs an srun");
+	m->newest = true;
+	for (uint32_t i = 0; i < m->c->node_count; i++)
+		m->c->node[i]->version = V26_05;
+	c.launch_params.no_alloc = true;
+	ok(!unattended(w, m, &c) && rc_of(m) == E_INVALID_FEATURE, "nor with --no-allocate, which nodes would grant to the manager");
+	c.launch_params.no_alloc = false;
+	l = unattended(w, m, &c);
+	ok(l && l->ntasks == 8 && l->nnodes == 2 && l->cred.cred.id.uid == w->uid, "a step is launched as the job's owner");
+	ok(!unattended(w, m, &c) && rc_of(m) == -999, "the next waits");
+	effects_reset(&m->out);
+	stepmgr_launch_failed(m->c, m->now, 0, 1, E_FAIL, &m->out);
+	ok(m->out.count && m->out.v[m->out.count - 1].type == REQUEST_TERMINATE_TASKS, "a node refuses the first: it is killed on the other");
+	wire_init(&step_complete_msg_desc, &done);
+	done.step_id.job_id = id;
+	done.step_id.step_id = 0;
+	l = ask(m, 0, REQUEST_STEP_COMPLETE, &done, REQUEST_LAUNCH_TASKS);
+	ok(l && l->step_id.step_id == 1, "and when it has ended there the next is launched");
+}
+
 /* The controller has no step of it, but knows who has. */
 static void controller(struct world *w, uint32_t id)
 {
@@ -301,6 +341,13 @@ int main(void)
 			steps(&w, &m, id);
 			ends(&w, &m, id);
 		}
+		manager_end(&m);
+	}
+	if (e) {
+		struct manager m = { 0 };
+
+		if (manager_begin(&m, &w, e, V26_05) == E_OK)
+			launches(&w, &m, id);
 		manager_end(&m);
 	}
 	controller(&w, id);
