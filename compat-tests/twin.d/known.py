@@ -606,7 +606,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.*\./job\.sh", r"^job \S+ said$", r".*Job allocation \w+ has been revoked.*", ".*has exceeded its time limit.*", "ours has told salloc why", "TIMEOUT"),
     Known(ANY, "MaxMemPerCPU=", r"^job \S+ MinCPUsNode$", "1", r"\d+", "stock raises that when the job's partition lets it in", "PENDING|CANCELLED"),
     Known(ANY, "^kill ", r"^node \S+ Reason$", "", "Not responding .*", "stock forgets since when a node is silent when it starts anew"),
-    Known(ANY, r"jobid=\{j\w+\} (QOS|Gres|TresPer\w+)=", "^command (err|status)$", "(?!.*no longer pending).*", r".*_[\d,-]+: Job is no longer pending execution.*|1",
+    Known(ANY, r"jobid=\{j\w+\} (QOS|Gres|TresPer\w+)=", "^command (err|status)$", ANY, r".*_\[?[\d,-]+\]?: Job is no longer pending execution.*|1",
           "stock changes one record of an array, and has forgotten the text when it comes to the tasks that run"),
     Known("22.05", "requeue", r"^job \S+ TRES$", r"cpu=\S+", r"cpu=\S+", "stock goes on showing what a requeued job had", "PENDING"),
     Known("22.05", "NumCPUs=", r"^job \S+ TRES$", r"cpu=(\d+),mem=500M.*", r"cpu=\d+,mem=\d+M.*", "stock leaves the memory as it was until its scheduler looks at the job", "PENDING"),
@@ -619,7 +619,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "NumTasks=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}billing=\d\d,[^|]*gres.*", r"(\S+\|){5}billing=\d,[^|]*gres.*", "the same in the accounts"),
     Known(ANY, "ReqNodeList=", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says which constraint"),
     Known(ANY, r"jobid=\{j\d+_\d+\} TimeLimit=\+", "^command (err|status)$", "0?", ".*Access/permission denied|1", "stock lets the owner of a task add to its time"),
-    Known(ANY, "QOS=", r"^job \S+ Ages$", "from the first", "no", "a job that is held after that update goes on ageing on stock", "PENDING"),
+    Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first", "no", "no held job ages on ours; on stock some do", "PENDING"),
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Memory required by task is not available", ".*Insufficient GRES available in allocation",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
 )
@@ -662,6 +662,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
     Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
     Idle("^command out$", r"C = linux A = \w+ U = alice\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
+    Idle("^command err$", r"error: Not enough gres to bind 2 per task\n?", "stock's node binds by the job's number, not by the step's", "srun .*--gpus-per-task=1"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -871,6 +872,10 @@ APART: tuple[Apart, ...] = (
           updated="TimeMin="),
     Apart(ANY, " -a ", r"on \w+ CPUs", "1", "2", "stock gives the task one CPU though it shows two", updated="CPUsPerTask="),
     Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than tasks: stock never starts it", updated="NumCPUs="),
+    Apart(ANY, r"(?=.* -n1 )(?=.*(-G|--gpus=)\S*4 ).*--mem-per-gpu=([89]|1\d)G", "JobState", "PENDING", "",
+          "no node has the memory of so many GPUs: stock takes the job, and lets it wait for ever"),
+    Apart(ANY, r"(?=.* -c\d)(?=.*--threads-per-core=1).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING", "stock wants a node more than the sockets need, and waits"),
+    Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
