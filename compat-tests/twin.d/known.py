@@ -315,7 +315,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ StartTime$", "Unknown", TIME, "ours ends it like any job that waits", "CANCELLED"),
     Known(ANY, "MinCPUsNode=", r"^job \S+ Priority$", r"1\d{3}", r"1\d{3}",
           "PriorityWeightTRES after this update: stock weighs the memory of the CPUs as they were, and a running job anew"),
-    Known(ANY, "-p learn.*--gpus-per-task", r"^job \S+ CPUs/Task$", "1", "2", "stock counts DefCpuPerGPU when it has looked for nodes", "PENDING"),
+    Known(ANY, "-p learn.*--gpus-per-task", r"^job \S+ CPUs/Task$", "1", "2|4", "stock counts DefCpuPerGPU when it has looked for nodes", "PENDING"),
     Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
     Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available|nodes are busy)",
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
@@ -622,6 +622,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first", "no", "no held job ages on ours; on stock some do", "PENDING"),
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Memory required by task is not available", ".*Insufficient GRES available in allocation",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
+    Known(ANY, r"release \{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (

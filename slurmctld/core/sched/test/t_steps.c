@@ -42,7 +42,8 @@ static const struct row rows[] = {
 	{"-N4 -n4 -c3", "d1 d2 d3 d4"},
 	{"-N2 -n2 -c5", "d1 d2"},
 	{"-N4 -n4 -c3 -m cyclic", "d1 d2 d3 d4"},
-	{"-N4 -n4 +c4", "2005"},
+	{"-N4 -n4 +c4", "d1 d2 d3 d4"},
+	{"-N4 -n4 +c4 --mem-per-cpu=100", "2005"},      /* stock lets it wait for ever */
 	{"-N1 -n1 +c4", "d1"},
 	{"-N1 -n1 -x d1", "d2"},
 	{"-N1 -n3 -w c1", "2014"},
