@@ -50,6 +50,13 @@ static bool kept_out(const struct core *c, const struct job *j, const struct par
 	return part_job_may_use(c, p, j) != E_OK || assoc_part_refuses(c, j, p) || job_may_start(c, j, p) == WAIT_PART_CONFIG;
 }
 
+static bool too_large_for(const struct core *c, const struct job *j, const struct part *p)
+{
+	uint32_t wait = job_may_start(c, j, p);
+
+	return wait == WAIT_PART_NODE_LIMIT || wait == WAIT_PART_CONFIG;
+}
+
 /* Could it run in any of its partitions, ever?  *later: it stays queued with
  * this code (limits or states that may change), E_OK when nothing is amiss. */
 static enum err ever_possible(struct core *c, struct job *j, enum wire_version client,
@@ -62,6 +69,8 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 
 	*later = E_OK;
 	for (uint32_t i = 0; i < parts && rc != E_OK; i++) {
+		enum err before = rc;
+
 		rc = possible_in(c, j, part[i], &own);
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && kept_out(c, j, part[i]))
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
@@ -70,6 +79,10 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		/* a limit holds it: nodes are looked at when that does not */
 		if (rc != E_OK && rc != E_INVALID_FEATURE && assoc_may_try(c, j, part[i]))
 			return E_OK;
+		/* a partition that is too small for it does not undo what the nodes of another lack */
+		if (before == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE &&
+		    too_large_for(c, j, part[i]))
+			rc = before;
 	}
 	/* Held: looked at when it is released, names apart. */
 	if (!j->priority && rc != E_INVALID_FEATURE)
