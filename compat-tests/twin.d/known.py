@@ -624,6 +624,8 @@ TABLE: tuple[Known, ...] = (
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
     Known(ANY, r"release \{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
     Known(ANY, "srun .*--gres=none", "^command err$", r".*Invalid generic resource.*", ".*More processors requested.*", "it is refused for two reasons: either is told"),
+    Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d,\d", "stock lays a task on a node where the job has no GPU for it"),
+    Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "PartitionTimeLimit", TWO),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -878,6 +880,7 @@ APART: tuple[Apart, ...] = (
           "no node has the memory of so many GPUs: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"(?=.* -c\d)(?=.*--threads-per-core=1).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING", "stock wants a node more than the sockets need, and waits"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),
+    Apart(ANY, r"(?=.* -O )(?=.* -N1 )(?=.* -n[2-9]).*--ntasks-per-node=1", "JobState", "RUNNING", "", "the request contradicts itself: with -O stock puts more tasks on the node than it allows"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
