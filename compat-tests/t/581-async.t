@@ -69,7 +69,7 @@ def in_a_script():
     j, said = inside("""
 echo text > in.txt
 srun --async -l sh -c 'echo $SLURM_STEP_NODELIST $SLURM_STEP_NUM_NODES $SLURM_NTASKS $SLURM_STEP_TASKS_PER_NODE $SLURM_STEP_ID; sleep .5'
-X=y srun --async -N1 -n1 -i in.txt -o one.%j -e two.%j sh -c 'cat; echo $X $SLURM_NTASKS $SLURM_NNODES; echo wrong >&2; exit 3'
+X=y srun --async --mpi=none -N1 -n1 -i in.txt -o one.%j -e two.%j sh -c 'cat; echo $X $SLURM_NTASKS $SLURM_NNODES; echo wrong >&2; exit 3'
 swait; echo waited $?; cat one.$SLURM_JOB_ID
 """)
     same(said, f"Submitted step {j}.0\nSubmitted step {j}.1\nwaited 0\ntext\ny 1 1\n", "swait waits for both steps")

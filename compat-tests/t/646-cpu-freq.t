@@ -106,7 +106,7 @@ def of_the_site():
 
 
 def measured():
-    """AveCPUFreq is the mean of the tasks.  Stock reads another file, and only its first seven digits."""
+    """AveCPUFreq is the mean of the tasks.  Stock reads another file than this imitation has."""
     if not OURS:
         return
     c, _ = site(accounted=True, **sldbd.ACCT, JobAcctGatherType="jobacct_gather/linux", JobAcctGatherFrequency="1")

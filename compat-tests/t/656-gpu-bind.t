@@ -35,7 +35,7 @@ def bound():
     told("--gres=gpu:4", "0:0:0,1,2,3 1:1:0,1,2,3")
     told("--gres=gpu:4 --gpu-bind=none", "0:0:0,1,2,3 1:1:0,1,2,3")
     told("--gres=gpu:4 --gpu-bind=closest", "0:0:2,3 1:1:0,1")
-    if OURS:        # as the manual has it; stock's slurmstepd drops that option
+    if OURS:        # as the manual has it; stock's slurmstepd gives such tasks no GPU, or all
         told("--gres=gpu:4 --accel-bind=g", "0:0:2,3 1:1:0,1")
         told("--gres=gpu:4 --accel-bind=g --gpu-bind=map_gpu:3,0", "0:0:3 1:1:0")
     told("--gres=gpu:4 --gpu-bind=closest --cpu-bind=none", "0:0,1:0,1,2,3 1:0,1:0,1,2,3")

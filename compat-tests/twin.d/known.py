@@ -881,6 +881,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -c\d)(?=.*--threads-per-core=1).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING", "stock wants a node more than the sockets need, and waits"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),
     Apart(ANY, r"(?=.* -O )(?=.* -N1 )(?=.* -n[2-9]).*--ntasks-per-node=1", "JobState", "RUNNING", "", "the request contradicts itself: with -O stock puts more tasks on the node than it allows"),
+    Apart(ANY, r"(?=.* -c\d).*=plane=", "NumCPUs", "19", "23", "with planes of tasks that have an odd -c stock gives fewer CPUs than they need"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -109,14 +109,19 @@ static enum err core_make(struct manage *m, struct err_text *why)
 
 /* ---- what it decided ----------------------------------------------------- */
 
+static struct courier_to to_node(const struct node *n)
+{
+	return (struct courier_to){ .host = n->addr, .addr.port = n->port, .node = n->index };
+}
+
 static void to_nodes(struct manage *m, const struct effect *e)
 {
 	bitset_foreach(i, e->nodes) {
 		const struct node *n = m->core->node[i];
 		enum wire_version v = n->version_known ? n->version : WIRE_VERSION_NEWEST;
+		struct courier_to to = to_node(n);
 
-		courier_send(m->courier, n->addr, n->port, i, NULL, v, m->cfg.conf->slurmd_uid,
-			     e->type, e->body);
+		courier_send(m->courier, &to, 1, v, m->cfg.conf->slurmd_uid, e->type, e->body);
 	}
 }
 
@@ -126,7 +131,7 @@ static void to_client(struct manage *m, const struct effect *e)
 
 	if (!wire_version_find(e->client_version, &v))
 		v = WIRE_VERSION_NEWEST;
-	courier_send(m->courier, NULL, 0, 0, &e->addr, v, m->cfg.cred->id.uid, e->type, e->body);
+	courier_send(m->courier, &(struct courier_to){ .addr = e->addr }, 1, v, m->cfg.cred->id.uid, e->type, e->body);
 }
 
 /* Who the user is was signed by the controller: no look-up here. */
@@ -152,14 +157,16 @@ static void launch_on_nodes(struct manage *m, const struct effect *e)
 	enum wire_version v = WIRE_VERSION_NEWEST;
 	struct err_text why = { "" };
 	struct arena mem = { 0 };
+	struct courier_to *to = arena_alloc(&mem, launch.nnodes * sizeof *to);
+	uint32_t count = 0;
 
 	(void)wire_version_find(e->client_version, &v);
 	identity_put(m, e->type, &launch);
 	if (signing_prepare(m->cfg.auth, e->type, &launch, v, &mem, &why))
 		log_error("StepId=%u.%u has no credential: %s", e->job_id, e->step_id, why.text);
 	bitset_foreach(i, e->nodes)
-		courier_send(m->courier, m->core->node[i]->addr, m->core->node[i]->port, i, NULL, v, m->cfg.conf->slurmd_uid,
-			     e->type, &launch);
+		to[count++] = to_node(m->core->node[i]);
+	courier_send(m->courier, to, count, v, m->cfg.conf->slurmd_uid, e->type, &launch);
 	arena_fini(&mem);
 }
 
@@ -211,8 +218,8 @@ static void to_accounting(struct manage *m, const struct effect *e)
 	wire_init(&dbd_relay_desc, &relay);
 	relay.msg_type = (uint16_t)(e->image[2] << 8 | e->image[3]);
 	relay.data = (struct wire_mem){ e->image + 4, (uint32_t)e->image_len - 4 };
-	courier_send(m->records, conf_callers(conf)[0], conf->slurmctldport, 0, NULL, WIRE_VERSION_KEPT,
-		     conf->slurm_uid, REQUEST_DBD_RELAY, &relay);
+	courier_send(m->records, &(struct courier_to){ .host = conf_callers(conf)[0], .addr.port = conf->slurmctldport }, 1,
+		     WIRE_VERSION_KEPT, conf->slurm_uid, REQUEST_DBD_RELAY, &relay);
 }
 
 /* Replies go to r, when there is one. */

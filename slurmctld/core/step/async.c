@@ -50,7 +50,7 @@ static void launch_env(const struct core *c, const struct job *j, const struct s
 		{ "SLURM_STEP_RESV_PORTS", s->resv_ports, true },
 		{ "SLURM_STEP_LAUNCHER_PORT", "0", true },
 		{ "SLURM_SRUN_COMM_PORT", "0", true },
-		{ "SLURM_MPI_TYPE", p->mpi_plugin_name ? p->mpi_plugin_name : c->conf->mpidefault, true },
+		{ "SLURM_MPI_TYPE", "none", true },
 		{ "SLURM_TASKS_PER_NODE", p->preserve_env ? NULL : each, true },
 		{ "SLURM_NNODES", p->preserve_env ? NULL : nodes, true },
 		{ "SLURM_NTASKS", p->preserve_env ? NULL : tasks, true },
@@ -128,7 +128,7 @@ static void async_launch(struct core *c, struct job *j, const struct step *s, co
 	launch_env(c, j, s, &q.launch_params, m, out);
 	m->flags = launch_flags_of(&q);
 	m->tres_per_task = q.tres_per_task;
-	m->mpi_plugin_id = MPI_PLUGIN_NONE;     /* our nodes go by SLURM_MPI_TYPE; for stock's there is no srun to talk to */
+	m->mpi_plugin_id = MPI_PLUGIN_NONE;     /* srun refuses --async with any other */
 	m->options.tag = "job_options";
 	m->het_job_step_cnt = m->het_job_id = m->het_job_nnodes = m->het_job_ntasks = NO_VAL;
 	m->het_job_offset = m->het_job_node_offset = m->het_job_task_offset = NO_VAL;
@@ -207,6 +207,8 @@ static enum err async_allowed(const struct job_step_create_request_msg *m, struc
 
 	if (m->immediate || m->flags & SSF_INTERACTIVE || !p->present || !p->argv_count || p->pty || p->no_alloc)
 		return E_INVALID_FEATURE;
+	if (p->mpi_plugin_name && !streq(p->mpi_plugin_name, "none"))
+		return err_set(why, E_NOT_SUPPORTED, "srun --async makes no MPI step");
 	if (m->step_id.step_id != NO_VAL || m->step_id.step_het_comp != NO_VAL)
 		return err_set(why, E_NOT_SUPPORTED, "srun --async cannot make a step of several components");
 	return E_OK;

@@ -6,6 +6,7 @@
 #include "slurmd/stepd/report/courier.h"
 
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -16,16 +17,20 @@
 
 #define THREADS_MAX 8
 
-struct parcel {
-	struct parcel *next;
-	struct arena mem;               /* owns body and host */
-	const char *host;
-	struct wire_addr addr;
+/* A message, kept once for all to whom it goes. */
+struct cargo {
+	atomic_uint users;
+	struct arena mem;               /* owns body, and the hosts of its parcels */
 	enum wire_version version;
 	uid_t only_uid;
 	uint16_t type;
 	const void *body;
-	uint32_t node;                  /* of a launch */
+};
+
+struct parcel {
+	struct parcel *next;
+	struct cargo *cargo;
+	struct courier_to to;
 };
 
 struct courier {
@@ -53,33 +58,37 @@ struct courier *courier_new(const struct courier_config *cfg)
 
 static void parcel_free(struct parcel *p)
 {
-	arena_fini(&p->mem);
+	if (atomic_fetch_sub(&p->cargo->users, 1) == 1) {
+		arena_fini(&p->cargo->mem);
+		free(p->cargo);
+	}
 	free(p);
 }
 
 static void courier_deliver(struct courier *c, struct parcel *p)
 {
+	const struct cargo *m = p->cargo;
 	struct rpc_reply reply = { 0 };
 	struct err_text why = { "" };
-	bool answered = wire_message_answered(p->type, p->version);
-	const struct launch_tasks_request_msg *launch = p->type == REQUEST_LAUNCH_TASKS ? p->body : NULL;
+	bool answered = wire_message_answered(m->type, m->version);
+	const struct launch_tasks_request_msg *launch = m->type == REQUEST_LAUNCH_TASKS ? m->body : NULL;
 	enum err e = E_OK;
 
-	if (p->host)
-		e = rpc_resolve(p->host, p->addr.port, &p->addr);
+	if (p->to.host)
+		e = rpc_resolve(p->to.host, p->to.addr.port, &p->to.addr);
 	if (!e)
-		e = rpc_call(c->cfg.auth, &p->addr, p->version, p->only_uid, p->type, p->body,
+		e = rpc_call(c->cfg.auth, &p->to.addr, m->version, m->only_uid, m->type, m->body,
 			     launch ? c->cfg.launch_ms : c->cfg.timeout_ms, answered ? &reply : NULL, &why);
 	if (!e && answered) {
 		e = rpc_reply_code(&reply);
 		rpc_reply_fini(&reply);
 	}
 	if (e)
-		log_verbose("%s to %s: %s", wire_type_name(p->type),
-			    p->host ? p->host : "a client",
+		log_verbose("%s to %s: %s", wire_type_name(m->type),
+			    p->to.host ? p->to.host : "a client",
 			    why.text[0] ? why.text : err_str((int)e));
 	if (e && launch) {
-		struct courier_miss miss = { .step_id = launch->step_id.step_id, .node = p->node, .rc = e };
+		struct courier_miss miss = { .step_id = launch->step_id.step_id, .node = p->to.node, .rc = e };
 
 		(void)!send(c->cfg.misses, &miss, sizeof miss, MSG_NOSIGNAL);
 	}
@@ -113,34 +122,8 @@ static void *courier_main(void *arg)
 	return NULL;
 }
 
-void courier_send(struct courier *c, const char *host, uint16_t port, uint32_t node,
-		  const struct wire_addr *addr, enum wire_version v, uid_t only_uid,
-		  uint16_t type, const void *body)
+static void courier_queue(struct courier *c, struct parcel *p)
 {
-	const struct wire_type *t = wire_type_find(type, v);
-	struct parcel *p;
-
-	if (!t) {
-		log_verbose("%s is unknown to a peer of release %s", wire_type_name(type),
-			    wire_version_name(v));
-		return;
-	}
-	p = mem_zalloc(sizeof *p);
-	if (addr)
-		p->addr = *addr;
-	else
-		p->addr.port = port;
-	p->host = host ? arena_strdup(&p->mem, host) : NULL;
-	p->node = node;
-	p->version = v;
-	p->only_uid = only_uid;
-	p->type = type;
-	if (t->body && body) {
-		void *copy = arena_alloc(&p->mem, t->body->size);
-
-		wire_copy(t->body, copy, body, &p->mem);
-		p->body = copy;
-	}
 	pthread_mutex_lock(&c->lock);
 	*c->last = p;
 	c->last = &p->next;
@@ -164,6 +147,33 @@ void courier_send(struct courier *c, const char *host, uint16_t port, uint32_t n
 	}
 	c->last = &c->first;
 	pthread_mutex_unlock(&c->lock);
+}
+
+void courier_send(struct courier *c, const struct courier_to *to, uint32_t count, enum wire_version v, uid_t only_uid,
+		  uint16_t type, const void *body)
+{
+	const struct wire_type *t = wire_type_find(type, v);
+	struct cargo *m;
+
+	if (!t)
+		log_verbose("%s is unknown to a peer of release %s", wire_type_name(type), wire_version_name(v));
+	if (!t || !count)
+		return;
+	m = mem_zalloc(sizeof *m);
+	*m = (struct cargo){ .users = count, .version = v, .only_uid = only_uid, .type = type };
+	if (t->body && body) {
+		void *copy = arena_alloc(&m->mem, t->body->size);
+
+		wire_copy(t->body, copy, body, &m->mem);
+		m->body = copy;
+	}
+	for (uint32_t i = 0; i < count; i++) {
+		struct parcel *p = mem_alloc(sizeof *p);
+
+		*p = (struct parcel){ .cargo = m, .to = to[i] };
+		p->to.host = to[i].host ? arena_strdup(&m->mem, to[i].host) : NULL;
+		courier_queue(c, p);
+	}
 }
 
 void courier_free(struct courier *c, int wait_ms)

@@ -9,6 +9,12 @@
 
 struct courier;
 
+struct courier_to {
+	const char *host;               /* with the port of addr; NULL: addr is all */
+	struct wire_addr addr;
+	uint32_t node;                  /* the sender's number for that host */
+};
+
 /* A REQUEST_LAUNCH_TASKS that its node has not taken. */
 struct courier_miss {
 	uint32_t step_id, node;
@@ -23,9 +29,8 @@ struct courier_config {
 };
 
 struct courier *courier_new(const struct courier_config *cfg);
-/* The message is copied.  host NULL: to addr, else to that host's port; node: the sender's number for that host. */
-void courier_send(struct courier *c, const char *host, uint16_t port, uint32_t node,
-		  const struct wire_addr *addr, enum wire_version v, uid_t only_uid,
+/* The message is copied, once for all of these. */
+void courier_send(struct courier *c, const struct courier_to *to, uint32_t count, enum wire_version v, uid_t only_uid,
 		  uint16_t type, const void *body);
 /* Wait until all are out, at most so long; then end. */
 void courier_free(struct courier *c, int wait_ms);
