@@ -626,6 +626,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "srun .*--gres=none", "^command err$", r".*Invalid generic resource.*", ".*More processors requested.*", "it is refused for two reasons: either is told"),
     Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d,\d", "stock lays a task on a node where the job has no GPU for it"),
     Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "PartitionTimeLimit", TWO),
+    Known(ANY, "scancel -", r"^job \S+ Reason$", "Resources|Priority", KEPT, "ours has looked at the queue once more while scancel went through its list", "CANCELLED"),
+    Known(ANY, r"release \{j\d+\}$", "^command err$", r".*_\[[\d,-]+\]: Job has already finished", r".*_\[[\d,-]+\]: Job has already finished",
+          "stock has forgotten the tasks that were cancelled before they had a record"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -736,6 +739,8 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun -c1 --exact", "More processors requested", r"\1", "stock counts the tasks of a core twice in a job with --ntasks-per-core"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task=a100:1)(?=.*--cpus-per-gpu=1).* -n(9|1\d)", "Requested node configuration is not available", r"\1",
            "stock does not go on to the node that has GPUs of two types"),
+    Better(ANY, r"sbatch -J (\w+) .*-n1 -c\d --ntasks-per-node=[2-9]", "Requested node configuration is not available", r"\1",
+           "stock wants a node for as many tasks as it may have, not for the single one"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
