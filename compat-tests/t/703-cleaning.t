@@ -43,7 +43,8 @@ def all_wait():
     c = site(CompleteWait="12")
     jobs = behind_an_epilog(c)
     time.sleep(2)
-    same([state(j, c) for j in jobs], ["PENDING"] * 2, "CompleteWait: no job starts")
+    same([state(j, c) for j in jobs], ["PENDING"] * 2, "CompleteWait: no job starts",
+         run("squeue -t all -o '%i %T %N %S %e %r'", c=c).out, node_states(c), slurp(c.path("log", "slurmctld.log"))[-2000:])
     ok(all(becomes(c, j, JobState="RUNNING") for j in jobs), "until that time is over")
 
 

@@ -137,7 +137,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"Priority=0|u?hold |-H ", r"^job \S+ EligibleTime$", TIME, "Unknown", "no held job is eligible on ours; on stock some are",
           "PENDING|CANCELLED"),
     Known(ANY, ANY, r"^job \S+ SchedNodeList$", r"\S+", "", "stock goes on showing its plan for a job that has left the queue"),
-    Known(ANY, "--reservation|magnetic", r"^sacct \S+ \S+ Reservation$", r"\w+", r"\w+",
+    Known(ANY, "--reservation|magnetic|ReservationName=", r"^sacct \S+ \S+ Reservation$", r"\w+", r"\w+",
           "after a start without state stock names an earlier reservation of that number"),
     Known(ANY, "Features=", r"^sacct \S+ \S+ Constraints$", r"\S*", r"\S*", "stock tells the accounts of that update when the job starts"),
     Known(ANY, "CPUsPerTask=", r"^job \S+ TresPerTask$", r"cpu=\d+", r"cpu=\d+", "stock leaves the old number there when the partition refuses the job",
