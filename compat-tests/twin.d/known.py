@@ -629,6 +629,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "scancel -", r"^job \S+ Reason$", "Resources|Priority", KEPT, "ours has looked at the queue once more while scancel went through its list", "CANCELLED"),
     Known(ANY, r"release \{j\d+\}$", "^command err$", r".*_\[[\d,-]+\]: Job has already finished", r".*_\[[\d,-]+\]: Job has already finished",
           "stock has forgotten the tasks that were cancelled before they had a record"),
+    Known(ANY, r"^alice.*jobid=\{j\d+_\d+\} TimeLimit=\+", r"^job \S+_\d+ TimeLimit$", r"\S+5:00", r"\S+0:00", "stock has let its owner add to a task's time", "PENDING"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -881,8 +882,8 @@ APART: tuple[Apart, ...] = (
           updated="TimeMin="),
     Apart(ANY, " -a ", r"on \w+ CPUs", "1", "2", "stock gives the task one CPU though it shows two", updated="CPUsPerTask="),
     Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than tasks: stock never starts it", updated="NumCPUs="),
-    Apart(ANY, r"(?=.* -n1 )(?=.*(-G|--gpus=)\S*4 ).*--mem-per-gpu=([89]|1\d)G", "JobState", "PENDING", "",
-          "no node has the memory of so many GPUs: stock takes the job, and lets it wait for ever"),
+    Apart(ANY, r"(?=.* -n1 )(?=.*(-G|--gpus=)\S*4 ).*--mem-per-gpu=([89]|1\d)G", "JobState", "PENDING|RUNNING", "",
+          "no node has the memory of so many GPUs: stock gives the job more than its node has"),
     Apart(ANY, r"(?=.* -c\d)(?=.*--threads-per-core=1).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING", "stock wants a node more than the sockets need, and waits"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),
     Apart(ANY, r"(?=.* -O )(?=.* -N1 )(?=.* -n[2-9]).*--ntasks-per-node=1", "JobState", "RUNNING", "", "the request contradicts itself: with -O stock puts more tasks on the node than it allows"),
