@@ -574,7 +574,8 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		break;
 	case EV_RECORDED:
 		if (ev->body) {
-			record_relay(c, ev->type, ev->reply_version, ev->body);
+			if (!record_relay(c, ev->type, ev->reply_version, ev->body))
+				effect_log(out, 2, "a step manager's record cannot be read: the accounts lack that step");
 		} else if (ev->record) {
 			record_acknowledged(c, ev->record);
 		} else {

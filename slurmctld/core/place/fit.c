@@ -435,7 +435,7 @@ static enum err fit_within_limits(struct core *c, struct requirements *r, enum f
 	return e == E_OK && (view == FIT_NOW || c->placer->trial) ? fit_limits(c, r, mem, out) : e;
 }
 
-/* Those nodes of a placement that an ended job has not left yet, with those that were closed before; NULL: there are none. */
+/* The nodes closed to the request, plus the placement's nodes that are still being cleaned.  NULL: none is being cleaned. */
 static struct bitset *closed_while_cleaned(struct core *c, const struct requirements *r, const struct placement *p)
 {
 	struct bitset *set = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));

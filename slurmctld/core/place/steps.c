@@ -211,7 +211,7 @@ static enum err look_at_nodes(struct step_req *q)
 			return E_NODES_BUSY;    /* who lacks memory waits, on stock for ever */
 		}
 		q->avail[k] = false;
-		q->mem_blocked_nodes += q->alloc->share[k].cpus >= cpt;        /* else no end of a step helps */
+		q->mem_blocked_nodes += q->alloc->share[k].cpus >= cpt;        /* a node too small for a task is not worth waiting for */
 	}
 	return E_OK;
 }

@@ -307,7 +307,7 @@ struct step {
 	bool overlap, external, whole;
 	bool recorded;                  /* its start was told to the accounting service */
 	struct jobacctinfo *usage;      /* sum of what its nodes reported; NULL nothing yet */
-	struct step_order *order;       /* NULL: it is none that waits without an srun */
+	struct step_order *order;       /* of a waiting step of srun --async; else NULL */
 	struct wire_addr peer;
 	struct step *next;
 };

@@ -79,7 +79,7 @@ void record_put(struct core *c, uint16_t type, const void *body)
 			   c->pack.len);
 }
 
-void record_relay(struct core *c, uint16_t type, enum wire_version v, const struct wire_mem *m)
+bool record_relay(struct core *c, uint16_t type, enum wire_version v, const struct wire_mem *m)
 {
 	const struct wire_type *t = wire_dbd_type_find(type, v);
 	struct wire_in in = { .p = m->p, .end = m->p + m->len, .mem = &c->record_mem };
@@ -87,7 +87,7 @@ void record_relay(struct core *c, uint16_t type, enum wire_version v, const stru
 
 	/* its own steps are all that a job may speak of */
 	if (!c->records || !t || (type != DBD_STEP_START && type != DBD_STEP_COMPLETE))
-		return;
+		return true;
 	/* Stock's step manager says the type once more, and sends the rest of its buffer after the record. */
 	if (m->len >= 2 && (m->p[0] << 8 | m->p[1]) == type)
 		in.p += 2;
@@ -96,6 +96,7 @@ void record_relay(struct core *c, uint16_t type, enum wire_version v, const stru
 	if (!in.failed)
 		record_put(c, type, body);
 	arena_reset(&c->record_mem);
+	return !in.failed;
 }
 
 void record_flush(struct core *c, struct effects *out)

@@ -69,8 +69,8 @@ void record_acknowledged(struct core *c, uint64_t number);
 void record_loaded(struct core *c, uint64_t number);
 
 /* What a job's step manager tells of its steps (EV_RECORDED with a body, the packed message as
- * struct wire_mem of that type and release): passed on in its turn. */
-void record_relay(struct core *c, uint16_t type, enum wire_version v, const struct wire_mem *m);
+ * struct wire_mem of that type and release): passed on in its turn.  False: the record cannot be read. */
+bool record_relay(struct core *c, uint16_t type, enum wire_version v, const struct wire_mem *m);
 
 /* Move the records of this event to its effects. */
 void record_flush(struct core *c, struct effects *out);

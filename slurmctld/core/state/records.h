@@ -142,7 +142,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_NODE_FAULT BIT64(57)
 /* And: it has started on nodes with the features of --prefer. */
 #define JOB_PREFER_MET BIT64(56)
-/* And: its CPUs and memory for each GPU are those of its start; of these the defaults gave the one, or the other. */
+/* And: the job keeps the CPUs and memory for each GPU that it started with.  The next two say which of these came from a default. */
 #define JOB_PER_GPU_KEPT BIT64(55)
 #define JOB_GPU_CPUS_USUAL BIT64(54)
 #define JOB_GPU_MEM_USUAL BIT64(53)

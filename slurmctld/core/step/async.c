@@ -205,7 +205,7 @@ static enum err async_allowed(const struct job_step_create_request_msg *m, struc
 {
 	const struct launch_params *p = &m->launch_params;
 
-	if (m->immediate || m->flags & SSF_INTERACTIVE || !p->present || !p->argv_count || p->pty || p->no_alloc)
+	if (m->immediate || m->flags & SSF_INTERACTIVE || !p->present || !p->argv_count || p->pty || p->no_alloc || p->parallel_debug)
 		return E_INVALID_FEATURE;
 	if (p->mpi_plugin_name && !streq(p->mpi_plugin_name, "none"))
 		return err_set(why, E_NOT_SUPPORTED, "srun --async makes no MPI step");
@@ -241,7 +241,7 @@ void async_create(struct core *c, const struct core_event *ev, struct job *j, st
 	r->state = JOB_PENDING;
 }
 
-/* False: it goes on waiting. */
+/* Launch a waiting step, or fail it if it can never start.  False: the step has no room yet. */
 static bool async_try(struct core *c, struct job *j, struct step *waiting, struct effects *out)
 {
 	const struct core_event ev = { .body = waiting->order->asked, .caller = { .uid = j->uid, .version = waiting->order->version } };
