@@ -79,6 +79,21 @@ void job_terminate_nodes(struct core *c, struct job *j, uint16_t type, struct ef
 		tell_nodes(c, j, type, j->alloc->completing, out);
 }
 
+/* The order for a run that ends in this state: by it the node writes the cause into the job's output. */
+static uint16_t order_for_end(uint32_t base)
+{
+	return base == JOB_PREEMPTED ? REQUEST_KILL_PREEMPTED : base == JOB_TIMEOUT ? REQUEST_KILL_TIMELIMIT : REQUEST_TERMINATE_JOB;
+}
+
+void job_terminate_again(struct core *c, struct job *j, const struct node *n, bool runs, struct effects *out)
+{
+	uint32_t base = job_is_pending(j) ? record_state_back(j) : job_base(j);
+	struct bitset *one = effects_bitset(out, c->node_count);
+
+	bitset_set(one, n->index);
+	tell_nodes(c, j, runs ? order_for_end(base) : REQUEST_TERMINATE_JOB, one, out);
+}
+
 void job_abort_nodes(struct core *c, struct job *j, const struct bitset *nodes,
 		     struct effects *out)
 {
@@ -235,6 +250,8 @@ static void end_with(struct core *c, struct job *j, uint32_t state, uint16_t mes
 		run_clean(c, j, message, unheard, out);
 	} else {
 		j->start_time = job_run(j)->end_time = c->now;
+		if (j->reason == WAIT_RESERVATION && resv_is_to_come(c, j))
+			j->eligible_time = j->accrue_time = 0;
 		job_str_set(j, JS_SCHED_NODES, NULL);
 		job_move(c, j, state | (j->state & JOB_COMPLETING));
 		if (!j->batch)
@@ -480,8 +497,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	int64_t submit_time = record_new_time(c, j);    /* while it is known when the job last became smaller */
 	uint32_t keep = flags & (JOB_SPECIAL_EXIT | JOB_EXPEDITING);
 	uint32_t base = flags & JOB_STATE_BASE;
-	uint16_t message = base == JOB_PREEMPTED ? REQUEST_KILL_PREEMPTED :
-		base == JOB_TIMEOUT ? REQUEST_KILL_TIMELIMIT : REQUEST_TERMINATE_JOB;
+	uint16_t message = order_for_end(base);
 
 	/* A suspended job waits with its own priority again */
 	if (job_base(j) == JOB_SUSPENDED && !j->priority) {

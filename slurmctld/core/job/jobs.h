@@ -207,6 +207,9 @@ bool job_retry_timeout(struct core *c, struct job *j, struct effects *out);
 int64_t job_requeue_delay(const struct core *c);
 /* Latest moment the job may run, by all its limits; NEVER. */
 int64_t job_limit_end(const struct core *c, const struct job *j);
+/* For a node that may have missed the end of a completing job: the whole order, with all that its Epilog is told.
+ * runs: the node still has steps of the job. */
+void job_terminate_again(struct core *c, struct job *j, const struct node *n, bool runs, struct effects *out);
 /* Tell nodes to end the job and its steps, by message type. */
 void job_terminate_nodes(struct core *c, struct job *j, uint16_t type, struct effects *out);
 /* The same for some nodes, which then drop it without reporting

@@ -528,7 +528,8 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 		if (het_may_requeue(c, j) && code == E_D_CREDENTIAL_EXPIRED) {
 			/* The node has another clock, which no ping shows: others may meet it again. */
 			job_launch_again(c, j, job_requeue_delay(c), out);
-		} else if (het_may_requeue(c, j)) {
+		} else if (het_may_requeue(c, j) || (code == E_COMMUNICATIONS_CONNECTION_ERROR && !j->run->launched)) {
+			/* --no-requeue forbids a second run, and there was no first */
 			het_requeue(c, j, 0, job_requeue_delay(c), out);
 		} else {
 			job_run(j)->exit_code = 1;

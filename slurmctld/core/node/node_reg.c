@@ -188,6 +188,14 @@ static void abort_there(struct core *c, struct node *n, const struct job *j, uin
 
 #define NO_ALLOC_FIRST_ID 0xffff0000u   /* srun --no-allocate makes up its own */
 
+/* A node that the job had lost before (--no-kill) was not told of its end. */
+static bool ended_on(const struct job *j, const struct node *n)
+{
+	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+
+	return a && alloc_find(a, n->index) < a->node_count;
+}
+
 static void check_reported(struct core *c, struct node *n, const registration *m,
 			   struct effects *out)
 {
@@ -205,9 +213,11 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 			effect_log(out, 2, "Orphan JobId=%u reported on node %s", id, n->name);
 			abort_there(c, n, j, id, REQUEST_ABORT_JOB, out);
 		} else if (job_is_completing(j) && here) {
+			job_terminate_again(c, j, n, true, out);
+		} else if (job_is_finished(j) && (c->now - j->run->end_time > c->conf->messagetimeout || !ended_on(j, n))) {
 			abort_there(c, n, j, id, REQUEST_TERMINATE_JOB, out);
-		} else if (job_is_finished(j) && c->now - j->run->end_time > c->conf->messagetimeout) {
-			abort_there(c, n, j, id, REQUEST_TERMINATE_JOB, out);
+		} else if (job_is_finished(j)) {        /* the report may be older than the job's end there */
+			node_ask_later(c, n, j->run->end_time + c->conf->messagetimeout + 1);
 		} else if (here && j->batch && job_batch_node(c, j) == n->index &&
 			   !j->run->launched && node_reg_reported(m, id, STEP_BATCH)) {
 			job_run(j)->launched = true;
@@ -232,7 +242,7 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 		if (rebooted)
 			job_node_clean(c, j, n, out);
 		else
-			abort_there(c, n, j, j->id, REQUEST_TERMINATE_JOB, out);
+			job_terminate_again(c, j, n, false, out);
 		return;
 	}
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || j->state & JOB_CONFIGURING)

@@ -382,6 +382,16 @@ void alloc_complete(struct core *c, struct job *j)
 	}
 }
 
+/* A job has left the node.  A row for each node of each job is written only where something counts idle time. */
+static void node_left(struct core *c, struct node *n, const struct job *j)
+{
+	owner_leave(n, j);
+	n->last_busy = c->now;
+	if (!n->run_jobs && !n->comp_jobs && (c->conf->suspendprogram || c->trig_first))
+		node_dirty(c, n);
+	node_settle(c, n);
+}
+
 bool alloc_release_node(struct core *c, struct job *j, uint32_t share)
 {
 	struct job_alloc *a = j->alloc;
@@ -393,9 +403,7 @@ bool alloc_release_node(struct core *c, struct job *j, uint32_t share)
 	alloc_weigh(c, j, &a->share[share], false);
 	assert(n->comp_jobs);
 	n->comp_jobs--;
-	owner_leave(n, j);
-	n->last_busy = c->now;
-	node_settle(c, n);
+	node_left(c, n, j);
 	if (n->state & NODE_STATE_POWER_DOWN)
 		power_wanted(c);
 	c->wants_sched = true;
@@ -441,9 +449,7 @@ void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 		bitset_clear(a->nodes, s->node);
 		assert(n->run_jobs);
 		n->run_jobs--;
-		owner_leave(n, j);
-		n->last_busy = c->now;
-		node_settle(c, n);
+		node_left(c, n, j);
 		free(s->gres);
 		free(s->gres_step);
 		free(s->devs);
