@@ -16,6 +16,7 @@
 #include "wire/proto/step.h"
 
 #define MISSES_MAX 8            /* steps without room that those behind them may pass */
+#define ORDERS_MAX_MB 1024      /* for the requests of a job's waiting steps: root's memory, outside the job's limits */
 
 /* ---- the launch --------------------------------------------------------- */
 
@@ -186,6 +187,18 @@ static enum err async_place(struct core *c, const struct core_event *ev, struct 
 	return err_set(why, E_NOT_SUPPORTED, "srun --async needs node daemons of 26.05 or newer");
 }
 
+static enum err async_may_wait(const struct job *j, struct err_text *why)
+{
+	size_t kept = 0;
+
+	for (const struct step *s = j->steps; s; s = s->next)
+		for (const struct arena *a = s->order ? &s->order->mem : NULL; a; a = a->next)
+			kept += a->cap;
+	if (kept >> 20 < ORDERS_MAX_MB)
+		return E_OK;
+	return err_set(why, E_STEP_LIMIT, "the waiting steps of this job take %d MB: submit more when some have started", ORDERS_MAX_MB);
+}
+
 static uint32_t async_wait(struct core *c, const struct core_event *ev, struct job *j)
 {
 	struct step *s = step_waiting(c, ev, j);
@@ -221,14 +234,18 @@ void async_create(struct core *c, const struct core_event *ev, struct job *j, st
 	struct step *s = NULL;
 	enum err rc = async_allowed(ev->body, &why);
 	uint32_t id;
+	bool waits;
 
 	if (rc == E_OK)
 		rc = async_place(c, ev, j, &s, &why);
-	if (rc != E_OK && !step_lacks_room(rc)) {
+	waits = step_lacks_room(rc);
+	if (waits)
+		rc = async_may_wait(j, &why);
+	if (rc != E_OK) {
 		effect_reply_rc_msg(out, ev, rc, why.text[0] ? why.text : NULL);
 		return;
 	}
-	if (rc == E_OK) {
+	if (!waits) {
 		id = s->id = step_next_id(c, j);
 		step_begin(c, j, s);
 		async_launch(c, j, s, ev->body, out);

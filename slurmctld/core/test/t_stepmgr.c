@@ -265,6 +265,20 @@ static const struct launch_tasks_request_msg *unattended(struct world *w, struct
 	return ask(m, w->uid, REQUEST_JOB_STEP_CREATE, c, REQUEST_LAUNCH_TASKS);
 }
 
+/* c: a step for which there is no room */
+static void large_requests(struct world *w, struct manager *m, struct job_step_create_request_msg *c)
+{
+	enum { SIZE = 8 << 20 };
+	char *text = memset(mem_zalloc(SIZE), 'x', SIZE - 1);
+	int taken = 0;
+
+	c->launch_params.cwd = text;
+	while (taken < 200 && !unattended(w, m, c) && rc_of(m) == -999)
+		taken++;
+	ok(taken > 100 && taken <= 128 && rc_of(m) == E_STEP_LIMIT, "waiting steps take a gigabyte at most: %d of 8 MB", taken);
+	free(text);
+}
+
 /* srun --async */
 static void launches(struct world *w, struct manager *m, uint32_t id)
 {
@@ -291,6 +305,7 @@ static void launches(struct world *w, struct manager *m, uint32_t id)
 	done.step_id.step_id = 0;
 	l = ask(m, 0, REQUEST_STEP_COMPLETE, &done, REQUEST_LAUNCH_TASKS);
 	ok(l && l->step_id.step_id == 1, "and when it has ended there the next is launched");
+	large_requests(w, m, &c);
 }
 
 /* The controller has no step of it, but knows who has. */
