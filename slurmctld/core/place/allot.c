@@ -432,6 +432,17 @@ uint32_t share_cores(const struct job_share *s, const struct bitset *cores)
 	return n;
 }
 
+/* CR_Socket: the cores of all sockets where the job or another has one.  A job with GPUs may leave some of them idle. */
+static uint32_t sockets_closed(const struct node *n, const struct job_share *s, const struct bitset *cores)
+{
+	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, closed = 0;
+
+	for (uint32_t k = 0; k < n->cores; k += cps)
+		if (bitset_next(n->cores_used, k) < k + cps || bitset_next(cores, s->core_off + k) < s->core_off + k + cps)
+			closed += cps;
+	return closed;
+}
+
 /* Cores and gres of one node.  False: there are not so many cores, or whole sockets reach into what is promised to others. */
 static bool share_fill(struct core *c, struct requirements *r, enum fit_view view,
 		       const struct offers *of, struct job_share *s, uint64_t *left, uint32_t later,
@@ -450,6 +461,8 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	out->total_cpus += r->whole ? core_spec_cpus_left(n) : s->cpus;
 	s->cpus = threads_used(r, n, s->cpus);
 	share_gres(c, r, of, out->cores, s, &v.gres, left, later, mem);
+	if (v.reserved_cpus && r->cr_type & CR_SOCKET && sockets_closed(n, s, out->cores) * node_tpc(n) + v.reserved_cpus > n->cpus)
+		return false;
 	cpus = share_cores(s, out->cores) * node_tpc(n);
 	return cpus && cpus >= s->cpus && (!v.reserved_cpus || used * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
 }

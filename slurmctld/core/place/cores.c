@@ -14,10 +14,8 @@ uint32_t core_cpus(const struct requirements *r, const struct node *n)
 
 	if (r->use_threads && r->use_threads < t)
 		t = r->use_threads;
-	if (r->tpcore && r->tpcore * r->cpt < t)
+	if (r->tpcore && !r->all_threads && r->tpcore * r->cpt < t)
 		t = r->tpcore * r->cpt;
-	if ((r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE) && !r->tpcore && r->cpt < t)
-		t = r->cpt;
 	return t ? t : 1;
 }
 
@@ -118,11 +116,19 @@ static uint32_t socket_limited(const struct requirements *r, const struct node *
 	return f < max ? f : max;
 }
 
+/* Of f free cores of a socket, those that the tasks of --ntasks-per-socket can use. */
+static uint32_t socket_for_tasks(const struct requirements *r, uint32_t tpc, uint32_t f)
+{
+	uint32_t most = r->tps ? (cpus_taken(r, tpc, r->tps * r->cpt) + tpc - 1) / tpc : f;
+
+	return f < most ? f : most;
+}
+
 /* Cores still to be had, socket limits applied. */
 static uint32_t free_cores(const struct requirements *r, const struct node *n,
 			   const struct core_view *v, uint32_t tpc, uint32_t *task_limit)
 {
-	uint32_t total = 0, sockets = 0, tasks = 0;
+	uint32_t total = 0, sockets = 0, tasks = 0, for_tasks = 0;
 	bool whole_sockets = r->cr_type & CR_SOCKET;
 
 	for (uint32_t s = 0; s < n->sockets; s++) {
@@ -135,10 +141,13 @@ static uint32_t free_cores(const struct requirements *r, const struct node *n,
 			continue;
 		sockets++;
 		total += f;
+		for_tasks += socket_for_tasks(r, tpc, f);
 		tasks += r->tps ? (r->tps < f * tpc ? r->tps : f * tpc) : f * tpc;
 	}
 	if (sockets < (r->cfg_sockets ? r->cfg_sockets : 1))
 		return 0;
+	if (r->tps && !r->overcommit && tasks > for_tasks * tpc / r->cpt)
+		tasks = for_tasks * tpc / r->cpt;
 	*task_limit = tasks;
 	return total;
 }

@@ -107,6 +107,7 @@ struct offers *offers_new(struct core *c, struct requirements *r)
 		r->mem_by_gres |= of->need[i].mem_per != 0;
 	of->node_cpus = (uint32_t)node;
 	of->job_cpus = (uint32_t)job;
+	r->all_threads = node && r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE;
 	return of;
 }
 
@@ -721,6 +722,15 @@ static void tasks_reduce(const struct offers *of, struct offer *o, uint64_t *tas
 	o->tasks = (uint32_t)*tasks;
 }
 
+/* Without devices that the whole job counts, the CPUs that are taken of a node alone limit its tasks. */
+static bool any_for_job(const struct offers *of)
+{
+	for (uint32_t i = 0; i < of->count; i++)
+		if (of->need[i].job || of->need[i].task)
+			return true;
+	return false;
+}
+
 bool offer_take(const struct offers *of, const struct requirements *r, struct offer *o,
 		uint32_t later, uint64_t *left, uint64_t *tasks)
 {
@@ -729,7 +739,7 @@ bool offer_take(const struct offers *of, const struct requirements *r, struct of
 	if (!r->overcommit)
 		here = least64(here, o->cpus / r->cpt);
 	here = here ? here : 1;
-	if (here < o->tasks)
+	if (here < o->tasks && any_for_job(of))
 		tasks_reduce(of, o, &here);
 	here = least64(here, o->tasks);
 	least = most64(r->overcommit ? r->cpt : r->cpt * here, r->mem_cpus);

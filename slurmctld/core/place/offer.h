@@ -55,7 +55,7 @@ struct offer_rest {
 	bool first;                     /* the first try, which wants cores near the devices */
 };
 
-/* In scratch; NULL: it asks for none.  May raise r->cpt, for defaults that are per GPU. */
+/* In scratch; NULL: it asks for none.  May raise r->cpt and set r->all_threads, for CPUs that come with GPUs. */
 struct offers *offers_new(struct core *c, struct requirements *r);
 /* What a node gives of so many free CPUs (cores_avail).  In scratch; NULL: nothing. */
 struct offer *offer_new(struct core *c, const struct offers *of, const struct requirements *r,

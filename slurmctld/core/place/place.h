@@ -60,6 +60,7 @@ struct requirements {
 	uint32_t mem_cpus;              /* least CPUs to take of one, for its memory */
 	uint32_t cfg_sockets, cfg_cores, cfg_threads;   /* least of a node's configuration */
 	uint32_t use_threads;           /* threads used of a core; 0: all */
+	bool all_threads;               /* whatever tpcore says: CR_ONE_TASK_PER_CORE, and CPUs come with its GPUs */
 	uint32_t core_spec;
 	uint64_t mem;                   /* MB; 0: all of the node */
 	bool mem_per_cpu, mem_counts;

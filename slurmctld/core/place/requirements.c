@@ -94,9 +94,10 @@ uint32_t request_limit_min(const struct core *c, const struct job *j, const stru
 {
 	uint32_t t = j->time_limit_min;
 
-	(void)c;
 	if (t == NO_VAL && p)
 		t = p->default_time_min != NO_VAL ? p->default_time_min : p->max_time_min;
+	else if (j->bitflags & JOB_TIME_USUAL && p && t > p->max_time_min && job_is_pending(j) && !assoc_lifts(c, j, QOS_PART_TIME))
+		t = p->max_time_min;
 	return t == NO_VAL || t == 0 ? INFINITE : t;
 }
 
@@ -581,7 +582,7 @@ enum err request_build(struct core *c, const struct job *j, const struct part *p
 	if (e)
 		return e;
 	request_per_gpu(c, r);
-	if (r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE && !r->tpcore && !r->any_gres)   /* devices may need both threads */
+	if (r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE && !r->tpcore)
 		r->tpcore = 1;
 	r->max_cpus_node = p->max_cpus_per_node == NO_VAL ? INFINITE : p->max_cpus_per_node;
 	r->contiguous = j->rare->contiguous == 1;

@@ -301,16 +301,21 @@ static bool device_near_idle(const struct step_req *q, const struct job_share *s
 	return false;
 }
 
+static uint64_t devices_open(const struct step_req *q, const struct job_share *s, uint32_t t)
+{
+	bool taken = !q->c->node[s->node]->gres[t].shared && !q->overlap && s->devs_step;
+
+	return s->devs ? s->devs[t] & ~(taken ? s->devs_step[t] : 0) : 0;
+}
+
 /* The lowest of the job's devices that no other step has, those near idle cores first; of
  * shared ones no more than it needs for its parts, which are noted in parts (or NULL). */
 static uint64_t devices_pick(const struct step_req *q, const struct job_share *s, uint32_t t,
 			     uint64_t units, uint64_t *parts)
 {
-	uint64_t open = s->devs ? s->devs[t] : 0, took = 0;
+	uint64_t open = devices_open(q, s, t), took = 0;
 	bool shared = q->c->node[s->node]->gres[t].shared;
 
-	if (!shared && !q->overlap && s->devs_step)
-		open &= ~s->devs_step[t];
 	for (int pass = 0; pass < 2; pass++)
 		for (uint64_t left = open & ~took; left && units; left &= left - 1) {
 			uint32_t d = bits_first(left);
@@ -329,16 +334,28 @@ static uint64_t devices_pick(const struct step_req *q, const struct job_share *s
 
 /* ---- giving ------------------------------------------------------------ */
 
-/* Units of t, of its own type first.  What is missing. */
+/* How many of the job's free devices of a type have no idle core of the job near them. */
+static uint64_t devices_far(const struct step_req *q, const struct job_share *s, uint32_t t)
+{
+	uint64_t far = 0;
+
+	for (uint64_t open = devices_open(q, s, t); open && !q->c->node[s->node]->gres[t].shared; open &= open - 1)
+		far += !device_near_idle(q, s, t, bits_first(open));
+	return far;
+}
+
+/* Units of t: of its own type first, then those near idle cores, whatever their type.  What is missing. */
 static uint64_t units_take(struct step_req *q, uint64_t *out, uint32_t k, uint32_t t, uint64_t want)
 {
-	for (uint32_t pass = 0; pass < 2; pass++) {
+	for (uint32_t pass = 0; pass < 3; pass++) {
 		for (uint32_t x = 0; x < q->c->gres_type_count && want; x++) {
-			uint64_t n;
+			uint64_t n, far;
 
 			if ((x == t) != (pass == 0) || !gres_asked_by(q->c, x, t))
 				continue;
 			n = type_left(q, k, x, false, out);
+			far = pass == 1 ? devices_far(q, &q->alloc->share[k], x) : 0;
+			n -= far < n ? far : n;
 			n = n < want ? n : want;
 			out[x] += n;
 			want -= n;

@@ -349,8 +349,12 @@ static enum outcome bf_try(struct core *c, struct backfill *b, const struct sche
 	struct part_queue *q = e->group->queue;
 	struct job *j = e->job;
 
-	if (!rooms_open(c, j, &b->plan))
-		return bf_try_plain(c, b, ops, out, e);
+	if (!rooms_open(c, j, &b->plan)) {
+		/* A plan by time limits would leave its place to those behind it, who keep their memory when suspended. */
+		enum outcome soon = e->stops_soon ? make_room(c, b, ops, out, e) : BF_WAITS;
+
+		return soon != BF_WAITS || !group_of_job(j) ? soon : bf_try_plain(c, b, ops, out, j->queued);
+	}
 	if (start_now(c, b, ops, out, q, j)) {
 		rooms_close(c, NULL);
 		return BF_STARTED;

@@ -217,6 +217,16 @@ static enum err why_reserved(struct core *c, const struct requirements *r, struc
 	return E_ACCOUNTING_POLICY;
 }
 
+/* A job that fits takes cores that are nobody's before those of suspended jobs, which it would keep from going on. */
+static void spare_stopped(struct core *c, const struct requirements *r, struct gate_ask *t)
+{
+	struct requirements sparing;
+	struct placement beside;
+
+	if (stopped_spare_cores(c, r, &sparing) && fit_request(c, &sparing, FIT_NOW, t->mem, &beside) == E_OK)
+		*t->place = beside;
+}
+
 /* In one reservation, or outside of all. */
 static enum err gate_place_in(struct core *c, struct requirements *r, struct gate_ask *t)
 {
@@ -232,6 +242,8 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	r->limit = 0;
 	c->placer->extra_counts = promised;
 	e = fit_request(c, r, FIT_NOW, t->mem, t->place);
+	if (e == E_OK)
+		spare_stopped(c, r, t);
 	c->placer->extra_counts = false;
 	c->placer->extra = NULL;
 	if (e == E_OK) {

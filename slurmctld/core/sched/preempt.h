@@ -85,6 +85,8 @@ bool ground_has_room(const struct core *c, const struct ground *g, const struct 
 /* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt,
  * and those of jobs that were resumed beside others; opens those of suspended sharers that it may preempt. */
 void stopped_keep_cores(struct core *c, struct requirements *r);
+/* The same request without the cores of any job that waits to go on.  False: there is no such job. */
+bool stopped_spare_cores(struct core *c, const struct requirements *r, struct requirements *sparing);
 
 /* ---- preempt_pass.c: in a round of backfill ---------------------------- */
 /* Has somebody make room for a job that is not the first of its partition: it starts as

@@ -75,6 +75,8 @@ static enum preempt_answer victims_now(struct core *c, struct job *j, struct par
 	enum preempt_answer a = preempt_choose(c, j, p, plan, v);
 	uint32_t leave = 0;
 
+	if (j->queued)
+		j->queued->stops_soon = false;
 	for (uint32_t i = 0; i < v->count; i++)
 		leave += preempt_mode_of(c, v->job[i]) != PREEMPT_MODE_SUSPEND;
 	if (v->count && !leave && stopped_in_vain(c, j))
@@ -87,6 +89,8 @@ static enum preempt_answer victims_now(struct core *c, struct job *j, struct par
 			v->job[leave++] = v->job[i];
 	v->count = leave;
 	v->going |= !leave;
+	if (j->queued)
+		j->queued->stops_soon = true;
 	return leave ? PREEMPT_THESE : PREEMPT_COMING;
 }
 

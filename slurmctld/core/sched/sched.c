@@ -281,14 +281,15 @@ bool prefers_among_parts(const struct job *j, uint32_t parts)
 }
 
 /* Those of its partitions that give a job all the time it asks for, when others give less and it
- * would take that (--time-min); else none. */
+ * would take that (--time-min, or the time of its limits); else none. */
 static uint32_t parts_of_full_time(const struct core *c, const struct job *j, struct part *const *part,
 				   uint32_t parts, struct part **full)
 {
 	uint32_t n = 0, least = j->rare->time_min_min;
+	bool by_limits = j->bitflags & JOB_TIME_USUAL && j->time_limit_min != NO_VAL && !assoc_lifts(c, j, QOS_PART_TIME);
 
-	for (uint32_t i = 0; i < parts && parts > 1 && least && least != NO_VAL; i++)
-		if (request_limit_min(c, j, part[i]) <= part[i]->max_time_min)
+	for (uint32_t i = 0; i < parts && parts > 1 && (by_limits || (least && least != NO_VAL)); i++)
+		if ((by_limits ? j->time_limit_min : request_limit_min(c, j, part[i])) <= part[i]->max_time_min)
 			full[n++] = part[i];
 	return n < parts ? n : 0;
 }

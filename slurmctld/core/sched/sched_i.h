@@ -81,6 +81,7 @@ struct sched_entry {
 	enum sched_where where;
 	uint32_t stopped_at, stopped_left;      /* when others were last suspended for it, and how many tasks of it waited then */
 	bool fresh;             /* no reason was noted since it came */
+	bool stops_soon;        /* others are suspended for it as soon as its nodes are clean */
 	bool passed_over;       /* turns.c: not in this round, when it gives turns */
 };
 

@@ -75,6 +75,27 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	}
 }
 
+bool stopped_spare_cores(struct core *c, const struct requirements *r, struct requirements *sparing)
+{
+	size_t size = (c->node_count + 1) * sizeof(*r->blocked_cores);
+	bool any = false;
+
+	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n && preempt_enabled(c); i++) {
+		const struct job *k = c->placer->stopped[i]->job;
+
+		if (!waits_for_cores(k))
+			continue;
+		if (!any) {
+			*sparing = *r;
+			if (r->blocked_cores)
+				sparing->blocked_cores = memcpy(arena_alloc(&c->placer->mem, size), r->blocked_cores, size);
+		}
+		close_cores(c, sparing, k->alloc);
+		any = true;
+	}
+	return any;
+}
+
 void stopped_take_back(struct core *c)
 {
 	uint32_t n = holders_stopped(c->placer);
