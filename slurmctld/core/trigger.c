@@ -239,10 +239,11 @@ int64_t trigger_due(const struct core *c)
 
 /* ---- requests ---------------------------------------------------------- */
 
+/* One that has gone off for good, and only waits for its offset, sees no further event. */
 static bool trigger_duplicate(const struct core *c, const struct trigger_item *m, uint32_t uid)
 {
 	for (const struct trigger *t = c->trig_first; t; t = t->next)
-		if (t->flags == m->flags && t->res_type == m->res_type &&
+		if ((!t->arg || t->flags & TRIGGER_PERM) && t->flags == m->flags && t->res_type == m->res_type &&
 		    t->trig_type == m->trig_type && t->offset == m->offset && t->uid == uid &&
 		    strcmp(t->program, m->program) == 0 &&
 		    strcmp(t->res_id ? t->res_id : "", m->res_id ? m->res_id : "") == 0)

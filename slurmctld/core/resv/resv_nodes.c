@@ -44,10 +44,10 @@ bool resv_meets(const struct change *k, const struct resv *o)
 }
 
 /* Whole nodes may be reserved over cores that are: the cores stay whose they
- * were. */
+ * were.  A floating reservation never begins, so it takes no node from another. */
 static enum err check_overlap(struct change *k)
 {
-	if (k->r->flags & (RESV_MAINT | RESV_OVERLAP) || !k->r->nodes)
+	if (k->r->flags & (RESV_MAINT | RESV_OVERLAP | RESV_TIME_FLOAT) || !k->r->nodes)
 		return E_OK;
 	for (const struct resv *o = k->c->resv_first; o; o = o->next)
 		if (!(o->flags & (RESV_MAINT | RESV_OVERLAP)) && !o->core_text &&

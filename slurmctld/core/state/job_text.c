@@ -257,8 +257,8 @@ uint16_t job_shared(const struct job *j)
 
 	if (a && a->shares && !job_is_pending(j))
 		return JOB_SHARED_OK;
-	if (j->shared == NO_VAL16 && a && a->whole_node && !job_is_pending(j) &&
-	    !(j->part && j->part->flags & (PART_FLAG_EXCLUSIVE_TOPO | PART_FLAG_EXCLUSIVE_USER)))
+	if ((j->shared == NO_VAL16 || j->shared == JOB_SHARED_USER || j->shared == JOB_SHARED_MCS) &&
+	    a && a->whole_node && !job_is_pending(j) && !(j->part && j->part->flags & PART_FLAG_EXCLUSIVE_TOPO))
 		return JOB_SHARED_NONE;
 	return j->shared;
 }

@@ -174,9 +174,8 @@ bool resv_one_is_to_come(const struct core *c, const struct job *j)
 
 bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t limit_sec)
 {
-	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id &&
-		resv_is_active(c, r) && resv_admits(c, r, j, NULL) &&
-		(r->flags & RESV_FLEX || c->now + limit_sec <= r->end);
+	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id && resv_admits(c, r, j, NULL) &&
+		(r->flags & RESV_FLEX ? r->end > c->now : resv_is_active(c, r) && c->now + limit_sec <= r->end);
 }
 
 bool resv_next_choice(const struct core *c, const struct job *j, int64_t limit_sec, struct resv_choice *at)

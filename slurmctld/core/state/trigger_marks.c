@@ -33,6 +33,8 @@ void trigger_node(struct core *c, const struct node *n, uint32_t old)
 {
 	uint32_t was = old & NODE_STATE_BASE, is = n->state & NODE_STATE_BASE;
 	uint32_t set = n->state & ~old, cleared = old & ~n->state;
+	/* a job has left a node that takes no new ones */
+	bool empties = cleared & NODE_STATE_COMPLETING && n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL) && is != NODE_STATE_DOWN;
 
 	if (!c->trig_first)
 		return;
@@ -41,9 +43,9 @@ void trigger_node(struct core *c, const struct node *n, uint32_t old)
 	if (was == NODE_STATE_DOWN && (is == NODE_STATE_IDLE || is == NODE_STATE_ALLOCATED ||
 				       is == NODE_STATE_MIXED))
 		note_node(c, TRIGGER_UP, n);
-	if (set & NODE_STATE_DRAIN)
+	if (set & NODE_STATE_DRAIN || empties)
 		note_node(c, TRIGGER_DRAINING, n);
-	if (trigger_drained(n->state) && !trigger_drained(old))
+	if ((trigger_drained(n->state) && !trigger_drained(old)) || (empties && is == NODE_STATE_IDLE))
 		note_node(c, TRIGGER_DRAINED, n);
 	if (set & NODE_STATE_FAIL)
 		note_node(c, TRIGGER_FAIL, n);

@@ -370,6 +370,9 @@ static enum err check_nodes(struct core *c, struct draft *t)
 	bitset_free(exc);
 	if (rc == E_OK && t->max_nodes != NO_VAL && t->max_nodes && t->max_nodes < t->min_nodes)
 		rc = E_INVALID_NODE_COUNT;
+	/* its GPUs need more nodes than it has tasks */
+	if (rc == E_OK && t->d->tres_per_job && t->d->num_tasks && t->d->num_tasks < t->min_nodes && t->num_tasks < t->min_nodes)
+		rc = E_BAD_TASK_COUNT;
 	return rc;
 }
 

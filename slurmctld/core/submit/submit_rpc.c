@@ -57,6 +57,17 @@ static bool too_large_for(const struct core *c, const struct job *j, const struc
 	return wait == WAIT_PART_NODE_LIMIT || wait == WAIT_PART_CONFIG;
 }
 
+/* The partition whose state Slurm answers with: of the lowest tier, the one that was named last. */
+static const struct part *last_part(const struct core *c, const struct job *j)
+{
+	const struct part *last = j->part, *p;
+
+	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); )
+		if (p->priority_tier <= last->priority_tier)
+			last = p;
+	return last;
+}
+
 /* Could it run in any of its partitions, ever?  *later: it stays queued with
  * this code (limits or states that may change), E_OK when nothing is amiss. */
 static enum err ever_possible(struct core *c, struct job *j, enum wire_version client,
@@ -74,7 +85,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		rc = possible_in(c, j, part[i], &own);
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && kept_out(c, j, part[i]))
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN)
+		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN && part[i] == last_part(c, j))
 			return E_OK;
 		/* a limit holds it: nodes are looked at when that does not */
 		if (rc != E_OK && rc != E_INVALID_FEATURE && assoc_may_try(c, j, part[i]))

@@ -120,6 +120,13 @@ static enum err change_licenses(struct core *c, struct job *j, const struct chan
 
 /* ---- partition and nodes ----------------------------------------------- */
 
+/* Of a job that runs, a list that begins with another partition than its own asks for a change. */
+static bool names_own_parts(const struct core *c, const struct job *j, const char *names)
+{
+	return streq(names, job_str(j, job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION)) &&
+	       (job_is_pending(j) || part_next_named(c, &names) == j->part);
+}
+
 static enum err change_part(struct core *c, struct job *j, const struct change *k)
 {
 	struct job_desc_msg d = *k->d;
@@ -134,7 +141,7 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 	};
 	enum err rc;
 
-	if (!d.partition || streq(d.partition, job_str(j, job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION)))
+	if (!d.partition || names_own_parts(c, j, d.partition))
 		return E_OK;
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;

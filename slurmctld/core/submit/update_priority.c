@@ -33,7 +33,7 @@ static void update_release(struct core *c, struct job *j)
 		job_reason(c, j, WAIT_TIME, NULL);
 	else if (j->bitflags & JOB_DEPENDENT)
 		job_reason(c, j, WAIT_DEPENDENCY, NULL);
-	else
+	else if (j->reason != WAIT_PROLOG)
 		job_reason(c, j, WAIT_NO_REASON, NULL);
 }
 
