@@ -4,7 +4,7 @@
 # own
 import os
 import sys
-import time
+from datetime import datetime
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from sltest import *  # noqa: E402,F403
@@ -36,21 +36,22 @@ def behind_an_epilog(c):
     touch(c, "slow.c1")
     j = sbatch("-p near -w c1 -o none", wrap="true", c=c)
     ok(becomes(c, j, JobState="COMPLETING"), "an Epilog runs")
-    return [sbatch(f"-p {part} -o none", wrap="sleep 100", c=c) for part in ("near", "far")]
+    return [j] + [sbatch(f"-p {part} -o none", wrap="sleep 100", c=c) for part in ("near", "far")]
 
 
 def all_wait():
     c = site(CompleteWait="12")
-    jobs = behind_an_epilog(c)
-    time.sleep(2)
-    same([state(j, c) for j in jobs], ["PENDING"] * 2, "CompleteWait: no job starts",
-         run("squeue -t all -o '%i %T %N %S %e %r'", c=c).out, node_states(c), slurp(c.path("log", "slurmctld.log"))[-2000:])
-    ok(all(becomes(c, j, JobState="RUNNING") for j in jobs), "until that time is over")
+    ended, *jobs = behind_an_epilog(c)
+    ok(all(becomes(c, j, JobState="RUNNING") for j in jobs), "jobs start though the Epilog goes on")
+    # by the controller's times: on a busy machine this test may itself be late
+    first = min(datetime.fromisoformat(job(j, c)["StartTime"]) for j in jobs)
+    ok((first - datetime.fromisoformat(job(ended, c)["EndTime"])).total_seconds() >= 12, "but none before CompleteWait is over",
+       run("squeue -t all -o '%i %T %N %S %e %r'", c=c).out, node_states(c), slurp(c.path("log", "slurmctld.log"))[-2000:])
 
 
 def partition_waits():
     c = site(CompleteWait="300", SchedulerParameters=f"{EAGER},reduce_completing_frag")
-    near, far = behind_an_epilog(c)
+    _, near, far = behind_an_epilog(c)
     ok(becomes(c, far, JobState="RUNNING"), "reduce_completing_frag: a job of other nodes starts")
     same(state(near, c), "PENDING", "one of that partition waits")
     os.unlink(shared("slow.c1", c))
