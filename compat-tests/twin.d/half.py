@@ -329,7 +329,7 @@ class Half(slcluster.Cluster):
                 self.start_node(name)
             self.sight.forget()
             for name in os.listdir(self.path("shared")):
-                if name.startswith(("j.", "slurm-")):
+                if name.startswith(("j.", "slurm-", "on.")):
                     os.unlink(self.path("shared", name))
             changed = True
         try:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from sight import MOMENT, PLANNED, PROMISED, SCHEDULER, START, Seen, node_names
 
 Differences = dict[tuple[str, str], tuple[str, str]]    # (object, field): stock's value, ours
+compiled = functools.cache(re.compile)                  # the table has more patterns than `re` keeps
 
 
 class Known(NamedTuple):
@@ -20,7 +21,7 @@ class Known(NamedTuple):
     stock: str
     ours: str
     reason: str
-    job: str = ""           # the state that the job or node has on stock; "BEHIND": it waits, and another one does
+    job: str = ""           # the state that the job or node has on stock, or a word of state_of()
 
 
 class Idle(NamedTuple):
@@ -98,23 +99,18 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--core-spec=", r"^job \S+ OverSubscribe$", "OK", "NO", "it has whole nodes on both"),
     Known(ANY, "MaxMemPerCPU=", r"^job \S+ NumCPUs$", r"\d+", r"\d+",
           "of a job for several partitions stock shows the CPUs that its memory needs in the one that it looked at last", "PENDING"),
-    Known(ANY, "--time-min", "^command err$", ".*Invalid qos specification", ".*Invalid time-min.*", "it is refused for two reasons: either is told"),
     Known(ANY, "modify account sub set parent=", "^command (err|out)$", r".*privilege.*|Modified account associations\.\.\.", "(.*Nothing modified)?",
           "there is no such account, and he may not: either is told"),
     Known(ANY, "delete user", "^command err$", r".*Job\(s\) active.*", r".*Job\(s\) active.*", "stock tells the accounts of a new job some seconds later"),
-    Known(ANY, r"Partition=\w+,", "^command (err|status)$", r"j\d+_\S+: Job is no longer pending execution|1", "|0",
-          "tasks that run are told the partitions that they have named: ours finds nothing to refuse"),
     Known(ANY, r" -p \w+,", r"^sacct \S+ [^.]+$", r"(\S+\|){4}365-00:00:00\|.*", r"(\S+\|){4}\d\d:\d\d:00\|.*",
           "its first partition has no default time: ours gives it that of the one where it runs"),
-    Known(ANY, "conf PartitionName=shared .*MaxTime=40", r"^sacct \S+ [^.]+$", r"(\S+\|){4}01:00:00\|.*", r"(\S+\|){4}00:40:00\|.*",
-          "a job without a time has the least of MaxWall and of its first partition's, though it runs in another"),
     Known(ANY, "MinMemoryNode=", "^sacct ", r".*\|RESIZING\|.*", r".*\|RESIZING\|.*",
           "of a job that has given memory back stock writes the new request into the earlier record, too"),
     Known(ANY, r"-C '\[", r"^job \S+ Reason$", "Resources", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "too few nodes of one kind are up: ours names those that are missing"),
     Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),
-    Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
-    Known(ANY, "requeue", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING"),
+    Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|9|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
+    Known(ANY, r"requeue|\.fail|^kill ", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING|CANCELLED"),
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "^set .*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED"),
@@ -137,8 +133,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"Priority=0|u?hold |-H ", r"^job \S+ EligibleTime$", TIME, "Unknown", "no held job is eligible on ours; on stock some are",
           "PENDING|CANCELLED"),
     Known(ANY, ANY, r"^job \S+ SchedNodeList$", r"\S+", "", "stock goes on showing its plan for a job that has left the queue"),
-    Known(ANY, "--reservation|magnetic|ReservationName=", r"^sacct \S+ \S+ Reservation$", r"\w+", r"\w+",
-          "after a start without state stock names an earlier reservation of that number"),
+    Known(ANY, "--reservation|magnetic|ReservationName=", r"^sacct \S+ \S+ Reservation$", r"\w*", r"\w+",
+          "stock names none that has not begun (FLEX), and after a start without state an earlier one of that number"),
     Known(ANY, "Features=", r"^sacct \S+ \S+ Constraints$", r"\S*", r"\S*", "stock tells the accounts of that update when the job starts"),
     Known(ANY, "CPUsPerTask=", r"^job \S+ TresPerTask$", r"cpu=\d+", r"cpu=\d+", "stock leaves the old number there when the partition refuses the job",
           "PENDING|CANCELLED"),
@@ -162,8 +158,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "slow.sh", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
     Known(ANY, "slow.sh|^kill ", r"^job \S+ Reason$", r"\S+", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
           "COMPLETING"),
-    Known(ANY, "--signal=B:USR1", r"^job \S+ output$", r"|.*DUE TO TIME LIMIT.*", r"|.*DUE TO TIME LIMIT.*",
-          "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
     Known(ANY, r"^pass ", r"^job \S+ Begin$", r"\+\d+min", "", "stock goes on showing a begin time that is over as the time when the job may start"),
     Known(ANY, "Resume.sh", r"^job \S+ BatchHost$", "", r"\w+", "ours tells where the script will run before the nodes are up"),
     Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "stock goes on showing what a job had that its nodes failed", "PENDING"),
@@ -178,12 +172,11 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "^kill ", r"^job \S+ Reason$", "None", "NodeDown", "ours says why a job that could not be launched waits again"),
     Known(ANY, "GANG", r"^sacct \S+ \S+\.batch$", r".*\|RUNNING\|.*", r".*\|SUSPENDED\|.*",
           "stock does not count the script of a job that waits for its first turn as suspended"),
-    Known(ANY, "--signal=B:USR1", r"^job \S+ output$", r"error: _handle_signal_container.*", "", "stock's node tells that the script was gone"),
     Known(ANY, "DeferBatch", r"^sacct \S+ \S+\.batch$", r".*\|RUNNING\|.*", "", "stock has a step for a script that is not launched yet"),
     Known(ANY, "Resume.sh", r"^node \S+ Arch$", "", r"\w+", "stock forgets that of a node that is powered down when it starts anew"),
     Known(ANY, "--exclusive.* sleep 900", r"^step \S+ (CPUs|TRES)$", r"0|cpu=0,\S+", r"\d+|cpu=\S+",
           "stock counts no CPUs for the step of an srun that has made its own allocation with --exclusive"),
-    Known(ANY, "slow.sh", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "stock takes CPUs off for nodes that are down, and not always for clean ones",
+    Known(ANY, "slow.sh|^kill ", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "stock takes CPUs off for nodes that are down, and not always for clean ones",
           "COMPLETING"),
     Known(ANY, "prolog_slurmd", r"^sacct \S+ \S+\.batch$", r".*\|(CANCELLED|REQUEUED)\|.*", r"(.*\|CANCELLED\|.*)?",
           "the script of a job that was cancelled during its Prolog never ran: each writes that down in its own way"),
@@ -251,9 +244,7 @@ TABLE: tuple[Known, ...] = (
           "nobody has told how a step on a lost node has ended"),
     Known(ANY, "--cpus-per-gpu", r"^(step \S+ (CPUs|TRES)|sacct \S+ \S+\.\d+)$", r"\d+|.*cpu=.*", r"\d+|.*cpu=.*",
           "a step that asks for as many CPUs as the job has gets all of its cores on both: stock counts those of its own GPUs"),
-    Known(ANY, r"sbatch.*--tmp=", "^command err$", r".*configuration is not available", r".*not available\n.*Temporary disk specification.*",
-          "ours says why"),
-    Known("26.05", "topology/tree", r"^job \S+ Reason$", "Insufficient_resources_in_topology_unit", "Resources|Priority",
+    Known("26.05", "topology/tree", r"^job \S+ Reason$", "Insufficient_resources_in_topology_unit", WAITS,
           "nodes are busy: 26.05 has these words for it when it came as far as to the switches"),
     Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found|.*Invalid job id specified)?",
           "(Job step .* not found|.*Invalid job id specified)?",
@@ -272,7 +263,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"create partitionname=\w+$", r"^partition \S+ TRES$", r"\(null\)", r"license/\S+", "a partition without nodes"),
     Known(ANY, r"nodename=\w+,nosuch", r"^node \S+ Comment$", ".+", "", "stock changes the nodes before the unknown one, ours none"),
     Known(ANY, r"(?i)defmemper", r"^job \S+ (MinMemory(CPU|Node)|ReqTRES)$", r"\S*", r"\S*",
-          "stock shows the new default when it next looks for nodes", "PENDING"),
+          "stock shows the new default when it next looks for nodes", "UNPLACED"),
     Known(ANY, "sacct -a -nP", "^command out$", r".*\|PENDING.*", r".*(j\d+\|PENDING)\n\1.*",
           "tasks that wait with aftercorr have records of their own on both: stock tells the accounts later"),
     Known(ANY, "delete user", "^command (err|out)$", ".*No error|Nothing deleted", "(.*Access/permission denied.*)?",
@@ -289,9 +280,9 @@ TABLE: tuple[Known, ...] = (
           "the job has no other step, and not what this one wants: on stock it waits for ever"),
     Known(ANY, "srun ", "^command status$", "124", "1", "the same"),
     Known(ANY, r"-q \w+,|QOS=\w+,", r"^job \S+ Priority$", r"\d+", r"\d+", "stock shows the priority of a job's best QOS, ours of the one it is in"),
-    Known(ANY, "--time-min", r"^sacct ", r".*\|01:00:00\|.*", r".*\|00:\d\d:00\|.*", "as its TimeLimit"),
-    Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc)\w*(Cpu|Billing|Mem)\w+", "Resources|Priority",
-          "it will have more CPUs than it asked for, and too many: stock finds that out before nodes are free"),
+    Known(ANY, "--time-min", r"^sacct ", r".*\|(01:00|00:[25]9):00\|.*", r".*\|(01:00|00:\d\d):00\|.*", "as its TimeLimit"),
+    Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc)\w*(Cpu|Billing|Mem|GRESPer)\w+", "Resources|Priority",
+          "it will have more CPUs, or GPUs on a node, than it asked for, and too many: stock finds that out before nodes are free"),
     Known(ANY, "priority/basic", r"^job \S+ Priority$", r"4294\d{6}", r"4294\d{6}", "stock also counts jobs that it refused; the order is compared"),
     Known(ANY, r"NodeList=\w", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "a job that gave nodes back has asked for no more than is left; "
           "stock says so only where their number was named", "RUNNING"),
@@ -313,7 +304,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
     Known(ANY, " -L ", r"^job \S+ Reason$", f"Priority|{KEPT}", "Licenses", TWO),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ StartTime$", "Unknown", TIME, "ours ends it like any job that waits", "CANCELLED"),
-    Known(ANY, "MinCPUsNode=", r"^job \S+ Priority$", r"1\d{3}", r"1\d{3}",
+    Known(ANY, "MinCPUsNode=", r"^job \S+ Priority$", r"\d{4,}", r"\d{4,}",
           "PriorityWeightTRES after this update: stock weighs the memory of the CPUs as they were, and a running job anew"),
     Known(ANY, "-p learn.*--gpus-per-task", r"^job \S+ CPUs/Task$", "1", "2|4", "stock counts DefCpuPerGPU when it has looked for nodes", "PENDING"),
     Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
@@ -325,8 +316,6 @@ TABLE: tuple[Known, ...] = (
           "a step that may not wait lacks two things, or one for good: either is told"),
     Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command status$", "0", "1",
           "stock has forgotten the text when it comes to the tasks that run"),
-    Known(ANY, r"--deadline=.*--signal=R|--signal=R.*--deadline=", "^command err$", ".*time limit is invalid.*", ".*Preemption is required.*",
-          "it is refused for two reasons: either is told"),
     Known(ANY, "allowedpartitions=", "^command err$", ".*Problem using reservation", ".*Access denied to requested reservation",
           "the reservation is for another partition"),
     Known(ANY, "--deadline=", r"^sacct ", r".*\|00:19:00\|.*", r".*\|00:20:00\|.*", "as its TimeLimit"),
@@ -368,18 +357,15 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"scontrol u?hold |StartTime=now", r"^sacct ", r"\S+\|\S+\|PENDING\|.*", "",
           "stock does not always tell the accounts that a job is no longer eligible"),
     Known(ANY, r"--reservation", r"^job \S+ Reason$", "Reservation", "PartitionTimeLimit", TWO),
-    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=", r"^job \S+ (NumTasks|ReqTRES)$|^sacct ", r"\S*4294967295\S*", r"\S+",
+    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=|DisableRootJobs=", r"^job \S+ (NumTasks|ReqTRES)$|^sacct ", r"\S*4294967295\S*", r"\S+",
           "where the first of several partitions is closed to the user, stock shows a number that means none"),
     Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
     Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a job asked for that ends without a start", "CANCELLED|FAILED"),
-    Known(ANY, "requeue", r"^job \S+ Licenses$", r"\w+:1", r"\w+", "stock spells the count out for a job that has run"),
     Known(ANY, r"modify qos \w+ set Priority=", "^queue order$", ".+", ".+", "stock reckons again the priorities of jobs that are not "
           "eligible only in its next period"),
     Known(ANY, "scancel", r"^job \S+ Reason$", "None", WAITS, "it was cancelled before stock had said why it waits", "CANCELLED"),
     Known(ANY, "scancel", r"^job \S+_\d+ LicensesAlloc$", r"\(null\)", r"\S+", "stock forgets them of tasks that had ended when their array is cancelled"),
     Known(ANY, "update reservationname=", "^command err$", r".*because of JobId=j.*", r".*because of JobId=j.*", "several jobs are in the way: either is told"),
-    Known(ANY, r"sbatch.* -a .*:|sbatch.*--nice=-", "^command err$", ".*Invalid --nice value", ".*Invalid job array specification",
-          "it is refused for two reasons: either is told"),
     Known(ANY, "sacctmgr", r"^job \S+\+\d+ Reason$", r"(Assoc|QOS)MaxWall\w+", "PartitionTimeLimit", TWO),
     Known(ANY, "SUSPEND,GANG", r"^node \S+ (State|CPUAlloc|AllocTRES)$", r"IDLE|ALLOCATED|MIXED|\d+|cpu=\S+", r"MIXED|ALLOCATED|\d+|(cpu|mem)=\S+",
           "the CPUs of a job that was suspended for another: stock counts them as allocated and calls the node idle, ours as of any suspended job"),
@@ -387,15 +373,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--reservation", r"^job \S+ Reason$", "Reservation", r"(QOS|Assoc)\w+", TWO),
     Known(ANY, r"sbatch.* -q small", "^command err$", r".*violates accounting/QOS policy.*", r".*(node|partition) configuration (is )?not available.*",
           "a job that may not wait is beyond a limit, and beyond its nodes or partition: either is told"),
-    Known(ANY, r"--mem=.*--reservation", "^command err$", r".*configuration is not available", r".*Memory specification can not.*", "ours says why"),
     Known(ANY, r"scancel .*\{j\d+_\d+\} \{", r"^sacct \S+ \S+_\[", "", r".*\|CANCELLED by .*", "stock does not tell the accounts of tasks that wait for "
           "their throttle and are cancelled with one that runs"),
-    Known(ANY, "scontrol suspend", r"^job \S+ output$", "", r"error: \*\*\* JOB \S+ ON \w+ CANCELLED AT .*", "stock kills a suspended job at once, "
-          "ours lets it end itself"),
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", r".*Invalid generic resource.*", r".*Unable to create step.*",
           "stock refuses any step of a job that has shards of a named type, ours only one that is too large"),
-    Known(ANY, r"sbatch.* -a .*:", "^command err$", r".*Invalid feature specification", ".*Invalid job array specification",
-          "it is refused for two reasons: either is told"),
     Known(ANY, "hook.sh", r"^job \S+ mail-Ended SLURM_ARRAY_TASK_\w+$", "", r"\d+", "of an array that never ran ours tells more", "CANCELLED"),
     Known(ANY, "flags=time_float", r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
     Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", WAITS, "of a job in several partitions stock takes the reason back that it has just "
@@ -412,7 +393,6 @@ TABLE: tuple[Known, ...] = (
           "a file of a task cannot be opened: stock notes the number of its error as a signal"),
     Known(ANY, "sacct .* -I ", "^command out$", r"(j\d+\|[^\n]+\n?)*", r"(j\d+\|[^\n]+\n?)*", "of a job with GPUs stock takes their number for that of the CPUs"),
     Known(ANY, "oversubscribe=exclusive", r"^job \S+ Exclusive$", "NO", "NODE", "until stock has looked for nodes", "PENDING"),
-    Known(ANY, "--tres-per-task=license", r"^job \S+ Licenses$", r"lic:\d+", r"lic\S*,lic=\d+", "stock adds them up for a job that has run"),
     Known(ANY, "^set |reconf", r"^sacct \S+ [^.]+$", r"\S+\|\S+\|CANCELLED\|0:(0|15)\|.*", r"\S+\|\S+\|CANCELLED by \d+\|0:0\|.*",
           "at a reconfigure stock writes the record of a cancelled job again, without who did it"),
     Known(ANY, r"TRES\w*=node=", r"^job \S+ Reason$", "None", r"(QOS|Assoc)\w+Node\w*Limit",
@@ -444,11 +424,12 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min", r"^job \S+ Reason$", "None", WAITS, "only its backfill looks at a job that wants more time than "
           "the partition gives, and tells no reason", "PENDING"),
     Known(ANY, r"(?i)partitionname=", r"^job \S+ Reason$", r"JobArrayTaskLimit|(QOS|Assoc)\w+", REFUSED, TWO),
+    Known(ANY, r"(?i)partitionname=", r"^job \S+ Reason$", REFUSED, LIMIT, TWO),
     Known(ANY, "-p learn", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", "", r"\S+",
-          "stock shows what comes with GPUs by default only when it has looked for nodes", "PENDING|CANCELLED"),
-    Known(ANY, "-p learn", r"^job \S+ MinMemoryNode$", "0", "", "the same", "PENDING|CANCELLED"),
+          "stock shows what comes with GPUs by default only when it has looked for nodes", "UNPLACED"),
+    Known(ANY, "-p learn", r"^job \S+ MinMemoryNode$", "0", "", "the same", "UNPLACED"),
     Known(ANY, "requeue|State=DOWN", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that had ended shows what it had until it runs again",
-          "PENDING|SPECIAL_EXIT|CANCELLED"),
+          "UNPLACED"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", r"00:[25]9:00", "01:00:00|00:30:00", "stock's backfill takes a minute from such a job, "
           "its other scheduler does not"),
     Known(ANY, r"(?i)dependency=\w", r"^sacct ", r"\S+\|\S+\|PENDING\|.*", "",
@@ -485,15 +466,15 @@ TABLE: tuple[Known, ...] = (
     Known("22.05", r"%b\b", "^command out$", r".*\.%b <==.*", r".*\.\d <==.*", "file names have had %b since 24.11, and ours has it for all"),
     Known("22.05", r"create reservation.*flags=flex", r"^node \S+ State$", "IDLE", r"IDLE\+RESERVED",
           "later releases mark the nodes of such a reservation, too"),
-    Known(ANY, r"scontrol update reservationname=", r"^license \S+ Reserved$", "0", r"[1-9]\d*",
-          "when stock refuses to change a reservation, that loses its licenses"),
+    Known(ANY, r"scontrol update reservationname=", r"^license \S+ Reserved$", "0|2", r"[1-9]\d*",
+          "when stock refuses to change a reservation, that loses its licenses; nor does it count those of one that is moved to now"),
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
     Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", r"\S+", r"\S+",
           "the same of a job without a time limit: the longest of a partition where it has no default"),
-    Known(ANY, PARTS, r"^job \S+ Reason$", WAITS, WAITS,
+    Known(ANY, PARTS, r"^job \S+ Reason$", f"{WAITS}|PartitionDown", f"{WAITS}|PartitionDown",
           "a job waits for something else in each of its partitions; stock tells what it saw last"),
     Known(ANY, PARTS, r"^job \S+ Reason$", "None", "BadConstraints",
           "no node of the last partition will do: stock's backfill forgets that until the other scheduler looks again"),
@@ -507,7 +488,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"(?i)partition=|defmempercpu=", r"^job \S+ MinMemoryCPU$", r"\d+M", r"\d+M",
           "stock leaves the default memory as it was until its scheduler looks at the job"),
     Known(ANY, r"state=down", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that lost its node shows what it had until it runs again"),
-    Known(ANY, "scancel", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "of a job that never ran, what was planned last"),
+    Known(ANY, r"scancel|(?i:deadline=)|sbatch (?!.* job\.sh)", r"^job \S+ NumCPUs$", r"\d+", r"\d+", "of a job that never ran, what was planned last",
+          "(CANCELLED|DEADLINE|FAILED) UNPLACED"),
     Known(ANY, r"-H |--hold|Priority=0|hold ", r"^job \S+ Dependency$", r"\S+\(unfulfilled\)\S*", r"\(null\)|\S+\((unfulfilled|failed)\)",
           "stock looks once a minute at what a held job waits for, ours at once"),
     Known(ANY, r"scontrol (update jobid|u?hold|release)", r"^job \S+ CPUs/Task$", "1", r"\d+",
@@ -524,8 +506,6 @@ TABLE: tuple[Known, ...] = (
           "tasks that wait for their throttle are no longer eligible on stock after a release or a reconfigure, and sacct leaves them out"),
     Known(ANY, r"jobid=\S+ NumNodes=", "^command err$", "Job is no longer pending execution.*", "Requested operation not supported.*",
           "a running job can have neither more nodes nor the tasks that would come with them: either is told"),
-    Known(ANY, r"-A nosuch .*--signal=R", "^command err$", ".*Invalid account.*", ".*Preemption is required.*",
-          "it is refused for two reasons: either is told"),
     Known(ANY, r"-m arbitrary .*-w a1 -x a1", "^command err$", ".*Invalid node name specified", ".*Task count specification invalid",
           "it is refused for two reasons: either is told"),
     Known(ANY, "delete user", "^command err$", ".*can not remove the default account.*", r".*Job\(s\) active.*",
@@ -585,11 +565,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "modify user .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}PENDING\|.*", "stock's sacct no longer lists a job whose QOS was taken away"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
           "it cannot start at once for two reasons: either is told"),
-    Known(ANY, "--time-min", "^command err$", ".*Invalid time-min.*", ".*Preemption is required.*", "it is refused for two reasons: either is told"),
     Known(ANY, "NumNodes=", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", GUESS),
-    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE", "stock shows that of the partition which it has looked at last"),
-    Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "RUNNING"),
-    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED", "ALLOCATED", "stock lets jobs share CPUs while others are idle, ours takes those first"),
+    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE|USER", "stock shows that of the partition which it has looked at last"),
+    Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "^(?!.*UNPLACED)"),
+    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
     Known(ANY, r"srun -l .*--pty", "^command out$", ".+", ".+", "srun labels each piece that comes from a terminal, wherever that begins"),
@@ -598,13 +577,14 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "DeferBatch", r"^job \S+ env SLURM_(JOB_CPUS_PER_NODE|(JOB_)?NODELIST|JOB_NUM_NODES|NNODES|TASKS_PER_NODE)$", r"\S+", r"1|\w+",
           "the job has become smaller before its script began: stock tells it the nodes that it had"),
     Known(ANY, "power_down", r"^node \S+ ActiveFeatures$", "amd,ib", "amd", "stock forgets the active features of a node that is powered down when it starts anew"),
-    Known(ANY, "power_down_asap", r"^node \S+ Reason$", "Node unexpectedly rebooted .*", "x .*", "ours keeps the administrator's words"),
+    Known(ANY, "Suspend.sh", r"^node \S+ Reason$", "Node unexpectedly rebooted .*", "(x|ResumeTimeout reached) .*", "ours keeps the first reason"),
     Known(ANY, r" -p \w+,", r"^job \S+ Partition$", r"\w+", r"\w+", "of a job that never started either of its partitions is shown", "DEADLINE"),
     Known(ANY, r"^pass \d+ away", r"^job \S+ EligibleTime$", TIME, TIME, "ours counts from the begin of its reservation, stock from when it was back"),
     Known(ANY, r"sbatch.*(\./job\.sh|sleep 900)", r"^job \S+ said$", ".*queued and waiting for resources.*", "(?!.*queued).*",
-          "stock queues a job behind any that waits, and starts it with its next round; ours at once, where it delays nobody", "RUNNING"),
+          "stock queues a job behind any that waits, and starts it with its next round; ours at once, where it delays nobody", "^(?!.*UNPLACED)"),
     Known(ANY, r"sbatch.*\./job\.sh", r"^job \S+ said$", r".*Job allocation \w+ has been revoked.*", ".*has exceeded its time limit.*", "ours has told salloc why", "TIMEOUT"),
-    Known(ANY, "MaxMemPerCPU=", r"^job \S+ MinCPUsNode$", "1", r"\d+", "stock raises that when the job's partition lets it in", "PENDING|CANCELLED"),
+    Known(ANY, "MaxMemPerCPU=", r"^job \S+ (MinCPUsNode|CPUs/Task)$", r"\d+", r"\d+", "stock raises these when it looks for nodes, in any of the job's partitions; "
+          "ours at submission, or at the start of a job for several", "UNPLACED"),
     Known(ANY, "^kill ", r"^node \S+ Reason$", "", "Not responding .*", "stock forgets since when a node is silent when it starts anew"),
     Known(ANY, r"jobid=\{j\w+\} (QOS|Gres|TresPer\w+)=", "^command (err|status)$", ANY, r".*_\[?[\d,-]+\]?: Job is no longer pending execution.*|1",
           "stock changes one record of an array, and has forgotten the text when it comes to the tasks that run"),
@@ -613,36 +593,59 @@ TABLE: tuple[Known, ...] = (
     Known("22.05", "--mem-per-gpu", r"^job \S+ MinMemoryNode$", "", "0", "the job's memory comes with its GPUs: there is none for a node"),
     Known("22.05|24.11", "scancel", r"^job \S+ output$", r".*CANCELLED AT TIME \*\*\*", ".*DUE to SIGNAL Terminated.*", "our node daemons say why, as those of 25.05 and later"),
     Known(ANY, "StartTime=now$", r"^job \S+ EligibleTime$", TIME, "Unknown", "stock calls a job eligible from then on though it waits for another", "PENDING|CANCELLED"),
-    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?\d+", r"(cpu=)?\d+", "jobs that may share CPUs lie on the same ones, or on others"),
-    Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?\d\d.*", r"(cpu=)?\d\b.*",
+    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?\d+(,gres\S+)?", r"(cpu=)?\d+(,gres\S+)?", "the same"),
+    Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?(\d\d|6|9)\b.*", r"(cpu=)?3\b.*",
           "stock asks for a CPU a task then, as ours, but reckons again with -c where the job has GPUs", "PENDING|CANCELLED"),
     Known(ANY, "NumTasks=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}billing=\d\d,[^|]*gres.*", r"(\S+\|){5}billing=\d,[^|]*gres.*", "the same in the accounts"),
     Known(ANY, "ReqNodeList=", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says which constraint"),
     Known(ANY, r"jobid=\{j\d+_\d+\} TimeLimit=\+", "^command (err|status)$", "0?", ".*Access/permission denied|1", "stock lets the owner of a task add to its time"),
-    Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first", "no", "no held job ages on ours; on stock some do", "PENDING"),
+    Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first|later", "no", "no held job ages on ours; on stock some do", "PENDING"),
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Memory required by task is not available", ".*Insufficient GRES available in allocation",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
     Known(ANY, r"release \{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
     Known(ANY, "srun .*--gres=none", "^command err$", r".*Invalid generic resource.*", ".*More processors requested.*", "it is refused for two reasons: either is told"),
     Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d,\d", "stock lays a task on a node where the job has no GPU for it"),
     Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "PartitionTimeLimit", TWO),
-    Known(ANY, "scancel -", r"^job \S+ Reason$", "Resources|Priority", KEPT, "ours has looked at the queue once more while scancel went through its list", "CANCELLED"),
+    Known(ANY, "scancel -", r"^job \S+ Reason$", WAITS, WAITS, "either has looked at the queue once more while scancel went through its list", "CANCELLED"),
     Known(ANY, r"release \{j\d+\}$", "^command err$", r".*_\[[\d,-]+\]: Job has already finished", r".*_\[[\d,-]+\]: Job has already finished",
           "stock has forgotten the tasks that were cancelled before they had a record"),
     Known(ANY, r"^alice.*jobid=\{j\d+_\d+\} TimeLimit=\+", r"^job \S+_\d+ TimeLimit$", r"\S+5:00", r"\S+0:00", "stock has let its owner add to a task's time", "PENDING"),
+    Known(ANY, r"sbatch.* -d |(?=.* -H ).* -q |jobid=\S+ (Partition|QOS)=", r"^job \S+ Reason$", "JobHeldAdmin", "JobHeldUser",
+          "when a limit or dependency has replaced the reason for a moment, stock forgets that the owner may release the job", "PENDING"),
+    Known(ANY, "qos-?=", r"^job \S+ EligibleTime$", TIME, "Unknown", "a job that has lost its QOS is not eligible on ours", "UNPLACED"),
+    Known(ANY, "flags=(hourly|daily)", r"^job \S+ (Ages|EligibleTime)$", "later|" + TIME, "from the first|" + TIME,
+          "a job that has waited through one repetition of its reservation keeps its age on ours", "PENDING"),
+    Known(ANY, r"\.fail", r"^job \S+ ExitCode$", "0:54", "0:0", "stock notes the number of an error as a signal", "COMPLETING"),
+    Known(ANY, r"nodename=.* state=(drain|fail|down)", r"^job \S+ Reason$", "Priority", r"ReqNodeNotAvail,_UnavailableNodes:\S+", TWO, "BEHIND"),
+    Known(ANY, "flags=maint", r"^job \S+ Reason$", KEPT, "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
+    Known(ANY, "TimeMin=", r"^job \S+ Reason$", "PartitionTimeLimit", f"BadConstraints|{WAITS}", TWO),
+    Known(ANY, "--time-min", r"^job \S+ Reason$", "PartitionTimeLimit", WAITS, "its least time fits the partition: stock's main scheduler does not count with that"),
+    Known(ANY, "minnodes=3 maxnodes=2", r"^job \S+ Reason$", "None", "PartitionNodeLimit", "stock's backfill takes the reason back"),
+    Known(ANY, r" -a \S+%", r"^job \S+ EligibleTime$", "Unknown", TIME, "the tasks have waited for their throttle and for a limit", "CANCELLED UNPLACED"),
+    Known(ANY, ANY, r"^job \S+ Reason$", "Resources|Priority", "Resources|Priority",
+          "which job is the first that waits: stock's main scheduler counts neither those for kept nodes nor heterogeneous ones", "PASSED"),
+    Known(ANY, r"modify qos \w+ set Priority=", r"^job \S+ Reason$", "Resources|Priority", "Resources|Priority",
+          "stock reckons the priorities of waiting jobs again in its next period", "BEHIND"),
+    Known(ANY, r"sbatch.* -a ", r"^job \S+_\d+ Reason$", LIMIT, "None", "stock tells a running task why the rest of its array waits", "RUNNING"),
+    Known(ANY, "^kill ", r"^job \S+ BatchFlag$", "2", "1", "stock counts a launch that has not reached its node before the job waits again", "COMPLETING"),
+    Known(ANY, "scontrol suspend", r"^job \S+ Priority$", "0", r"\d+", "stock holds a job that was suspended when it is requeued", "COMPLETING"),
+    Known(ANY, "scontrol suspend", r"^job \S+ processes$", r"script@\w+", r"script@\w+\(stopped\)", "on stock a job that was suspended during its Prolog runs", "SUSPENDED"),
+    Known(ANY, "ArrayTaskThrottle=", r"^sacct \S+ \S+_\[", r"|\S+\d\]\|\S+\|PENDING\|.*", r"|\S+%1\]\|\S+\|PENDING\|.*", "stock tells the accounts of a new throttle when a task starts"),
+    Known(ANY, "^kill ", r"^job \S+ (NodeList|NumNodes)$", r"a\[1-\d\]|[23]", "a1|1", "the order to end waits for the dead node on stock: ours has cleaned the others", "COMPLETING"),
+    Known(ANY, "NumNodes=", r"^job \S+ ReqTRES$", r"(\S+)gres/gpu=\d+", r"(\S+)gres/gpu=\d+", "stock leaves the sum of the GPUs of all nodes as it was", "UNPLACED"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
-    Idle(r"^job \S+ said$", r"\n|s\w+: Licenses currently unavailable", "behind another job stock has not looked at its licenses", " -L "),
+    Idle(r"^job \S+ said$", r"\n|s(run|alloc): Licenses currently unavailable", "behind another job stock has not looked at its licenses", " -L "),
     Idle("^command out$", r"\w+\|(?!PENDING)[A-Z][^\n]*|\n", "a job counts as one that waited if it began a second after it came", "sacct .* -s PD"),
     Idle(r"^job \S+ ReqTRES$", r"\b(mem|billing)=\w+,?", "stock reckons these for the new partition when its scheduler looks at the job", "Partition="),
-    Idle(r"^job \S+ said$", r"\n|s\w+: (Pending job allocation \w+|job \w+ queued and waiting for resources|job \w+ has been allocated resources)",
+    Idle(r"^job \S+ said$", r"\n|s(run|alloc): (Pending job allocation \w+|job \w+ queued and waiting for resources|job \w+ has been allocated resources)",
          "stock queues a job with a deadline, that one of its partitions refuses, or whose nodes another's queue wants, before it looks for nodes",
          r"--deadline|-p (\w+,|shared)"),
     Idle(r"^job \S+ said$", r"\n|salloc: Job allocation \w+ has been revoked\.|srun: Force Terminated JobId=\w+",
          "a client that gives up may be gone before it hears that its job has ended", r"kill -"),
-    Idle(r"^job \S+ said$", r"\n|s\w+: (Partition in DOWN state|Job is in held state, pending scheduler release)",
-         "each tells another of the things that the job waits for", "partitionname=main state=down|sacctmgr"),
+    Idle(r"^job \S+ said$", r"\n|s(run|alloc): (Partition in DOWN state|Required node not available \(.*?\)|Job is in held state, pending scheduler release)",
+         "each tells another of the things that the job waits for", "partitionname=main state=down|sacctmgr|--deadline"),
     Idle(r"^job \S+ output$", r"(?<=REASON: ).*", "each has its own words for a limit that is used up", "GrpWall|GrpTRESMins|MinsPerJob"),
     Idle("^command err$", r"(?<=_)\[|\](?=:)", THEIRS, "scontrol", OLDER),
     Idle("^command out$", r"DIR/shared/(?=slurm-)", THEIRS, "(?i)stdout", OLDER),
@@ -653,7 +656,6 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command err$", r"\n?sacctmgr: error: Getting response to message type: DBD_FINI", "stock's service may hang up first", "sacctmgr"),
     Idle(r"^sacct \S+ \S+\.", r"mem=0,", "where memory is not counted"),
     Idle("^command err$", r"error: _get_single_usable_gres [^\n]*\n?", "stock's node tells that tasks share a GPU", "srun"),
-    Idle(r"^job \S+ (Licenses|env SLURM_JOB_LICENSES)$", r":1\b|[,;]", "stock writes the list in its own way when it has read its state again", "^set |restart|reconf|requeue| away"),
     Idle(r"^job \S+ JOB_GRES$|^job \S+ on \S+ GRES$", r",?gpu:\w+:0(\(IDX:(N/A)?\))?(?!\w)",
          "stock also names the types of GPU of which a job has none"),
     Idle(r"^job \S+\+\d+ AllocTRES$", r",billing=\d+", UNBILLED),
@@ -669,8 +671,15 @@ IDLE: tuple[Idle, ...] = (
          "22.05|24.11"),
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
     Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
-    Idle("^command out$", r"C = linux A = \w+ U = alice\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
-    Idle("^command err$", r"error: Not enough gres to bind 2 per task\n?", "stock's node binds by the job's number, not by the step's", "srun .*--gpus-per-task=1"),
+    Idle("^command out$", r"C = linux A = \w+ U = (alice|carol)\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
+    Idle("^command err$", r"error: Not enough gres to bind 2 per task\n?", "stock's node binds by the job's number, not by the step's", "srun .*(--gpus-per-task=|--tres-per-task=gres/gpu:)1"),
+    Idle(r"^job \S+ output$", r"error: \*\*\* JOB \S+ ON \w+ CANCELLED AT [^\n]*|\n", "stock kills a suspended job at once, ours lets it end itself",
+         "scontrol suspend"),
+    Idle(r"^job \S+ output$", r"error: (_handle_signal_container|.*DUE TO TIME LIMIT).*|\n",
+         "when the clock jumps the signal and the limit are due together: either ends the script", "--signal=B:USR1"),
+    Idle("^command err$", r"\nsbatch: error: (CPU count per node|Memory specification|Temporary disk specification) can not be satisfied", "ours says why",
+         "--tmp=|--reservation|CR_ONE_TASK_PER_CORE"),
+    Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -681,7 +690,7 @@ BETTER: tuple[Better, ...] = (
            "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
     Better(ANY, r"sbatch -J (\w+) .*-n\d+ -C '\w+\*\d'", "Requested nodes are busy", r"\1",
            "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
-    Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*--ntasks-per-node=3 -n4", "Requested node configuration is not available", r"\1",
+    Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*(--ntasks-per-node=3 -n4|-n[1-4] .*--ntasks-per-node=5)", "Requested node configuration is not available", r"\1",
            "with GPUs for the whole job the last node may not have fewer tasks on stock"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gpus=0", "More processors requested", r"\1",
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
@@ -720,7 +729,7 @@ BETTER: tuple[Better, ...] = (
     Better("26.05", r"sbatch -J (\w+) -p \w+,", "Task count specification invalid", r"\1",
            "where the first of several partitions is closed to the user, stock wants a task for each of 4294967295 nodes"),
     Better(ANY, r"sbatch -J (\w+) .*(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))",
-           "Requested node configuration is not available", r"root# scancel -n \1", "the same as below: tasks on the first node alone"),
+           "Requested node configuration is not available|Requested nodes are busy", r"\1", "the same as below: tasks on the first node alone"),
     Better("24.11|26.05", r"create reservationname=(\w+) (?!.*partitionname=).*(corecnt|tres)=", "Requested nodes are busy",
            r"root# scontrol delete reservationname=\1",
            "stock wants all memory of a node for some of its cores, unless a partition with DefMemPerCPU is named"),
@@ -728,7 +737,7 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
     Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*--prefer=", "Requested nodes are busy", r"\1",
            "the nodes that it prefers are busy: stock does not try the others for a job that may not wait"),
-    Better(ANY, r"sbatch -J (\w+) (?=.* -G\d -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
+    Better(ANY, r"sbatch -J (\w+) (?=.* (-G|--gpus=\w+:)\d -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks of a node need"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -O )(?=.* -c\d)", "Requested nodes are busy", r"\1", "with -O and -c stock finds no node, though all are idle"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ --overlap (?!.*(--gres|--gpus|-G))", "Insufficient GRES available in allocation", r"\1",
@@ -742,11 +751,15 @@ BETTER: tuple[Better, ...] = (
            "stock does not go on to the node that has GPUs of two types"),
     Better(ANY, r"sbatch -J (\w+) .*-n1 -c\d --ntasks-per-node=[2-9]", "Requested node configuration is not available", r"\1",
            "stock wants a node for as many tasks as it may have, not for the single one"),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).* -q \w+,", "accounting/QOS policy", r"\1", "stock does not try the next QOS of a job that may not wait"),
+    Better(ANY, r"in \{(j\d+)\S*\}: ", "cpus-per-task set by two different environment variables", r"\1",
+           "MaxMemPerCPU has raised -c: stock leaves the old number in one variable"),
+    Better(ANY, r"sbatch -J (\w+) -p shared(?!.* -t )", "Requested partition configuration not available now", r"\1",
+           "with EnforcePartLimits stock refuses a job for a time that it has given it itself"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
-    Apart(ANY, r"(?=.* -c\d).* --mem=", "NumCPUs", "6", "8", "under MaxMemPerCPU stock gives a task fewer CPUs than it asked for", " -n2 -c4 "),
-    Apart(ANY, "conf .*DefaultTime=NONE", "Reason", "PartitionTimeLimit", "None",
+    Apart(ANY, "conf .*DefaultTime=NONE", "Reason|TimeLimit", r"PartitionTimeLimit|0[1-5]:\d\d:00", "None|00:40:00|02:00:00",
           "it has named no time: stock gives it a MaxWall above MaxTime and lets it wait for ever, ours the smaller one"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "COMPLETED", "its script ended while slurmctld was away: stock's node tells that later", r" away \{"),
     Apart(ANY, r"(?=.*(-G|--gpus|--gres)).* -w [ab]\d", "JobState", "PENDING", "",
@@ -778,7 +791,7 @@ APART: tuple[Apart, ...] = (
           "stock takes several nodes and lays tasks on the first alone: it never has the GPUs of the others, and waits for ever"),
     Apart(ANY, r"(?=.* -[Nn]1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "|FAILED",
           "no node has so many GPUs: stock takes the job, and lets it wait for ever"),
-    Apart(ANY, r" -n1 .*--ntasks-per-node=[2-9]", "JobState", "PENDING", "RUNNING",
+    Apart(ANY, r"(?=.* -n1 ).*--ntasks-per-node=[2-9]", "JobState", "PENDING", "RUNNING",
           "with fewer tasks than a node may have stock waits for ever"),
     Apart(ANY, r"-t 0:30", "JobState", "RUNNING", "TIMEOUT", "stock looks at time limits every 30 s"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "TIMEOUT", "the same", r"TimeLimit=(0|-\d+)$"),
@@ -798,7 +811,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf .*CR_Socket", "JobState", "RUNNING", "PENDING", "stock gives a job a socket of which another partition's has cores"),
     Apart(ANY, r"--(core|thread)-spec=", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole nodes: ours gives it the memory of all their CPUs, "
           "as with --exclusive, stock of those that it asked for"),
-    Apart(ANY, "--thread-spec=", "JobState|env SLURM_(CPUS_ON_NODE|JOB_CPUS_PER_NODE)", r"RUNNING|[\d,]+", r"PENDING|[\d,]*",
+    Apart(ANY, "--thread-spec=", "JobState|env SLURM_(CPUS_ON_NODE|JOB_CPUS_PER_NODE)", r"PENDING|RUNNING|[\d,]+", r"PENDING|[\d,]*",
           "on a node with CpuSpecList ours leaves those CPUs to the system, and these threads, too"),
     Apart(ANY, "conf MaxMemPerNode=", "Reason", "MaxMemPerLimit", "None",
           "stock holds the memory of the largest node against the limit; the job has less where it runs"),
@@ -818,9 +831,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"--spread-job", "NodeList", ".+", ".+",
           "stock takes a node of each weight, if need be more than were asked for, and without a CPU"),
     Apart(ANY, r"-p short.*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
-    Apart(ANY, r"(?=.* (-G ?|--gpus=)\S*[2-9])(?=.* --gpus-per-socket=)", "AllocTRES", r".*gres/gpu=[1-7]\b.*", r".*gres/gpu=[2-9].*",
-          "stock gives one GPU a socket where more were asked for"),
-    Apart(ANY, r"(-G ?|--gpus=)[2-9].* --gpus-per-socket=1", "JobState", "PENDING", "RUNNING", "or waits, where the sockets have not that one each"),
+    Apart(ANY, r"(-G ?|--gpus=)[2-9].* --gpus-per-socket=1", "JobState", "PENDING", "RUNNING", "stock gives one GPU a socket, and waits where these are too few"),
     Apart(ANY, r"(?=.* -N1 )(?=.* (-G ?|--gpus=)\S*[2-9])(?=.*(-p learn|--cpus-per-gpu))", "JobState", "PENDING", "RUNNING",
           "stock takes the first node that has the CPUs of the GPUs, and waits until that has these, too"),
     Apart(ANY, r"(?=.*a100:\d,(gpu:)?v100)(?=.*(-p learn|--cpus-per-gpu|--ntasks-per-gpu))", "JobState", "PENDING", "RUNNING",
@@ -849,8 +860,8 @@ APART: tuple[Apart, ...] = (
           "what one component takes may be all that another could have: ours lets that one choose first, stock waits for ever"),
     Apart(ANY, r"(?=.* -c\d)(?!.* -n\d).*--mincpus=", "JobState", "PENDING", "RUNNING",
           "with a range of nodes, and --mincpus that is no whole number of tasks, stock waits for ever", r" -N\d-"),
-    Apart(ANY, r"--core-spec=.* -c\d.*--mem=", r"on \w+ CPUs", "4", r"\d+",
-          "the job has the whole node but for those cores; with --mem and -c stock gives it only the CPUs of its task"),
+    Apart(ANY, r"--core-spec=.*--mem=", "env SLURM_CPUS_ON_NODE", "[1-4]", r"[5-9]|1\d",
+          "the job has the whole node but for those cores; with --mem stock gives it only the CPUs of its tasks"),
     Apart(ANY, r"sbatch.* -p \w+,", "Reason", "PartitionNodeLimit", "None",
           "its first partition is closed to the user (RootOnly, AllocNodes): stock takes no number of nodes for the job, and lets it wait for ever"),
     Apart(ANY, "slow.sh", "programs", r".*(\w+_slurmctld) \1.*", ANY, "with a reconfigure stock runs EpilogSlurmctld of a completing job once more", "reconfigure|^set "),
@@ -869,7 +880,6 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
     Apart(ANY, "conf .*CR_Socket", r"on \w+ Mem", r"\d+", r"\d+", "stock gives a job a socket of which another partition's has cores, and memory for the others alone"),
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
-    Apart(ANY, r"(?=.*-p learn)(?=.* -N1 ).* -n6 --ntasks-per-node=3", "JobState", "RUNNING", "", "with CPUs by GPUs stock puts more tasks on a node than the job allows"),
     Apart(ANY, "conf .*CR_Socket", r"on \w+ GRES", ".+", ".+", "with whole sockets and CPUs by GPUs stock lays as many tasks on each node, ours fills the first"),
     Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", " away"),
     Apart(ANY, "--time-min", "TimeLimit", "03:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
@@ -882,17 +892,18 @@ APART: tuple[Apart, ...] = (
           updated="TimeMin="),
     Apart(ANY, " -a ", r"on \w+ CPUs", "1", "2", "stock gives the task one CPU though it shows two", updated="CPUsPerTask="),
     Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than tasks: stock never starts it", updated="NumCPUs="),
-    Apart(ANY, r"(?=.* -n1 )(?=.*(-G|--gpus=)\S*4 ).*--mem-per-gpu=([89]|1\d)G", "JobState", "PENDING|RUNNING", "",
-          "no node has the memory of so many GPUs: stock gives the job more than its node has"),
     Apart(ANY, r"(?=.* -c\d)(?=.*--threads-per-core=1).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING", "stock wants a node more than the sockets need, and waits"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),
-    Apart(ANY, r"(?=.* -O )(?=.* -N1 )(?=.* -n[2-9]).*--ntasks-per-node=1", "JobState", "RUNNING", "", "the request contradicts itself: with -O stock puts more tasks on the node than it allows"),
-    Apart(ANY, r"(?=.* -c\d).*=plane=", "NumCPUs", "19", "23", "with planes of tasks that have an odd -c stock gives fewer CPUs than they need"),
+    Apart(ANY, r"-d after:\{j\w+\}\+1", "JobState", "RUNNING|PENDING", "RUNNING|PENDING", "ours looks every 15 seconds whether that minute is over", waited="Dependency"),
+    Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "NumNodes", "3", "2", "stock wants room for whole planes on each node"),
+    Apart(ANY, "conf .*CR_ONE_TASK_PER_CORE", "Reason", "JobHeldAdmin", "None", "stock chooses nodes, does not find the cores there, and holds the job", " sbatch "),
+    Apart(ANY, "conf SchedulerType=sched/builtin", "JobState", "PENDING", "RUNNING", "of stock's schedulers only backfill counts with --time-min", "--time-min"),
+    Apart(ANY, "--time-min", "TimeLimit", "00:40:00|02:00:00", "03:00:00", "its QOS lifts MaxTime: stock's backfill cuts the job to that, its other scheduler does not"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
-    Known(ANY, "^pass ", r"^node \S+ State$", r"IDLE(\+DRAIN)?(\+NOT_RESPONDING)?", r"DOWN(\+DRAIN)?\+NOT_RESPONDING",
+    Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED)(\+COMPLETING)?(\+DRAIN)?(\+NOT_RESPONDING)?", r"DOWN(\+DRAIN)?\+NOT_RESPONDING",
           "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ Reason$", "", "ResumeTimeout reached.*",
           "when stock starts anew it forgets why a node that is powered down has failed"),
@@ -983,11 +994,14 @@ def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str,
 
 def other_victims(before: Seen, stock: Seen, ours: Seen, typed: list[str]) -> bool:
     """Both have preempted, and ours others: no more of them, and of no QOS and tier that stock has spared altogether.
-    Stock takes jobs in their order until there is room; ours looks for the fewest."""
+    Stock takes jobs in their order until there is room; ours looks for the fewest.  Or ours has started the same jobs
+    without any victim."""
     running = {name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING")}
     there, here = ({job for job in running if seen.get((job, "JobState")) in ("PENDING", "PREEMPTED", "SUSPENDED")} for seen in (stock, ours))
     kinds = [{(before[job, "QOS"], rank(before, job)[0]) for job in jobs} for jobs in (there, here)]
-    return any(line.startswith("conf PreemptType") for line in typed) and here != there and 0 < len(here) <= len(there) and kinds[1] <= kinds[0]
+    return any(line.startswith("conf PreemptType") for line in typed) and here != there and len(here) <= len(there) and kinds[1] <= kinds[0] and \
+        (bool(here) or all(ours.get(k) == "RUNNING" for k, state in stock.items() if (k[1], state) == ("JobState", "RUNNING")) and
+         any((k[1], state) == ("JobState", "RUNNING") and k[0] not in running for k, state in stock.items()))
 
 
 def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -1033,19 +1047,6 @@ def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", ""), ("PENDING", "FAILED")) and \
         stock.get((key[0], "Reason")) == "Resources" and not any(name.startswith("reservation") for name, _ in stock) and \
         all(state == "IDLE" for (name, field), state in stock.items() if name.startswith("node") and field == "State")
-
-
-def miscounts(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
-    """Stock has started a job with fewer GPUs than it asked for, or with more CPUs on a node than that has; ours has not."""
-    def gpus(seen: Seen, field: str) -> int:
-        return max(map(int, re.findall(r"gres/gpu=(\d+)", seen.get((key[0], field), ""))), default=0)
-
-    def wrong(seen: Seen) -> bool:
-        nodes = node_names(seen.get((key[0], "NodeList"), "")) if seen.get((key[0], "JobState")) == "RUNNING" else set()
-        cpus = max(map(int, re.findall(r"^cpu=(\d+)", seen.get((key[0], "AllocTRES"), ""))), default=0)
-        return bool(nodes) and (gpus(seen, "AllocTRES") < gpus(seen, "ReqTRES") or
-                                cpus > sum(int(seen[f"node {node}", "CPUTot"]) for node in nodes))
-    return key[1] in ("JobState", "AllocTRES") and wrong(stock) and not wrong(ours)
 
 
 def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:
@@ -1122,10 +1123,10 @@ def taken_back(release: str, line: str, stock: str) -> str:
 
 
 def granted_nothing(line: str, seen: Seen, stock: str) -> str:
-    """With --immediate 26.05 grants a job that one of its partitions refuses, and gives it no nodes: its name."""
+    """With --immediate 26.05 grants a job that it has only queued (for a deadline, or a partition that refuses it): its name."""
     job = re.search(r" -I .*-J (j\d+) ", line)
     return job[1] if job and re.search("has been revoked|Granted job", stock) and \
-        not node_names(seen.get((f"job {job[1]}", "NodeList"), "")) else ""
+        (not node_names(seen.get((f"job {job[1]}", "NodeList"), "")) or seen[f"job {job[1]}", SCHEDULER] != "Submit" and "revoked" in stock) else ""
 
 
 def left_over(release: str, line: str, stock: str) -> str:
@@ -1140,12 +1141,18 @@ def first_of_parts(typed: list[str], stock: str, ours: str) -> bool:
     return bool(job and not stock and ours and any(f" -J {job[1]} " in line and " : " in line for line in typed))
 
 
+@functools.lru_cache(4096)
+def concerns(line: str, job: str) -> bool:
+    """Is the command about this job, or about none?"""
+    return job in re.findall(r"\bj\d+", line) or not re.search(r" -J |\{j\d", line)
+
+
 def about(typed: list[str], name: str) -> list[str]:
     """The commands that may have made an object what it is: those about other jobs did not."""
     match = re.match(r"(?:job|step|sacct) (j\d+)", name)
     if not match:
         return typed
-    return [line for line in typed if re.search(rf"\b{match[1]}(?!\d)", line) or not re.search(r" -J |\{j\d", line)]
+    return [line for line in typed if concerns(line, match[1])]
 
 
 def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -1180,10 +1187,12 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
 
 
 def state_of(seen: Seen, job: str) -> str:
-    """Its state, and BEHIND where others wait for nodes as well."""
+    """Its state; BEHIND where others wait for nodes as well, and PASSED where the main scheduler passes one of these
+    by; UNPLACED where it waits, or has ended without nodes."""
     others = any(field == "Reason" and name != job and re.fullmatch(WAITS, why) for (name, field), why in seen.items())
     state = seen.get((job, "JobState")) or seen.get((job, "State"), "")
-    return state + " BEHIND" * (state == "PENDING" and others)
+    passed = any(field == "Reason" and name != job and (re.fullmatch(KEPT, why) or "+" in name and why == "Resources") for (name, field), why in seen.items())
+    return state + (" BEHIND" + " PASSED" * passed) * (state == "PENDING" and others) + " UNPLACED" * (not node_names(seen.get((job, "NodeList"), "")))
 
 
 def topped_together(typed: list[str], seen: Seen) -> bool:
@@ -1193,29 +1202,44 @@ def topped_together(typed: list[str], seen: Seen) -> bool:
     return any(records.count(job) > 1 for job in named)
 
 
+def licenses(text: str) -> list[list[str]]:
+    """Each license as often as it is asked for, in each of the choices."""
+    return [sorted(name for name, count in re.findall(r"([a-z]\w*)[:=]?(\d*)", choice) for _ in range(int(count or 1))) for choice in text.split("|")]
+
+
+@functools.cache
+def rows_at(release: str, where: str) -> tuple[list[Idle], list[Order], list[Known]]:
+    """The rows about a field."""
+    return ([row for row in IDLE if compiled(row.where).search(where) and re.search(row.releases, release)],
+            [row for row in ORDER if compiled(row.where).search(where)],
+            [row for row in TABLE if compiled(row.where).search(where) and re.search(row.releases, release)])
+
+
 @functools.lru_cache(4096)
 def rows_for(release: str, where: str, stock: str, ours: str) -> list[Known]:
     """The rows that fit a difference, whatever was typed."""
-    return [row for row in TABLE if re.search(row.where, where) and re.search(row.releases, release) and
-            re.fullmatch(row.stock, stock, re.S) and re.fullmatch(row.ours, ours, re.S)]
+    return [row for row in rows_at(release, where)[2] if compiled(row.stock, re.S).fullmatch(stock) and compiled(row.ours, re.S).fullmatch(ours)]
 
 
 def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> str:
     """Why these two values may differ; empty: they may not.  seen: what stock shows."""
-    rest = values
-    for idle in IDLE:
-        if re.search(idle.where, " ".join(key)) and re.search(idle.releases, release) and \
-                (not idle.typed or any(re.search(idle.typed, line) for line in about(typed, key[0]))):
+    rest, where = values, re.sub(r"\bj\d+", "j1", " ".join(key))       # no row is about a certain job
+    idles, orders, _ = rows_at(release, where)
+    for idle in idles:
+        if not idle.typed or any(map(compiled(idle.typed).search, about(typed, key[0]))):
             alone, rest = ({re.sub(idle.words, "", v).strip(",") for v in some} for some in (values, rest))
             if 1 in (len(alone), len(rest)):
                 return idle.reason
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
-    for order in ORDER:
-        if re.search(order.where, " ".join(key)) and sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
+    if key[1] in ("Licenses", "env SLURM_JOB_LICENSES") and licenses(values[0]) == licenses(values[1]) and \
+            any(re.search(r"(?i)^set |restart|reconf|requeue| away|state=down|preempt|^kill |^boot |=license", line) for line in typed):
+        return "stock writes the list in its own way when it has read it again"
+    for order in orders:
+        if sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason
-    for row in rows_for(release, " ".join(key), *values):
-        if (not row.job or re.search(row.job, state_of(seen, key[0]))) and \
-                any(re.search(row.typed, line) for line in (typed[-1:] if key[0] == "command" else about(typed, key[0]))):
+    for row in rows_for(release, where, *values):
+        if any(map(compiled(row.typed).search, typed[-1:] if key[0] == "command" else about(typed, key[0]))) and \
+                (not row.job or re.search(row.job, state_of(seen, key[0]))):
             return row.reason
     return ""

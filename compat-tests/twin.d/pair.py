@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 from typing import Self, TypeVar
 
+import breaches
 import known
 import newest
 import referee
@@ -51,7 +52,7 @@ class Pair:
 
     def __init__(self, directory: str, release: str, clients: str, other: str = "ours", pause: float = .15) -> None:
         self.release, self.directory = release + known.OLDER * (clients != release), directory      # as the table has it
-        self.pause = pause                              # between two looks
+        self.pause = pause                              # before a look
         self.pool = concurrent.futures.ThreadPoolExecutor(3)
         self.halves = [Half(f"{directory}/{name}", daemons, release, clients)
                        for name, daemons in (("stock", release), ("other", other))]
@@ -92,14 +93,14 @@ class Pair:
         """Look until both are at rest and alike, or differ in the same way for some seconds."""
         start = since = time.monotonic()
         last: Differences = {}
-        time.sleep(min(least, SOON))
+        time.sleep(max(least, self.pause))
         while True:
             stock, ours, *third = views = self.both(Half.look)
             self.seen, self.ours = stock, ours | self.promised
-            found, now = self.unknown(either(stock, ours)), time.monotonic()
-            found, self.as_newest = self.beside_newest(found, *third)
-            busy = any(map(sight.busy, views))
-            if not found and not busy and now - start >= least:
+            busy, now = any(map(sight.busy, views)), time.monotonic()
+            early = busy and now - start < QUIET        # to ask the table costs more than the look
+            found, self.as_newest = self.beside_newest({} if early else self.unknown(either(stock, ours)), *third)
+            if not found and not busy:
                 return stock, {}
             if found != last:
                 last, since = found, now
@@ -107,7 +108,7 @@ class Pair:
                 ("PENDING", "RUNNING") in found.values()
             if not busy and now - since > (MARKED if late else quiet) or now - start > MOST:
                 return stock, found if now - since > STEADY else {}
-            time.sleep(min(self.pause + (now - start) / 4, .8))
+            time.sleep(max(self.pause, .15) + min((now - start) / 4, .65))
 
     def site(self) -> list[str]:
         """The lines that say what is otherwise in slurm.conf."""
@@ -153,6 +154,8 @@ class Pair:
         back = known.taken_back(self.release, self.told()[-1], said[0].err) if alone else ""
         if alone and not back and referee.takes_job(*self.halves[:2], line, said[0].err):
             back = re.search(r"-J (\w+)", line)[1]
+        if referee.NO_NODES in said[1].err and not said[0].status and referee.never_starts(self.halves[0], line):
+            back = re.search(r"-J (\w+)", line)[1]
         if back:
             self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
@@ -164,7 +167,7 @@ class Pair:
         rest = known.left_over(self.release, line, said[0].err)
         if rest:
             self.give_up(rest)
-        if known.first_of_parts(self.typed, said[0].err, said[1].err):
+        if known.first_of_parts(self.typed, said[0].err, said[1].err) or referee.two_faults(self.halves[:2], line, said[:2]):
             said = [Said()] * len(said)
         triggers = any("Trigger.sh" in typed for typed in self.typed)
         if triggers:                    # stock looks at triggers every 15 seconds
@@ -172,8 +175,7 @@ class Pair:
             self.both(lambda half: half.jump(16))
         seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
         if known.scans(found) or found and line.split()[2:3] == ["away"]:       # stock purges a minute after its start
-            self.both(lambda half: half.jump(61))
-            seen, found = self.settle(quiet, SURE)
+            seen, found = self.after_scan(quiet)
         if known.parted(self.told(), found) or found and known.other_victims(self.before, seen, self.ours, self.told()):
             self.clean(True)
             return self.settle()
@@ -219,16 +221,23 @@ class Pair:
 
     def rest(self) -> tuple[sight.Seen, Differences]:
         """What still comes by itself when nothing more is typed."""
-        return self.part(*self.settle(least=SURE))
+        seen, found = self.settle(least=SURE)
+        return self.part(*self.after_scan() if known.scans(found) else (seen, found))
+
+    def after_scan(self, quiet: float = QUIET) -> tuple[sight.Seen, Differences]:
+        """Let the minute pass in which stock scans its jobs."""
+        self.both(lambda half: half.jump(61))
+        return self.settle(quiet, SURE)
 
     def part(self, seen: sight.Seen, found: Differences) -> tuple[sight.Seen, Differences]:
         """Without the jobs that may go their own way: they are cancelled."""
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
                  known.overtakes(seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
                  known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
-                 known.miscounts(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
+                 breaches.of_stock_alone(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
                  known.plans_otherwise(seen, self.ours, found, k)}
-        apart = apart or {k: found[k] for k in found if referee.starts_job(self.halves[0], seen, self.ours, found, k)}
+        apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or
+                          referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
         if not apart:
@@ -237,7 +246,11 @@ class Pair:
                     for job, _ in apart for side in (seen, self.ours))
         answers = {k: v for k, v in found.items() if k in (("command", "status"), ("command", "err")) and taken and " sbatch " in self.typed[-1]}
         rest = self.drop(apart)         # who gets their nodes may go its own way, too
-        return seen, (self.part(self.seen, rest)[1] if rest else {}) | answers     # that a job starts otherwise explains no other answer to sbatch
+        rest = self.part(self.seen, rest)[1] if rest else {}
+        if any(field in (*PLACE, "SuspendTime", "PreemptTime") for _, field in rest):
+            self.clean()                # others were placed beside those jobs, or have given way to them
+            return self.settle()[0], answers
+        return seen, rest | answers     # that a job starts otherwise explains no other answer to sbatch
 
     def books(self) -> Differences:
         """What sacct says of the jobs of this round."""

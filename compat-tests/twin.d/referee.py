@@ -1,20 +1,55 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Where ours has found nodes for a job and stock has not, stock is asked again, and told those nodes.
+"""Differences that stock itself can judge when it is asked again, so that they need no row of the table.
 
-If it takes them, ours has broken none of its rules: stock's search has only missed them.  That needs no row of the table."""
+Where ours has found nodes for a job and stock has not, stock is told those nodes: if it takes them, its search has only
+missed them.  Where ours refuses a job, stock is asked whether that reason is true."""
 import re
 import time
 
-from half import Half
+import breaches
+from half import Half, Said
 from known import Differences
 from sight import Seen
 
 PATIENCE = 5.0          # seconds for stock's schedulers
+NO_NODES = "Requested node configuration is not available"
+OPTION = re.compile(r" --?[^\s'J][^\s']*(?:'[^']*')?(?: (?:'[^']*'|[^\s:'-]\S*(?= )))?")
+
+
+def as_trial(line: str) -> str:
+    """The submission of a plain job as one that only asks; empty for any other line."""
+    plain = re.fullmatch(r"(\S+) (?:sbatch|srun -I|salloc -I --no-shell) (-J j\d+(?!.* : ).*?)( job\.sh| \./task\.sh)?", line)
+    return f"{plain[1]} sbatch --test-only {plain[2]} job.sh" if plain else ""
+
+
+def never_starts(stock: Half, line: str) -> bool:
+    """Stock has queued the job of this submission to wait for its turn, though it foresees no start for it."""
+    trial = as_trial(line)
+    why = stock.look().get(("job " + trial.split()[4], "Reason"), "") if trial else ""
+    return bool(re.fullmatch(r"Resources|Priority|None|\w+topology\w+", why)) and \
+        bool(re.search(f"{NO_NODES}|topology|nodes are busy", stock.type(trial).err))
+
+
+def runs_hopeless(stock: Half, typed: list[str], ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Such a job runs here, with all that it has asked for."""
+    return key[1] == "JobState" and found[key] == ("PENDING", "RUNNING") and not breaches.of_job(ours, key[0]) and \
+        not any(re.search("scontrol (update|create)|^set |^edit ", line) for line in typed) and \
+        any(f" -J {key[0][4:]} " in line and never_starts(stock, line) for line in typed)
+
+
+def two_faults(halves: list[Half], line: str, said: list[Said]) -> bool:
+    """Both have refused a submission, in other words.  Does each come to the other's when an option is left out?"""
+    trial = as_trial(line)
+    why = [re.search(r"(?:submission failed|allocate resources|allocate failed): (.*)", answer.err) for answer in said]
+    if not trial or not all(why) or why[0][1] == why[1][1]:
+        return False
+    fewer = [trial[:m.start()] + trial[m.end():] for m in OPTION.finditer(trial) if m[0] != " --test-only"]
+    return all(any(other[1] in half.type(less).err for less in fewer) for half, other in zip(halves, reversed(why)))
 
 
 def takes_job(stock: Half, ours: Half, line: str, refusal: str) -> bool:
     """Stock has refused this submission for lack of nodes: would it take the job on those that ours gives it?"""
-    if "Requested node configuration is not available" not in refusal or not re.search(r" sbatch (?!.* (:|-w) ).* job\.sh$", line):
+    if NO_NODES not in refusal or not re.search(r" sbatch (?!.* (:|-w) ).* job\.sh$", line):
         return False
     trial = line.replace(" sbatch ", " sbatch --test-only ")
     nodes = re.search(r"on nodes (\S+)", ours.type(trial).err)

@@ -131,6 +131,8 @@ class Shortener:
     def shorten(self, typed: list[str], found: Differences) -> Found:
         """As few and as short commands as the time allows."""
         typed, kind = list(typed), kind_of(found)
+        if not self.seconds:
+            return Found(typed, found, kind, queues=self.pair.queues())
         self.end = time.monotonic() + self.seconds
         asks = re.compile(r"alice\$ (squeue|sinfo|sprio|sshare|scontrol (-o )?show|sacctmgr|sbatch --test)")
         order = re.compile(r"scontrol (create|delete|update (part|node|res))|sacctmgr|^set ")

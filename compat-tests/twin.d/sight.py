@@ -36,6 +36,7 @@ OF_JOB = re.compile(r"(?:show job)?\s*JobId=(\d+)")
 ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
 MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
+MINUTES = re.compile(r"\+\d+min")
 TIME = re.compile(MOMENT.pattern + r"|\[?\d\d:\d\d:\d\d\.\d+\]?")
 FORGOTTEN = "4294967294"    # which tasks the rest of an array were, when stock has cancelled them
 HELD = "held by"        # the field of a job for which programs of the site's are running
@@ -65,6 +66,8 @@ def stamp(text: str) -> float:
 
 def same(a: str, b: str) -> bool:
     """Are two values equal, or times near each other?"""
+    if MINUTES.fullmatch(a) and MINUTES.fullmatch(b):
+        return abs(int(a[:-3]) - int(b[:-3])) * 60 <= NEAR
     return a == b or bool(MOMENT.fullmatch(a) and MOMENT.fullmatch(b)) and abs(stamp(a) - stamp(b)) <= NEAR
 
 

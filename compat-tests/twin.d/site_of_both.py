@@ -123,8 +123,11 @@ STAY = """\
 #!/bin/bash
 said=$(mktemp j.said.XXXXXX)
 srun --immediate "$@" sh -c './task.sh; exec sleep 900' > $said 2>&1 &
-until [ -s $said ] || ! kill -0 $! 2> /dev/null; do sleep .1; done
-sleep .6
+until grep -qv 'srun: warning' $said || ! kill -0 $! 2> /dev/null; do sleep .1; done
+tasks=$(sed -n 's/.* tasks=\\([0-9]*\\):.*/\\1/p' $said | head -1)
+for i in {1..30}; do    # all tasks have spoken, or srun has ended
+	kill -0 $! 2> /dev/null && [ $(grep -c ' local=' $said) != "$tasks" ] && sleep .1
+done
 kill -0 $! 2> /dev/null && exec cat $said
 cat $said >&2
 exit 1
@@ -171,7 +174,7 @@ echo "$here" >> j.$SLURM_JOB_ID.ran
 case ,$SLURM_JOB_COMMENT, in *,"$SLURM_SCRIPT_CONTEXT",*|*,"$here",*) ;; *) exit 0;; esac
 file=on.wait.$SLURM_JOB_ID.$here.$$
 : > $file
-while [ -e $file ] && [ ! -e j.$SLURM_JOB_ID.over ]; do sleep .2; done
+while [ -e $file ] && [ ! -e j.$SLURM_JOB_ID.over ]; do sleep .4; done
 rm -f $file
 [ ! -e j.$SLURM_JOB_ID.fail ]
 """

@@ -29,8 +29,9 @@ def setting(text: str) -> tuple[str, str]:
 class Stream:
     """Commands of one area."""
 
-    def __init__(self, seed: int, area: str) -> None:
+    def __init__(self, seed: int, area: str, conf: dict[str, str]) -> None:
         self.random, self.area, self.jobs = random.Random(f"{seed} {area}"), area_of(area), 0
+        self.conf = conf                        # whatever the area draws
         self.shapes = area.endswith("shapes")
         self.last: dict[str, str] = {}          # what each mark stood for last
         self.first: list[str] = []              # what is still to be typed before this round's draws
@@ -47,7 +48,7 @@ class Stream:
         conf |= self.area.conf
         for _ in range(self.area.sites and self.random.randint(1, self.area.sites)):
             conf |= dict(map(setting, self.random.choice(self.area.lines).split("; ")))
-        return conf
+        return conf | self.conf
 
     def fill(self, text: str, seen: Seen, want: str = "") -> str:
         """A line of the pools with jobs, nodes and names in it; jobs in the wanted state are preferred."""

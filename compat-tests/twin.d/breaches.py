@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a running job has, held against what it asked for and what its nodes and partition allow.
+
+Where stock breaks one of these and ours does not, ours is not to follow it.  That needs no row for each set of options."""
+import re
+
+from sight import Seen, node_names
+
+
+def number(pattern: str, text: str) -> int:
+    """The number that the pattern finds, or 0."""
+    return max(map(int, re.findall(pattern, text)), default=0)
+
+
+def cpus_by_node(seen: Seen, job: str) -> dict[str, int]:
+    """The CPUs that the job's script is told."""
+    runs = re.findall(r"(\d+)(?:\(x(\d+)\))?", seen.get((job, "env SLURM_JOB_CPUS_PER_NODE"), ""))
+    return dict(zip(sorted(node_names(seen[job, "NodeList"])), (int(cpus) for cpus, times in runs for _ in range(int(times or 1)))))
+
+
+def of_job(seen: Seen, job: str) -> set[str]:
+    """What is wrong with the job."""
+    def of(field: str, pattern: str = r"^(\d+)", name: str = job) -> int:
+        return number(pattern, seen.get((name, field), ""))
+    if seen.get((job, "JobState")) != "RUNNING":
+        return set()
+    nodes, each = [f"node {node}" for node in node_names(seen[job, "NodeList"])], cpus_by_node(seen, job)
+    gpus, cpus, tasks = of("AllocTRES", r"gres/gpu=(\d+)"), of("AllocTRES", r"^cpu=(\d+)"), of("env SLURM_NTASKS")
+    limit = of("MaxCPUsPerNode", name=f"partition {seen[job, 'Partition']}")
+    wrong = {
+        "fewer GPUs than asked for": gpus < of("ReqTRES", r"gres/gpu=(\d+)"),
+        "fewer CPUs than come with its GPUs": cpus < gpus * of("CpusPerTres", r"gpu:(\d+)"),
+        "fewer CPUs than its tasks need": bool(each) and not of("env SLURM_OVERCOMMIT") and
+        sum(n // max(of("env SLURM_CPUS_PER_TASK"), of("TresPerTask", r"cpu=(\d+)"), 1) for n in each.values()) < tasks,
+        "more tasks on a node than it allows": 0 < of("NtasksPerN:B:S:C") * len(nodes) < tasks,
+        "more CPUs than a node has": cpus > sum(of("CPUTot", name=node) for node in nodes) or
+        any(of("CPUAlloc", name=node) > of("CPUTot", name=node) for node in nodes),
+        "more memory than a node has": any(of("AllocMem", name=node) > of("RealMemory", name=node) for node in nodes),
+        "more CPUs than MaxCPUsPerNode": 0 < limit < max(each.values(), default=0) - 1,     # one may come with a core
+    }
+    return {what for what, so in wrong.items() if so}
+
+
+def of_stock_alone(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """Does a job differ in what it has, and is stock wrong about it in a way that ours is not?"""
+    return bool(re.fullmatch(r"JobState|NodeList|AllocTRES|on \w+ CPUs", key[1])) and of_job(stock, key[0]) > of_job(ours, key[0])
