@@ -7,6 +7,7 @@
  *   DRAIN     output on its way to srun; at most IO_WAIT_SEC
  *   SETTLE    srun prints it; so that "task exited" follows the task's words
  *   CHILDREN  step daemons below us in the tree have to report
+ *   MANAGED   a step manager hears how the job's steps have ended; at most KillWait
  *   REPORT    srun and the controller are told
  *
  * life_check() is called after every event and moves on when it can. */
@@ -52,10 +53,11 @@
 #define CHILDREN_WAIT_SEC 60
 #define EXIT_GROUP_MS     100   /* tasks that end together are reported together */
 #define SETTLE_MS         50
+#define LAST_REPORT_SEC   2     /* for steps that only SIGKILL has ended */
 #define KILL_RETRY_MS     100
 
 enum phase { PHASE_RUN, PHASE_KILL, PHASE_CONTAINER, PHASE_KILL_AGAIN, PHASE_DRAIN,
-	     PHASE_SETTLE, PHASE_CHILDREN, PHASE_REPORT };
+	     PHASE_SETTLE, PHASE_CHILDREN, PHASE_MANAGED, PHASE_REPORT };
 
 static struct life {
 	bool bad_exit_told;
@@ -601,6 +603,15 @@ static bool children_over(struct step *s)
 	return false;
 }
 
+static bool managed_over(struct step *s)
+{
+	if (!manage_awaits_ends() || s->aborted || life.phase_over)
+		return true;
+	if (!event_pending(life.phase_timer, EV_TIMEOUT, NULL))
+		timer_set(life.phase_timer, ((long)s->conf->killwait + LAST_REPORT_SEC) * 1000);
+	return false;
+}
+
 /* Remove the script; its directory stays until the controller knows, so that
  * slurmd does not report the job missing. */
 static void batch_cleanup(struct step *s, bool all)
@@ -685,7 +696,9 @@ void life_check(struct step *s)
 			report_exits(s);
 		life_enter(PHASE_CHILDREN);
 	}
-	if (life.phase == PHASE_CHILDREN && children_over(s)) {
+	if (life.phase == PHASE_CHILDREN && children_over(s))
+		life_enter(PHASE_MANAGED);
+	if (life.phase == PHASE_MANAGED && managed_over(s)) {
 		mpi_stop();
 		step_namespace_end(s);
 		cgroup_close();

@@ -347,6 +347,8 @@ enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 	}
 	if (!wire_version_find(q->version, &req.version))
 		return E_PROTOCOL_VERSION_ERROR;
+	if (m->over && q->type == REQUEST_JOB_STEP_CREATE)
+		return E_ALREADY_DONE;
 	req.body = body_of(q, req.version, mem);
 	if (!req.body)
 		return E_COMMUNICATIONS_RECEIVE_ERROR;
@@ -419,12 +421,20 @@ void manage_over(void)
 	effects_fini(&out);
 }
 
+bool manage_awaits_ends(void)
+{
+	return manage.core && stepmgr_awaits_ends(manage.core);
+}
+
 void manage_stop(void)
 {
 	struct manage *m = &manage;
+	struct effects out = { 0 };
 
 	if (!m->core)
 		return;
+	stepmgr_close(m->core, time(NULL), &out);
+	manage_finish(m, &out);
 	event_free(m->missed);
 	close(m->misses[0]);
 	courier_free(m->courier, STOP_WAIT_MS);

@@ -36,6 +36,8 @@ void manage_suspended(bool suspended);
 void manage_memory(uint64_t mb);
 /* The job ends: whoever waits for a step of it is told, once. */
 void manage_over(void);
+/* Is the end of a step still to be accounted? */
+bool manage_awaits_ends(void);
 /* Everything that is still to be sent goes out, for a while. */
 void manage_stop(void);
 

@@ -250,7 +250,9 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 		if (!step_matches(s, &m->step_id))
 			continue;
 		if (m->signal == SIGKILL) {
-			s->req_uid = uid;
+			/* The first counts: its srun cancels it once more.  What is passed on to a step manager is root's. */
+			if (s->req_uid == UINT32_MAX)
+				s->req_uid = c->stepmgr && uid == c->conf->slurm_uid ? 0 : uid;
 			job_dirty(c, j);
 			step_tell_over(j, s, out);
 		}

@@ -505,6 +505,22 @@ void stepmgr_launch_failed(struct core *c, int64_t now, uint32_t step_id, uint32
 	stepmgr_go_on(c, true, out);
 }
 
+bool stepmgr_awaits_ends(const struct core *c)
+{
+	for (const struct step *s = the_job(c)->steps; s; s = s->next)
+		if (s->recorded && s->node_count)
+			return true;
+	return false;
+}
+
+void stepmgr_close(struct core *c, int64_t now, struct effects *out)
+{
+	stepmgr_at(c, now);
+	while (the_job(c)->steps)
+		step_remove(c, the_job(c), the_job(c)->steps);
+	stepmgr_go_on(c, false, out);
+}
+
 void stepmgr_tick(struct core *c, int64_t now, struct effects *out)
 {
 	stepmgr_at(c, now);

@@ -35,6 +35,10 @@ void stepmgr_launch_failed(struct core *c, int64_t now, uint32_t step_id, uint32
 /* Time limits of steps: to be called at stepmgr_next_time, INT64_MAX never. */
 void stepmgr_tick(struct core *c, int64_t now, struct effects *out);
 int64_t stepmgr_next_time(const struct core *c);
+/* Do the accounts know a step whose nodes have not yet reported its end? */
+bool stepmgr_awaits_ends(const struct core *c);
+/* No more reports will come: the steps that are left get their last records. */
+void stepmgr_close(struct core *c, int64_t now, struct effects *out);
 /* The job is suspended or runs again. */
 void stepmgr_suspended(struct core *c, int64_t now, bool suspended, struct effects *out);
 /* It has less memory on each node. */
