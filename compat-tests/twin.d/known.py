@@ -428,7 +428,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "-p learn", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", "", r"\S+",
           "stock shows what comes with GPUs by default only when it has looked for nodes", "UNPLACED"),
     Known(ANY, "-p learn", r"^job \S+ MinMemoryNode$", "0", "", "the same", "UNPLACED"),
-    Known(ANY, "requeue|State=DOWN", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that had ended shows what it had until it runs again",
+    Known(ANY, "requeue|State=DOWN", r"^job \S+ AllocTRES$", r"(cpu|billing)=\S+", r"\(null\)", "a job that had ended shows what it had until it runs again",
           "UNPLACED"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", r"00:[25]9:00", "01:00:00|00:30:00", "stock's backfill takes a minute from such a job, "
           "its other scheduler does not"),
@@ -497,7 +497,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min.* :", r"^job \S+\+\d+ TimeLimit$", r"\S+", r"\S+",
           "stock starts such a job with its least time; ours has all that it asked for"),
     Known(ANY, r"--prefer=", r"^job \S+ Features$", r"\S+", r"\S+", "ours shows what was asked for, not what was looked for last"),
-    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|Partition(TimeLimit|Config)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
+    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|None|Partition(TimeLimit|Config|Down)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
           "stock says so of each such job, whoever comes before it, and also where it waits for what another component lacks"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),
@@ -511,12 +511,12 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "delete user", "^command err$", ".*can not remove the default account.*", r".*Job\(s\) active.*",
           "it is refused for two reasons: either is told"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ AllocTRES$", r"cpu=[^/]+", r"cpu=\S+gres/gpu\S+", "ours goes on showing the GPUs that jobs have"),
-    Known(ANY, r"delete partitionname=", r"^job \S+ OverSubscribe$", "NO", "OK", "its partition is gone", "CANCELLED|COMPLETED|FAILED"),
+    Known(ANY, r"delete partitionname=", r"^job \S+ OverSubscribe$", "NO", "OK", "its partition is gone", "CANCELLED|COMPLET|FAILED"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*(planned|plnd|mix(ed)?-).*", r".*", "for whom nodes are planned changes every moment"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*", r".*(planned|plnd|mix(ed)?-).*", "the same"),
     Known("22.05|24.11", r"corecnt=", r"^reservation \S+ (CoreIDs|NodeCnt|NodeName|Nodes|TRES)$", ANY, ANY,
           "a number of cores lies on few nodes there, on many in 26.05 and here"),
-    Known(ANY, "scontrol suspend", r"^job \S+ ExitCode$", "0:9", "0:15", "stock kills a suspended job at once, ours lets it end itself"),
+    Known(ANY, "scontrol suspend|SUSPEND,GANG", r"^job \S+ ExitCode$", "0:9", "0:15", "stock kills a suspended job at once, ours lets it end itself"),
     Known(ANY, r"sbatch", r"^sacct ", r"\S+\|\S+\|FAILED\|1:0\|.*", "",
           "stock keeps a record of some submissions that it refused"),
     Known("26.05", r"--test-only -n[2-9]", r"^command out$", r".*using \d+ processors on nodes .*", r".*using \d+ processors on nodes .*",
@@ -565,7 +565,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "modify user .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}PENDING\|.*", "stock's sacct no longer lists a job whose QOS was taken away"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
           "it cannot start at once for two reasons: either is told"),
-    Known(ANY, "NumNodes=", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", r"(\S+\|){2}PENDING\|.*\|\|\d\|\w+,\w+\|.*", GUESS),
     Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE|USER", "stock shows that of the partition which it has looked at last"),
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "^(?!.*UNPLACED)"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
@@ -602,7 +601,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first|later", "no", "no held job ages on ours; on stock some do", "PENDING"),
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Memory required by task is not available", ".*Insufficient GRES available in allocation",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
-    Known(ANY, r"release \{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
+    Known(ANY, r"(release |jobid=)\{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
     Known(ANY, "srun .*--gres=none", "^command err$", r".*Invalid generic resource.*", ".*More processors requested.*", "it is refused for two reasons: either is told"),
     Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d,\d", "stock lays a task on a node where the job has no GPU for it"),
     Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "PartitionTimeLimit", TWO),
@@ -616,7 +615,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "flags=(hourly|daily)", r"^job \S+ (Ages|EligibleTime)$", "later|" + TIME, "from the first|" + TIME,
           "a job that has waited through one repetition of its reservation keeps its age on ours", "PENDING"),
     Known(ANY, r"\.fail", r"^job \S+ ExitCode$", "0:54", "0:0", "stock notes the number of an error as a signal", "COMPLETING"),
-    Known(ANY, r"nodename=.* state=(drain|fail|down)", r"^job \S+ Reason$", "Priority", r"ReqNodeNotAvail,_UnavailableNodes:\S+", TWO, "BEHIND"),
+    Known(ANY, r"nodename=.* state=(drain|fail|down)", r"^job \S+ Reason$", f"Priority|{KEPT}", r"ReqNodeNotAvail,_UnavailableNodes:\S+", TWO, "BEHIND"),
     Known(ANY, "flags=maint", r"^job \S+ Reason$", KEPT, "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
     Known(ANY, "TimeMin=", r"^job \S+ Reason$", "PartitionTimeLimit", f"BadConstraints|{WAITS}", TWO),
     Known(ANY, "--time-min", r"^job \S+ Reason$", "PartitionTimeLimit", WAITS, "its least time fits the partition: stock's main scheduler does not count with that"),
@@ -632,7 +631,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "scontrol suspend", r"^job \S+ processes$", r"script@\w+", r"script@\w+\(stopped\)", "on stock a job that was suspended during its Prolog runs", "SUSPENDED"),
     Known(ANY, "ArrayTaskThrottle=", r"^sacct \S+ \S+_\[", r"|\S+\d\]\|\S+\|PENDING\|.*", r"|\S+%1\]\|\S+\|PENDING\|.*", "stock tells the accounts of a new throttle when a task starts"),
     Known(ANY, "^kill ", r"^job \S+ (NodeList|NumNodes)$", r"a\[1-\d\]|[23]", "a1|1", "the order to end waits for the dead node on stock: ours has cleaned the others", "COMPLETING"),
-    Known(ANY, "NumNodes=", r"^job \S+ ReqTRES$", r"(\S+)gres/gpu=\d+", r"(\S+)gres/gpu=\d+", "stock leaves the sum of the GPUs of all nodes as it was", "UNPLACED"),
+    Known(ANY, "NumNodes=", r"^job \S+ ReqTRES$", r".*gres/gpu=.*", r".*gres/gpu=.*", "stock leaves the sum of the GPUs of all nodes as it was"),
+    Known(ANY, "requeue", r"^job \S+ ResizeTime$", TIME, "", "stock goes on showing when the job's last run became smaller"),
+    Known(ANY, "-d aftercorr", r"^job \S+_\d+ env SLURM_JOB_?ID$", r"j\d+(_\d+)?", r"j\d+(_\d+)?", "which task has the id of the array"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -674,12 +675,13 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command out$", r"C = linux A = \w+ U = (alice|carol)\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
     Idle("^command err$", r"error: Not enough gres to bind 2 per task\n?", "stock's node binds by the job's number, not by the step's", "srun .*(--gpus-per-task=|--tres-per-task=gres/gpu:)1"),
     Idle(r"^job \S+ output$", r"error: \*\*\* JOB \S+ ON \w+ CANCELLED AT [^\n]*|\n", "stock kills a suspended job at once, ours lets it end itself",
-         "scontrol suspend"),
+         "scontrol suspend|SUSPEND,GANG"),
     Idle(r"^job \S+ output$", r"error: (_handle_signal_container|.*DUE TO TIME LIMIT).*|\n",
          "when the clock jumps the signal and the limit are due together: either ends the script", "--signal=B:USR1"),
     Idle("^command err$", r"\nsbatch: error: (CPU count per node|Memory specification|Temporary disk specification) can not be satisfied", "ours says why",
          "--tmp=|--reservation|CR_ONE_TASK_PER_CORE"),
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
+    Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -756,6 +758,7 @@ BETTER: tuple[Better, ...] = (
            "MaxMemPerCPU has raised -c: stock leaves the old number in one variable"),
     Better(ANY, r"sbatch -J (\w+) -p shared(?!.* -t )", "Requested partition configuration not available now", r"\1",
            "with EnforcePartLimits stock refuses a job for a time that it has given it itself"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
@@ -899,6 +902,11 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf .*CR_ONE_TASK_PER_CORE", "Reason", "JobHeldAdmin", "None", "stock chooses nodes, does not find the cores there, and holds the job", " sbatch "),
     Apart(ANY, "conf SchedulerType=sched/builtin", "JobState", "PENDING", "RUNNING", "of stock's schedulers only backfill counts with --time-min", "--time-min"),
     Apart(ANY, "--time-min", "TimeLimit", "00:40:00|02:00:00", "03:00:00", "its QOS lifts MaxTime: stock's backfill cuts the job to that, its other scheduler does not"),
+    Apart(ANY, "conf .*enable_stepmgr", "processes", r".*task:.*", r"script\S+( task\S+)*", "a node of a step has failed: stock's controller ends that step, "
+          "as ours does; its step manager does not", "state=down"),
+    Apart(ANY, " : ", "JobState", "RUNNING", "PENDING", "the leader has lost its node: stock requeues it alone, and the other components run on without a script",
+          "state=down", waits="BeginTime"),
+    Apart(ANY, " -k", "NodeList", "", r"\w+", "stock leaves a job without any node when it is made smaller after it has lost one", "NumNodes="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -182,21 +182,21 @@ class Pair:
         words = [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
                  for half, answer in zip(self.halves, said)]
         if " squeue " in line:
-            words[1]["command", "out"] = self.as_stock(words[0]["command", "out"], words[1]["command", "out"])
+            words[1]["command", "out"] = self.as_stock(line, words[0]["command", "out"], words[1]["command", "out"])
         found = self.beside_newest(self.unknown(either(*words[:2])), *words[2:])[0] | found
         return self.part(seen, found)
 
-    def as_stock(self, stock: str, ours: str) -> str:
+    def as_stock(self, asked: str, stock: str, ours: str) -> str:
         """Our list of jobs, with stock's lines where these differ in nothing but fields that are judged by themselves."""
         differs, theirs = either(self.seen, self.ours), stock.split("\n")
 
         def one(line: str) -> str:
-            padded = f" {line} "
+            job, ways = re.search(r"j\d+|$", f"{line} {asked}")[0], {f" {line} "}
             for (name, _), values in differs.items():
                 there, here = (f" {value.replace('_', ' ')} " for value in values)
-                if whole(name) == whole(f"job {line.split(' ')[0]}") and all(values):
-                    padded = padded.replace(here, there)
-            return padded.strip() if line not in theirs and padded.strip() in theirs else line
+                if whole(name) == f"job {job}" and all(values):
+                    ways |= {way[:m.start()] + there + way[m.start() + len(here):] for way in ways for m in re.finditer(f"(?={re.escape(here)})", way)}
+            return line if line in theirs else next((other for other in theirs if f" {other} " in ways), line)
         return "\n".join(sorted(map(one, ours.split("\n"))))
 
     def of_both(self, text: str) -> str:

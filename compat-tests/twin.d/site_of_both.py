@@ -48,6 +48,13 @@ NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3] Cores=8-15
     ("gres.conf", "digits"): GRES.replace("v100", "2080ti"),
     ("gres.conf", "mixed"): GRES + "NodeName=g3 Name=shard Count=16\n",
     ("gres.conf", "mps"): GRES + "NodeName=g[1-2] Name=mps Count=400\n",
+    ("topology.conf", "blocks"): """\
+BlockName=k0 Nodes=a[1-2]
+BlockName=k1 Nodes=a3,b1
+BlockName=k2 Nodes=b2,g1
+BlockName=k3 Nodes=g[2-3]
+BlockSizes=2,4,8
+""",
     ("topology.conf", "tree"): """\
 SwitchName=s0 Nodes=a[1-2]
 SwitchName=s1 Nodes=a3,b[1-2]
