@@ -116,7 +116,7 @@ static uint32_t socket_limited(const struct requirements *r, const struct node *
 	return f < max ? f : max;
 }
 
-/* Of f free cores of a socket, those that the tasks of --ntasks-per-socket can use. */
+/* How many of the f free cores of a socket a job can use under --ntasks-per-socket. */
 static uint32_t socket_for_tasks(const struct requirements *r, uint32_t tpc, uint32_t f)
 {
 	uint32_t most = r->tps ? (cpus_taken(r, tpc, r->tps * r->cpt) + tpc - 1) / tpc : f;

@@ -85,7 +85,7 @@ bool ground_has_room(const struct core *c, const struct ground *g, const struct 
 /* After window_now() or window_set(): closes the cores of suspended jobs that the request may not preempt,
  * and those of jobs that were resumed beside others; opens those of suspended sharers that it may preempt. */
 void stopped_keep_cores(struct core *c, struct requirements *r);
-/* The same request without the cores of any job that waits to go on.  False: there is no such job. */
+/* Copies r to sparing and closes there the cores of suspended jobs that wait to go on.  False: no job waits so. */
 bool stopped_spare_cores(struct core *c, const struct requirements *r, struct requirements *sparing);
 
 /* ---- preempt_pass.c: in a round of backfill ---------------------------- */

@@ -120,7 +120,7 @@ static enum err change_licenses(struct core *c, struct job *j, const struct chan
 
 /* ---- partition and nodes ----------------------------------------------- */
 
-/* Of a job that runs, a list that begins with another partition than its own asks for a change. */
+/* Does Partition=names leave the job as it is?  For a job that has started, the first name must be where it runs. */
 static bool names_own_parts(const struct core *c, const struct job *j, const char *names)
 {
 	return streq(names, job_str(j, job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION)) &&
