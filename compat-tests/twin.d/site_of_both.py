@@ -55,6 +55,12 @@ BlockName=k2 Nodes=b2,g1
 BlockName=k3 Nodes=g[2-3]
 BlockSizes=2,4,8
 """,
+    ("topology.conf", "racks"): """\
+SwitchName=s0 Nodes=a[1-2],g1
+SwitchName=s1 Nodes=a3,b1
+SwitchName=s2 Nodes=b2,g[2-3]
+SwitchName=top Switches=s[0-2]
+""",
     ("topology.conf", "tree"): """\
 SwitchName=s0 Nodes=a[1-2]
 SwitchName=s1 Nodes=a3,b[1-2]

@@ -8,7 +8,8 @@ from collections.abc import Sequence
 
 import dials
 import rarer
-from sight import ENDED, HELD, Seen
+import ways
+from sight import ENDED, HELD, Seen, node_names
 from site_of_both import NAMES
 from words import GPU, GPU_PARTS, GPU_SHAPE, OPTIONS, PARTS, POOLS, STEP, STEP_GPU, SUBMIT, TYPED, area_of
 
@@ -86,6 +87,12 @@ class Stream:
         program, last = SUBMIT[kind]
         return " ".join(self.fill(f"{who} {program} {name}{' '.join(words)} {last}", seen).split())
 
+    def layout(self, job: str, seen: Seen) -> str:
+        """A step that says where its tasks go."""
+        draw, own = self.random, sorted(node_names(seen[f"job {job}", "NodeList"]))
+        words = " ".join(draw.choice(some.split()) for some, chance in ways.OF_STEP.items() if draw.random() < chance)
+        return f"in {{{job}}}: srun -I {self.fill(re.sub('{own}', lambda _: draw.choice(own), words), seen)} ./task.sh"
+
     def next(self, seen: Seen) -> str:
         """The next line, when this is to be seen."""
         if self.first:
@@ -93,7 +100,7 @@ class Stream:
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
         of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move")
-        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap") and not running or of_a_job and not job_states(seen):
+        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap", "layout") and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
             kind = "end"
@@ -105,6 +112,8 @@ class Stream:
             return "alice$ " + self.fill(text.replace("{F}", ",".join(f + mark for f in draw.sample(fields, 8))), seen)
         if kind == "end":
             return f"end {{{draw.choice(running)}}} {draw.choice([0, 0, 0, 1])}"
+        if kind == "layout":
+            return self.layout(draw.choice(running), seen)
         if kind in ("step", "rarestep", "join", "beside"):
             job = draw.choice(running[-2 if kind == "beside" else -6:])
             words = [draw.choice({"rarestep": rarer.STEP, "beside": rarer.BESIDE}.get(kind, STEP))]

@@ -10,6 +10,7 @@ import around
 import dials
 import later
 import rarer
+import ways
 from rarer import rows
 from site_of_both import NAMES
 
@@ -69,7 +70,7 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
            "shares": ["-s"], "delayed": rarer.DELAYED, "timed": later.OPTIONS, "waking": later.WAKING,
-           "waiting": later.OF_WAITING, **dials.OPTIONS}
+           "waiting": later.OF_WAITING, **dials.OPTIONS, **ways.OPTIONS}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -255,6 +256,9 @@ AREAS = {
     "policy": area("sbatch=64 end=12 move=18 order=3 limit=3", "inpart=1 inqos=.7 forlong=.6 ofsize=.7", 0)._replace(panels=dials.POLICY),
     "bookings": area("sbatch=64 end=16 rebook=20", "inpart=1 booked=.55 forlong=.6 ofsize=.7 license=.1", 0)._replace(panels=dials.BOOKINGS),
     "ranks": area("sbatch=70 end=10 move=12 order=8", "cpu=.8 mem=.4 time=.4 who=.4 license=.15", .3)._replace(panels=dials.RANKS),
+    "networks": area("sbatch=60 end=40", "cpu=.5 network=.4 mem=.1", .55)._replace(sites=1, lines=ways.NETWORKS),
+    "ways": area("sbatch=55 end=45", "way=1 tasks=.4 nodes=.3 each=.2 withgpu=.15", 1),
+    "layouts": area("sbatch=12 end=10 layout=78", "wide=1", .3),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own, and no other clock

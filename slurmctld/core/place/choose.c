@@ -213,7 +213,7 @@ static bool take_must(struct attempt *a)
 	if (!a->r->must)
 		return true;
 	bitset_foreach(i, a->r->must) {
-		if (a->of && a->cand[i].cpus)
+		if (a->of && a->cand[i].cpus && !a->largest_first)
 			offers_fit(a, i, i);
 		if (a->nodes_left <= 0 || !a->cand[i].cpus || !attempt_take(a, i))
 			return false;
@@ -303,6 +303,23 @@ bool attempt_enough(const struct attempt *a, uint64_t nodes, uint64_t cpus)
 	if (a->want_nodes > a->r->min_nodes)
 		need -= a->want_nodes - a->r->min_nodes;
 	return (int64_t)cpus >= a->rem_cpus && (int64_t)nodes >= need;
+}
+
+void tally_add(const struct attempt *a, struct tally *t, uint32_t node)
+{
+	if (!a->cand[node].cpus)
+		return;
+	t->nodes++;
+	t->cpus += a->cand[node].cpus;
+	if (a->of && !t->units)
+		t->units = arena_zalloc(&a->c->placer->mem, (a->of->count + 1) * sizeof(*t->units));
+	for (uint32_t k = 0; a->of && k < a->of->count; k++)
+		t->units[k] += a->of->now[node]->gres[k].units;
+}
+
+bool tally_enough(const struct attempt *a, const struct tally *t)
+{
+	return attempt_enough(a, t->nodes, t->cpus) && (t->units ? units_enough(a, t->units) : gres_done(a));
 }
 
 static bool run_enough(const struct attempt *a, const struct run *run)
@@ -456,12 +473,7 @@ static void choose_least_loaded(struct attempt *a)
 	}
 }
 
-struct weighed {
-	uint64_t weight;
-	uint32_t node;
-};
-
-static int weighed_cmp(const void *x, const void *y)
+int weighed_cmp(const void *x, const void *y)
 {
 	const struct weighed *a = x, *b = y;
 
@@ -521,8 +533,8 @@ static void choose_spread(struct attempt *a)
 	}
 }
 
-/* Of the lowest weight the first that can do alone. */
-static void choose_one(struct attempt *a)
+/* Of the lowest weight the first that can do alone, or the last. */
+static void choose_one(struct attempt *a, bool last)
 {
 	const struct bitset *looked = a->c->placer->looked;
 	uint32_t best = UINT32_MAX;
@@ -535,24 +547,16 @@ static void choose_one(struct attempt *a)
 		if (!a->cand[i].cpus || (int64_t)a->cand[i].cpus < a->rem_cpus || !job_gres_on(a, i))
 			continue;
 		weight = attempt_weight(a, i) >> (a->of ? CLOSE_BITS : 0);
-		if (weight < least) {
+		if (weight < least || (last && weight == least)) {
 			least = weight;
-			best = i;
+			best = last ? stretch_last(a, i) : i;
 		}
 	}
 	if (best != UINT32_MAX)
 		attempt_take(a, best);
 }
 
-static void choose_last(struct attempt *a)
-{
-	for (uint32_t i = a->c->node_count; i-- > 0 && !attempt_done(a); )
-		if (!bitset_test(a->taken, i) && (int64_t)a->cand[i].cpus >= a->rem_cpus &&
-		    a->cand[i].cpus && job_gres_on(a, i))
-			attempt_take(a, i);
-}
-
-static bool attempt_good(const struct attempt *a)
+bool attempt_good(const struct attempt *a)
 {
 	if (!gres_done(a) || a->rem_cpus > 0 || a->taken_count < a->r->min_nodes)
 		return false;
@@ -573,7 +577,7 @@ void attempt_by_weight(struct attempt *a, const struct bitset *from, struct by_w
 {
 	uint32_t n = 0, most = bitset_count(from), at = 0;
 	struct weighed *v = arena_alloc(&a->c->placer->mem, (most + 1) * sizeof(*v));
-	uint64_t nodes = 0, cpus = 0;
+	struct tally sum = { 0 };
 	bool all = false, sorted = true;
 
 	w->best = attempt_set(a);
@@ -589,20 +593,17 @@ void attempt_by_weight(struct attempt *a, const struct bitset *from, struct by_w
 	while (!all && at < n) {
 		uint64_t weight = v[at].weight;
 
-		if (nodes && !w->lower)
+		if (sum.nodes && !w->lower)
 			w->lower = attempt_set(a);
-		if (nodes)
+		if (sum.nodes)
 			bitset_or(w->lower, w->best);
 		for (; at < n && v[at].weight == weight; at++) {
 			bitset_set(w->best, v[at].node);
-			cpus += a->cand[v[at].node].cpus;
-			nodes++;
+			tally_add(a, &sum, v[at].node);
 		}
-		w->enough |= attempt_enough(a, nodes, cpus);
-		all = w->least ? w->enough :
-			(int64_t)nodes >= a->rem_nodes && (int64_t)cpus >= a->rem_cpus;
+		all = tally_enough(a, &sum) && (w->least || (int64_t)sum.nodes >= a->rem_nodes);
 	}
-	w->enough |= !n && attempt_enough(a, 0, 0);
+	w->enough = tally_enough(a, &sum);
 }
 
 bool attempt_take_set(struct attempt *a, const struct bitset *set)
@@ -680,13 +681,14 @@ void attempt_restart(struct attempt *a)
 		gres_restart(a);
 }
 
-/* The limits of the whole job, and the nodes it insists on. */
-static bool attempt_begin(struct attempt *a)
+bool attempt_begin(struct attempt *a)
 {
 	attempt_restart(a);
+	if (a->of && a->largest_first)  /* the last resort sees each node as it would without --nodelist */
+		offers_fit_all(a);
 	if (!take_must(a))
 		return false;
-	if (a->of)
+	if (a->of && !a->largest_first)
 		offers_fit_all(a);
 	return take_counted(a);
 }
@@ -715,7 +717,7 @@ static bool attempt_run(struct attempt *a)
 
 	if (!attempt_begin(a))
 		return false;
-	if (network_rules(a))
+	if (network_rules(a) && !(one_node(a) && r->topo->kind != CONF_TOPO_TORUS))
 		return (r->topo->kind == CONF_TOPO_BLOCK ? choose_block : choose_cells)(a, r->topo) &&
 			attempt_good(a);
 	if (!one_node(a) && choose_by_network(a, &good))
@@ -723,13 +725,15 @@ static bool attempt_run(struct attempt *a)
 	if (attempt_done(a))
 		return true;
 	if (one_node(a)) {
-		choose_one(a);
+		choose_one(a, false);
 	} else if (r->spread) {
 		choose_spread(a);
 	} else if (r->lln) {
 		choose_least_loaded(a);
-	} else if (r->serial_end && r->min_cpus == 1 && r->want_nodes == 1) {
-		choose_last(a);
+	} else if (r->serial_end && r->min_cpus == 1 && r->want_nodes == 1 && !a->taken_count) {
+		choose_one(a, true);
+		if (!attempt_done(a))   /* its GPUs are those of several nodes */
+			choose_runs(a);
 	} else {
 		choose_runs(a);
 	}
@@ -796,59 +800,6 @@ static bool drop_smallest(struct attempt *a)
 	return true;
 }
 
-static int cpus_cmp(const void *x, const void *y)
-{
-	const uint32_t *a = x, *b = y;
-
-	return (*a < *b) - (*a > *b);
-}
-
-/* Do the largest nodes have enough together, as many as the job may have?  Else no attempt is worth
- * its time. */
-static bool largest_enough(const struct attempt *a, const uint32_t *cpus)
-{
-	const struct requirements *r = a->r;
-	uint32_t n = a->c->node_count;
-	uint32_t *v = arena_alloc(&a->c->placer->mem, (n + 1) * sizeof(*v));
-	uint64_t sum = 0;
-
-	if (a->of || r->overcommit || r->max_nodes >= n)
-		return true;
-	memcpy(v, cpus, n * sizeof(*v));
-	qsort(v, n, sizeof(*v), cpus_cmp);
-	for (uint32_t i = 0; i < r->max_nodes; i++)
-		sum += v[i];
-	return sum >= r->min_cpus;
-}
-
-/* The nodes with the most CPUs, or GPUs, whatever their weight and place: what a job
- * that may not have more nodes can start on when leaving out the smaller ones did not
- * help.  (Stock makes such a job wait.) */
-static bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus)
-{
-	const struct requirements *r = a->r;
-	struct weighed *v;
-	uint32_t n = 0;
-
-	if (r->contiguous || r->topo)
-		return false;
-	for (uint32_t i = 0; i < a->c->node_count; i++)
-		a->cand[i].cpus = cpus[i];
-	if (a->of)
-		bitset_clear_all(a->gone);
-	a->largest_first = true;
-	if (!attempt_begin(a))
-		return false;
-	v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
-	for (uint32_t i = 0; i < a->c->node_count; i++)
-		if (cpus[i] && !bitset_test(a->taken, i))
-			v[n++] = (struct weighed){ ~((by_gpus ? (uint64_t)a->of->node[i]->gpus << 32 : 0) | cpus[i]), i };
-	qsort(v, n, sizeof(*v), weighed_cmp);
-	for (uint32_t k = 0; k < n && !attempt_done(a) && a->nodes_left > 0; k++)
-		attempt_take(a, v[k].node);
-	return attempt_good(a);
-}
-
 /* Could not: leave out nodes that cannot help, or those with the fewest CPUs. */
 static bool attempt_reduce(struct attempt *a)
 {
@@ -911,10 +862,11 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 			offers_reset(&a);
 			if (again)
 				continue;
+			cpus = cpus ? cpus : cpus_keep(&a);
 			break;
 		}
 		offers_reset(&a);
-		if (a.first && !a.give_up) {
+		if (a.first) {
 			a.first = false;
 			continue;
 		}

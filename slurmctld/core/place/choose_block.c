@@ -132,7 +132,8 @@ static uint32_t block_find(struct blocks *b)
 	uint64_t best_weight = 0;
 
 	for (uint32_t k = 0; k < b->block_count; k++) {
-		uint64_t cpus = 0, weight = UINT64_MAX;
+		uint64_t weight = UINT64_MAX;
+		struct tally sum = { 0 };
 
 		if (b->per_group &&
 		    group_nodes(b, k * b->per_block / b->per_group) < b->group_nodes)
@@ -141,11 +142,11 @@ static uint32_t block_find(struct blocks *b)
 		if (must && bitset_overlap(set, must))
 			return k;
 		bitset_foreach(i, set) {
-			cpus += b->a->cand[i].cpus;
+			tally_add(b->a, &sum, i);
 			if (attempt_weight(b->a, i) < weight)
 				weight = attempt_weight(b->a, i);
 		}
-		if (must || !b->on_block[k] || (int64_t)cpus < b->a->rem_cpus ||
+		if (must || !b->on_block[k] || !tally_enough(b->a, &sum) ||
 		    (int64_t)usable_of(b, k) < b->a->rem_nodes)
 			continue;
 		if (best == TOPO_NONE || weight < best_weight ||
@@ -313,7 +314,7 @@ static bool choose_one(struct blocks *b, uint32_t nodes)
 
 /* ---- segments ---------------------------------------------------------- */
 
-static void segment_begin(struct blocks *b, uint32_t segments)
+static void segment_begin(struct blocks *b, uint32_t nth, uint32_t segments)
 {
 	const struct requirements *r = b->a->r;
 	struct attempt *a = b->a;
@@ -323,6 +324,8 @@ static void segment_begin(struct blocks *b, uint32_t segments)
 	a->rem_cpus = r->overcommit && !r->pn_cpus ? r->min_nodes / segments :
 		r->min_cpus / segments;
 	a->rem_max = r->max_cpus / segments;
+	for (uint32_t k = 0; a->of && k < a->of->count; k++)    /* each its part of the gres of the whole job */
+		a->gres_left[k] = (a->of->need[k].job + segments - 1 - nth) / segments;
 }
 
 /* The smallest block that can hold all segments. */
@@ -361,8 +364,8 @@ static bool segments_in_turn(struct blocks *b, uint32_t segments, uint32_t size,
 	bitset_clear_all(all);
 	bitset_clear_all(group);
 	for (uint32_t k = 0; k < segments && good; k++) {
-		segment_begin(b, segments);
-		good = choose_one(b, size);
+		segment_begin(b, k, segments);
+		good = choose_one(b, size) && tally_enough(a, &(struct tally){ 0 });
 		bitset_or(all, a->taken);
 		if (good && b->per_group)
 			group_keep(b, a->taken, group);

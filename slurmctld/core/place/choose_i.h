@@ -31,6 +31,10 @@ struct attempt {
 };
 
 void attempt_restart(struct attempt *a);
+/* Restart, and take the nodes that the job insists on. */
+bool attempt_begin(struct attempt *a);
+/* Is what was taken enough to start, if not all that a range of nodes wants? */
+bool attempt_good(const struct attempt *a);
 /* Take a node, or not (false). */
 bool attempt_take(struct attempt *a, uint32_t i);
 bool attempt_done(const struct attempt *a);
@@ -39,6 +43,21 @@ uint64_t attempt_weight(const struct attempt *a, uint32_t i);
 /* Are so many nodes and CPUs enough for what is left? */
 bool attempt_enough(const struct attempt *a, uint64_t nodes, uint64_t cpus);
 struct bitset *attempt_set(struct attempt *a);  /* empty, in scratch */
+
+/* What some nodes would give together.  Begins as zeros. */
+struct tally {
+	uint64_t nodes, cpus;
+	uint64_t *units;                /* of each kind of gres, in scratch */
+};
+void tally_add(const struct attempt *a, struct tally *t, uint32_t node);
+/* Is that enough for what is left, gres too? */
+bool tally_enough(const struct attempt *a, const struct tally *t);
+
+struct weighed {
+	uint64_t weight;
+	uint32_t node;
+};
+int weighed_cmp(const void *x, const void *y);
 
 /* Nodes of a set by weight, in classes: those of the lower weights are all
  * taken before any of a higher one. */
@@ -59,6 +78,11 @@ bool choose_tree(struct attempt *a, const struct topo *t);
 bool choose_dragonfly(struct attempt *a, const struct topo *t);
 bool choose_block(struct attempt *a, const struct topo *t);
 bool choose_cells(struct attempt *a, const struct topo *t);     /* rings and toruses */
+/* Do the largest nodes have enough together, as many as the job may have?  Else no attempt is worth its time.
+ * cpus: what each node had before any was left out. */
+bool largest_enough(const struct attempt *a, const uint32_t *cpus);
+/* A whole attempt with these nodes. */
+bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus);
 /* Leaf switches with nodes of the set. */
 uint32_t tree_leaves(const struct topo *t, const struct bitset *set);
 

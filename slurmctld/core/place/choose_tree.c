@@ -315,15 +315,12 @@ static uint32_t leaf_alone(const struct tree *w)
 
 static bool leaf_holds_all(const struct tree *w, uint32_t leaf, const struct bitset *best)
 {
-	uint64_t nodes = 0, cpus = 0;
+	struct tally sum = { 0 };
 
-	bitset_foreach(i, w->t->unit[leaf].nodes) {
-		if (!bitset_test(best, i) || bitset_test(w->a->taken, i))
-			continue;
-		nodes++;
-		cpus += w->a->cand[i].cpus;
-	}
-	return attempt_enough(w->a, nodes, cpus);
+	bitset_foreach(i, w->t->unit[leaf].nodes)
+		if (bitset_test(best, i) && !bitset_test(w->a->taken, i))
+			tally_add(w->a, &sum, i);
+	return tally_enough(w->a, &sum);
 }
 
 /* One node of each leaf switch, then the next of each: traffic has many ways to go. */

@@ -16,10 +16,10 @@ static const char conf_text[] =
 	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
 	"SelectTypeParameters=%s\nGresTypes=gpu\nMinJobAge=2\nSlurmdTimeout=0\n"
 	"NodeName=n1 Sockets=2 CoresPerSocket=4 RealMemory=8000 Weight=%u\n"
-	"NodeName=n2 Sockets=1 CoresPerSocket=4 RealMemory=16000 Weight=%u Gres=gpu:a:2\n"
+	"NodeName=n2 Sockets=1 CoresPerSocket=4 RealMemory=16000 Weight=%u Gres=gpu:a:2 Feature=f\n"
 	"NodeName=n3 Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=16000 Weight=%u\n"
 	"NodeName=n[4-5] Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=32000 Weight=%u Gres=gpu:a:4\n"
-	"NodeName=n6 Sockets=2 CoresPerSocket=8 RealMemory=32000 Weight=%u Gres=gpu:a:2,gpu:b:2\n"
+	"NodeName=n6 Sockets=2 CoresPerSocket=8 RealMemory=32000 Weight=%u Gres=gpu:a:2,gpu:b:2 Feature=f\n"
 	"PartitionName=p Nodes=ALL Default=YES DefMemPerCPU=500\n";
 
 static struct world W;
@@ -193,6 +193,43 @@ static inline void job_gone(uint32_t id)
 	rpc_as(&W, 0, REQUEST_CANCEL_JOB_STEP, &m);
 	for (uint32_t i = 0; j->alloc && i < NODES; i++)
 		epilog_complete(&W, id, nodes_of(1u << i));
+}
+
+/* The nodes that a waiting job would start on, a bit for each. */
+static inline uint32_t would_get(const struct job *j)
+{
+	struct placement pl;
+	struct arena mem = { 0 };
+	uint32_t reason, set = 0;
+
+	if (sched_place(W.c, j, &mem, &pl, &reason, NULL) == E_OK)
+		for (uint32_t i = 0; i < pl.node_count; i++)
+			set |= 1u << pl.share[i].node;
+	arena_fini(&mem);
+	return set;
+}
+
+/* End a remark with the CPUs, GPUs and memory that each node has given out. */
+static inline void tell_load(void)
+{
+	printf("; in use:");
+	for (uint32_t i = 0; i < NODES; i++) {
+		const struct node *n = W.c->node[i];
+		uint64_t gpus = 0;
+
+		for (uint32_t t = 0; t < W.c->gres_type_count; t++)
+			gpus |= n->gres[t].devs_used;
+		printf(" %u/%llx/%lluG", n->cpus_alloc, (unsigned long long)gpus, (unsigned long long)n->mem_alloc_mb >> 10);
+	}
+	printf("\n");
+}
+
+/* Laws about the choice of nodes have exceptions, about one in a thousand, where GPUs are tied to sockets, and
+ * where -n and --ntasks-per-gpu contradict each other.  Such jobs are only the load of others. */
+static inline bool is_exempt(const struct job_desc_msg *d)
+{
+	return d->tres_per_socket || d->bitflags & GRES_ENFORCE_BIND ||
+		(d->ntasks_per_tres != NO_VAL16 && d->num_tasks != NO_VAL);
 }
 
 #endif

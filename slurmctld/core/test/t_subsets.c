@@ -27,17 +27,6 @@ static uint32_t taken_without(const struct request *q)
 	return 0;
 }
 
-static bool would_start(const struct job *j)
-{
-	struct placement pl;
-	struct arena mem = { 0 };
-	uint32_t reason;
-	enum err e = sched_place(W.c, j, &mem, &pl, &reason, NULL);
-
-	arena_fini(&mem);
-	return e == E_OK;
-}
-
 /* Nodes without which a waiting job would start; 0: there are none. */
 static uint32_t starts_without(struct job *j)
 {
@@ -45,7 +34,7 @@ static uint32_t starts_without(struct job *j)
 
 	for (; set; set--) {
 		job_str_set(j, JS_EXC_NODES, nodes_of(set));
-		if (would_start(j))
+		if (would_get(j))
 			break;
 	}
 	job_str_set(j, JS_EXC_NODES, NULL);
@@ -54,24 +43,8 @@ static uint32_t starts_without(struct job *j)
 
 static void tell(const struct request *q, const char *what, uint32_t set)
 {
-	printf("# %s: %s, but not with -x %s; in use:", q->words.s, what, nodes_of(set));
-	for (uint32_t i = 0; i < NODES; i++) {
-		const struct node *n = W.c->node[i];
-		uint64_t gpus = 0;
-
-		for (uint32_t t = 0; t < W.c->gres_type_count; t++)
-			gpus |= n->gres[t].devs_used;
-		printf(" %u/%llx/%lluG", n->cpus_alloc, (unsigned long long)gpus, (unsigned long long)n->mem_alloc_mb >> 10);
-	}
-	printf("\n");
-}
-
-/* The law has exceptions, about one in a thousand, where GPUs are tied to sockets, and where -n and
- * --ntasks-per-gpu contradict each other.  Such jobs are only the load of others. */
-static bool is_exempt(const struct job_desc_msg *d)
-{
-	return d->tres_per_socket || d->bitflags & GRES_ENFORCE_BIND ||
-		(d->ntasks_per_tres != NO_VAL16 && d->num_tasks != NO_VAL);
+	printf("# %s: %s, but not with -x %s", q->words.s, what, nodes_of(set));
+	tell_load();
 }
 
 /* Has a node of the job given out more memory than it has?  A job with whole nodes may be charged more, as in Slurm. */

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * The last resort of the choice of nodes: those with the most CPUs, or GPUs, whatever their weight and order.  A job
+ * that may not have more nodes can start on these when leaving out the smaller ones did not help; stock makes it wait.
+ * Changes nothing but scratch space. */
+#include <stdlib.h>
+
+#include "slurmctld/core/place/choose_i.h"
+
+static int cpus_cmp(const void *x, const void *y)
+{
+	const uint32_t *a = x, *b = y;
+
+	return (*a < *b) - (*a > *b);
+}
+
+bool largest_enough(const struct attempt *a, const uint32_t *cpus)
+{
+	const struct requirements *r = a->r;
+	uint32_t n = a->c->node_count;
+	uint32_t *v = arena_alloc(&a->c->placer->mem, (n + 1) * sizeof(*v));
+	uint64_t sum = 0;
+
+	if (a->of || r->overcommit || r->max_nodes >= n)
+		return true;
+	memcpy(v, cpus, n * sizeof(*v));
+	qsort(v, n, sizeof(*v), cpus_cmp);
+	for (uint32_t i = 0; i < r->max_nodes; i++)
+		sum += v[i];
+	return sum >= r->min_cpus;
+}
+
+/* Would any choice among the nodes of this switch or block satisfy the network? */
+static bool holds_job(const struct requirements *r, uint32_t unit, bool one_leaf)
+{
+	const struct topo *t = r->topo;
+	const struct topo_unit *u = &t->unit[unit];
+
+	if (r->must && !bitset_subset(r->must, u->nodes))
+		return false;
+	if (t->kind == CONF_TOPO_TREE)
+		return one_leaf ? !u->level : u->parent == TOPO_NONE;
+	return t->kind == CONF_TOPO_BLOCK && unit < t->base_count && !r->segment && !r->must_tasks;
+}
+
+/* The nodes of `from` (NULL: all) that are still to be had, largest first.  Returns their number. */
+static uint32_t by_size(const struct attempt *a, const struct bitset *from, const uint32_t *cpus, bool by_gpus, struct weighed *v)
+{
+	uint32_t n = 0;
+
+	bitset_foreach(i, from ? from : a->c->placer->looked)
+		if (cpus[i] && !bitset_test(a->taken, i))
+			v[n++] = (struct weighed){ ~((by_gpus ? (uint64_t)a->of->node[i]->gpus << 32 : 0) | cpus[i]), i };
+	qsort(v, n, sizeof(*v), weighed_cmp);
+	return n;
+}
+
+/* The same of the first switch or block whose largest nodes are enough in sum; UINT32_MAX: there is none. */
+static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, bool by_gpus, struct weighed *v)
+{
+	const struct topo *t = a->r->topo;
+
+	for (uint32_t unit = 0; unit < t->unit_count; unit++) {
+		struct tally sum = { 0 };
+		uint32_t n;
+
+		if (!holds_job(a->r, unit, a->r->max_switches && a->view != FIT_EMPTY))
+			continue;
+		n = by_size(a, t->unit[unit].nodes, cpus, by_gpus, v);
+		for (uint32_t k = 0; k < n && (int64_t)sum.nodes < a->nodes_left; k++)
+			tally_add(a, &sum, v[k].node);
+		if (tally_enough(a, &sum))
+			return n;
+	}
+	return UINT32_MAX;
+}
+
+bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus)
+{
+	struct weighed *v;
+	uint32_t n;
+
+	if (a->r->contiguous)
+		return false;
+	for (uint32_t i = 0; i < a->c->node_count; i++)
+		a->cand[i].cpus = cpus[i];
+	if (a->of)
+		bitset_clear_all(a->gone);
+	a->largest_first = true;
+	if (!attempt_begin(a) || (a->r->topo && a->r->feat_count))
+		return false;
+	v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
+	n = a->r->topo ? in_network(a, cpus, by_gpus, v) : by_size(a, NULL, cpus, by_gpus, v);
+	if (n == UINT32_MAX)
+		return false;
+	for (uint32_t k = 0; k < n && !attempt_done(a) && a->nodes_left > 0; k++)
+		attempt_take(a, v[k].node);
+	return attempt_good(a);
+}
