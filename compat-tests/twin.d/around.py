@@ -59,11 +59,11 @@ printf '0 nosuch\n' > m.conf; srun -n1 --multi-prog m.conf
 srun -n2 -O -l --task-prolog=$PWD/prolog.sh sh -c 'echo $A,$HOME'
 srun -n1 --task-prolog=/bin/false echo ran
 srun -n1 --task-epilog=/bin/false echo ran
-srun -n1 --bcast=/tmp/b.$SLURM_JOB_ID --compress ./task.sh; rm -f /tmp/b.$SLURM_JOB_ID
+srun -n1 --bcast=/tmp/b.$SLURM_JOB_ID.$$ --compress ./task.sh; rm -f /tmp/b.$SLURM_JOB_ID.$$
 sbcast task.sh /proc/nosuch/x
-sbcast -f -p task.sh /tmp/b.$SLURM_JOB_ID; stat -c %a /tmp/b.$SLURM_JOB_ID; rm -f /tmp/b.$SLURM_JOB_ID
+sbcast -f -p task.sh /tmp/b.$SLURM_JOB_ID.$$; stat -c %a /tmp/b.$SLURM_JOB_ID.$$; rm -f /tmp/b.$SLURM_JOB_ID.$$
 sbcast task.sh prolog.sh
-sbcast -j $SLURM_JOB_ID.77 task.sh /tmp/b.$SLURM_JOB_ID
+sbcast -j $SLURM_JOB_ID.77 task.sh /tmp/b.$SLURM_JOB_ID.$$
 sattach --layout $SLURM_JOB_ID.77
 sattach --layout $SLURM_JOB_ID.batch
 srun -n2 -O sh -c '[ $SLURM_PROCID = 1 ] || sattach --layout $SLURM_JOB_ID.$SLURM_STEP_ID'

@@ -310,7 +310,7 @@ class Half(slcluster.Cluster):
         if limited:
             self.sacctmgr(rarer.UNLIMITED + site.UNLIMITED + rarer.UNLIMITED_SINCE_24_11 * (self.clients >= "24.11"))
         self.sight.old |= set(said[::2])
-        self.last_id = max(self.last_id, *map(int, said[::2]), 0)
+        self.last_id = max(self.last_id, *map(int, [*said[::2], *self.sight.ids]), 0)
         self.refused.clear()
         if changed or len(self.sight.old) > OLD_MAX:        # every answer has them
             self.kill("slurmctld", wait=20) or self.kill("slurmctld", signal.SIGKILL)

@@ -325,6 +325,7 @@ void core_free(struct core *c)
 	bitset_free(c->silent);
 	bitset_free(c->touched);
 	free(c->waiters);
+	free(c->node_ranks);
 	free(c->depends.v);
 	free(c->depends.bucket);
 	free(c->dep_woken);

@@ -305,6 +305,8 @@ void devices_number_late(struct core *c, struct node *n);
 bool share_only_user(struct core *c, const struct node *n, uint32_t uid);
 /* In a trial of preemption: does a job that stays keep the request from the node, by its user or label? */
 bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n);
+/* Does this job keep the request from its nodes, for its user or label? */
+bool share_job_shuts(struct core *c, const struct requirements *r, const struct job *k);
 
 /* alone.c: the network in whose blocks a job of this partition wants to be alone, or NULL. */
 const struct topo *alone_in(const struct core *c, const struct job *j, const struct part *p);

@@ -179,6 +179,11 @@ bool share_only_user(struct core *c, const struct node *n, uint32_t uid)
 	return true;
 }
 
+bool share_job_shuts(struct core *c, const struct requirements *r, const struct job *k)
+{
+	return (k->uid != r->uid && (r->whole_user || job_owns(k))) || !mcs_may_meet(c, r->job, k);
+}
+
 bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n)
 {
 	struct placer *s = c->placer;
@@ -189,7 +194,7 @@ bool share_stayer_shuts(struct core *c, const struct requirements *r, const stru
 
 		if (k->alloc->gone_in == s->trial && k->alloc->gone_whole)
 			continue;
-		if ((k->uid != r->uid && (r->whole_user || job_owns(k))) || !mcs_may_meet(c, r->job, k))
+		if (share_job_shuts(c, r, k))
 			return true;
 	}
 	return false;

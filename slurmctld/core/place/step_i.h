@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Between steps.c, step_cores.c, step_gres.c and layout.c. */
+ * Between steps.c, step_cores.c, step_gres.c, ranks.c and layout.c. */
 #ifndef SLURMCTLD_CORE_SCHED_STEP_I_H
 #define SLURMCTLD_CORE_SCHED_STEP_I_H
 
@@ -23,7 +23,9 @@ struct step_req {
 	bool mem_counts;
 	uint32_t *usable;               /* CPUs */
 	bool *avail, *idle, *picked;
-	uint32_t from, next;            /* nodes are looked at from this one on; the next step's */
+	const uint32_t *rank;           /* job_node_ranks() */
+	const uint32_t *order;          /* the job's nodes by rank */
+	uint32_t from, next;            /* nodes are looked at from this place in that order on; the next step's */
 	uint32_t job_blocked_nodes, job_blocked_cpus, mem_blocked_nodes, mem_blocked_cpus;
 	struct gres_need *gres;         /* NULL: none */
 	uint64_t *gres_given;           /* of each type, on the nodes before */
@@ -47,6 +49,11 @@ uint32_t step_cores_used(const struct step_req *q, uint32_t k);
  * devices that it has there first.  E_NODES_BUSY, E_TOO_MANY_REQUESTED_CPUS. */
 enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct step *out,
 			 uint32_t i);
+/* ---- ranks.c ---- */
+/* 0 to count - 1, by the ranks of those nodes of the job (NULL: its first) if `ranked`.  In scratch. */
+uint32_t *step_node_order(const struct step_req *q, const uint32_t *share, uint32_t count, bool ranked);
+/* Where the next step begins after one that ends at this place: in the next switch or block, if the job has another. */
+uint32_t step_place_after(const struct step_req *q, uint32_t place);
 /* ---- step_gres.c ---- */
 /* What it asks for, in words of its own or its job's.  May change q->tasks and q->cpus. */
 enum err step_gres_parse(struct step_req *q, struct err_text *why);

@@ -111,7 +111,8 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 		    requirements_set16(m->threads_per_core) > q->job->rare->threads_per_core)
 			return E_BAD_THREAD_PER_CORE;
 		q->cpt = cpus_per_task(q);
-		if (step_gres_parse(q, why))
+		/* a step manager knows the gres of its job alone, and cannot say what nodes have */
+		if (step_gres_parse(q, q->c->stepmgr ? NULL : why))
 			return E_INVALID_GRES;
 	} else {
 		step_gres_all(q);
@@ -128,6 +129,8 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 	q->picked = arena_zalloc(q->mem, q->n + 1);
 	q->from = q->alloc->next_step < q->n ? q->alloc->next_step : 0;
 	q->next = q->from;
+	q->rank = job_node_ranks(q->c, q->job, q->mem);
+	q->order = step_node_order(q, NULL, q->n, true);
 	return E_OK;
 }
 
@@ -242,6 +245,12 @@ static uint32_t count(const struct step_req *q, const bool *set)
 }
 
 /* ---- choosing ---------------------------------------------------------- */
+/* The node of the job that is looked at i-th. */
+static uint32_t in_turn(const struct step_req *q, uint32_t i)
+{
+	return q->order[(q->from + i) % q->n];
+}
+
 /* nodes nodes with cpus CPUs together, those with their part of them first. */
 static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cpus)
 {
@@ -251,18 +260,19 @@ static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cp
 
 	if (cpus <= nodes) {
 		for (uint32_t i = 0; i < q->n && got < nodes; i++)
-			if (set[(q->from + i) % q->n]) {
-				take[last = (q->from + i) % q->n] = true;
+			if (set[in_turn(q, i)]) {
+				take[in_turn(q, last = i)] = true;
 				got++;
 			}
 		rem = 0;
 	}
 	for (uint32_t i = 0; i < q->n && got < nodes; i++) {
-		uint32_t k = (q->from + i) % q->n;
+		uint32_t k = in_turn(q, i);
 
 		if (!set[k] || q->usable[k] < target)
 			continue;
-		take[last = k] = true;
+		take[k] = true;
+		last = i;
 		got++;
 		rem -= q->usable[k];
 	}
@@ -270,22 +280,20 @@ static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cp
 		uint32_t best = UINT32_MAX;
 
 		for (uint32_t i = 0; i < q->n; i++) {
-			uint32_t k = (q->from + i) % q->n;
+			uint32_t k = in_turn(q, i);
 
-			if (set[k] && !take[k] &&
-			    (best == UINT32_MAX || q->usable[k] > q->usable[(q->from + best) % q->n]))
+			if (set[k] && !take[k] && (best == UINT32_MAX || q->usable[k] > q->usable[in_turn(q, best)]))
 				best = i;
 		}
 		if (best == UINT32_MAX)
 			break;
-		far = best > far ? best : far;
-		last = (q->from + far) % q->n;
-		take[(q->from + best) % q->n] = true;
-		rem -= q->usable[(q->from + best) % q->n];
+		last = far = best > far ? best : far;
+		take[in_turn(q, best)] = true;
+		rem -= q->usable[in_turn(q, best)];
 	}
 	if (got < nodes || rem > 0)
 		return false;
-	q->next = got ? (last + 1) % q->n : q->next;
+	q->next = got ? step_place_after(q, q->from + last) : q->next;
 	for (uint32_t k = 0; k < q->n; k++) {
 		if (!take[k])
 			continue;
@@ -576,13 +584,15 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	uint16_t per_core = requirements_set16(q->msg->ntasks_per_core) ? q->msg->ntasks_per_core :
 		q->job->rare->ntasks_per_core;
 	bool is_plane = (out->task_dist & DIST_NODE_MASK) == DIST_PLANE;
+	const uint32_t *order = step_node_order(q, share, out->node_count, (out->task_dist & DIST_NODE_MASK) == DIST_BLOCK);
+	uint16_t *tasks = arena_alloc(q->mem, (out->node_count + 1) * sizeof(*tasks));
 
 	out->tasks = mem_zalloc((out->node_count + 1) * sizeof(uint16_t));
 	out->tids = mem_zalloc((out->node_count + 1) * sizeof(uint32_t *));
 	if ((out->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && q->list)
 		return tasks_by_list(q, out, share);
 	for (uint32_t i = 0; i < out->node_count; i++) {
-		slots[i] = q->usable[share[i]] / task_cpus(q, share[i], per_core);
+		slots[i] = q->usable[share[order[i]]] / task_cpus(q, share[order[i]], per_core);
 		if (!slots[i])
 			slots[i] = 1;
 		/* with other distributions the plane is ntasks-per-node */
@@ -591,16 +601,16 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	}
 	layout_count(out->task_dist, plane,
 		     q->c->conf->selecttypeparameters & CONF_SELECT_PACK_NODES,
-		     out->node_count, slots, out->num_tasks, out->tasks);
+		     out->node_count, slots, out->num_tasks, tasks);
 	tids = arena_alloc(q->mem, (out->node_count + 1) * sizeof(*tids));
-	step_layout_tasks(out->task_dist, (uint16_t)plane, out->node_count, out->tasks,
-			  out->num_tasks, tids, q->mem);
+	step_layout_tasks(out->task_dist, (uint16_t)plane, out->node_count, tasks, out->num_tasks, tids, q->mem);
 	for (uint32_t i = 0; i < out->node_count; i++) {
-		size_t size = out->tasks[i] * sizeof(uint32_t);
+		size_t size = tasks[i] * sizeof(uint32_t);
 
-		if (!out->tasks[i])
+		if (!tasks[i])
 			return E_BAD_TASK_COUNT;
-		out->tids[i] = memcpy(mem_alloc(size), tids[i], size);
+		out->tasks[order[i]] = tasks[i];
+		out->tids[order[i]] = memcpy(mem_alloc(size), tids[i], size);
 	}
 	return E_OK;
 }

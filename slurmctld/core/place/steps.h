@@ -31,6 +31,8 @@ bool ports_free_for(const struct core *c, const struct job *j, const struct plac
 void ports_give(struct core *c, struct job *j, const struct placement *p);
 /* How many ports the job has. */
 uint16_t ports_count(const struct job *j);
+/* For each node of a running job its rank in the network; NULL: nodes count as they are numbered. */
+uint32_t *job_node_ranks(const struct core *c, const struct job *j, struct arena *mem);
 /* Tasks a node, as if one step took the whole job: tasks has room for each. */
 void job_layout_tasks(const struct core *c, const struct job *j, uint16_t *tasks,
 		      struct arena *mem);

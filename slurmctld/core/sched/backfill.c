@@ -342,6 +342,27 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	return j->array && make_room(c, b, ops, out, e) == BF_STARTED ? BF_STARTED : BF_PROMISED;
 }
 
+/* A job that was promised a start in one partition has its turn in the others: that promise is not in its own way, and
+ * is void when it starts. */
+static enum outcome bf_try_elsewhere(struct core *c, struct backfill *b, const struct sched_ops *ops,
+				     struct effects *out, struct sched_entry *e)
+{
+	struct part_queue *q = e->group->queue;
+	struct job *j = e->job;
+	struct promise *own = b->later_sorted && q->part_all > 1 && !sched_is_het(j) ? b->plan.promises : NULL;
+
+	while (own && own->job_id != j->id)
+		own = own->next;
+	if (own) {
+		plan_remove(&b->plan, own);
+		plan_renew(c, &b->plan);
+		if (start_now(c, b, ops, out, q, j))
+			return BF_STARTED;
+		plan_add(c, &b->plan, own);
+	}
+	return bf_try_plain(c, b, ops, out, e);
+}
+
 /* One for whom others made room has it kept until they are gone. */
 static enum outcome bf_try(struct core *c, struct backfill *b, const struct sched_ops *ops,
 			   struct effects *out, struct sched_entry *e)
@@ -353,7 +374,7 @@ static enum outcome bf_try(struct core *c, struct backfill *b, const struct sche
 		/* A plan by time limits would leave its place to those behind it, who keep their memory when suspended. */
 		enum outcome soon = e->stops_soon ? make_room(c, b, ops, out, e) : BF_WAITS;
 
-		return soon != BF_WAITS || !group_of_job(j) ? soon : bf_try_plain(c, b, ops, out, j->queued);
+		return soon != BF_WAITS || !group_of_job(j) ? soon : bf_try_elsewhere(c, b, ops, out, j->queued);
 	}
 	if (start_now(c, b, ops, out, q, j)) {
 		rooms_close(c, NULL);

@@ -123,6 +123,7 @@ static enum err request_at(struct core *c, struct plan *p, struct requirements *
 		return E_NODES_BUSY;
 	profile_loads(c, &p->prof, nodes_asked(c, r, r->cand), at, limit ? at + limit : at + 1,
 		      gres_flag(r) | (limit ? PL_PROMISES : 0));
+	profile_loads_for(c, &p->prof, r, at);
 	c->placer->load = p->prof.load;
 	c->placer->coming = c->placer->usable;
 	c->placer->busy_first = p->busy_first;

@@ -203,6 +203,7 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 	uint64_t sum = 0;
 
 	alone_weigh(c, p, j, true);
+	p->owners |= job_owns(j);
 	if (job_base(j) == JOB_SUSPENDED && j->alloc->shares && j->priority)
 		end = round_up(j->run->end_time + c->now - j->run->suspend_time, c->now, step);
 	else if (job_base(j) == JOB_SUSPENDED)
@@ -223,7 +224,7 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 		if (!events_repeat(p, &last, s->node, cpus, s->mem_mb, s->gres))
 			event_add(p, s->node, &(struct profile_event){
 				.at = end, .cpus = -(int32_t)cpus, .jobs = -1,
-				.mem = -(int64_t)s->mem_mb, .gres = s->gres, .sign = -1});
+				.mem = -(int64_t)s->mem_mb, .gres = s->gres, .job = j, .sign = -1});
 	}
 	for (uint32_t i = alone ? bitset_next(alone, 0) : UINT32_MAX; i != UINT32_MAX;
 	     i = bitset_next(alone, i + 1))
@@ -308,6 +309,7 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 	}
 	memset(p->head, 0, (c->node_count + 1) * sizeof(*p->head));
 	p->ev_count = p->time_count = p->end_count = 0;
+	p->owners = false;
 	gres = arena_alloc(&p->mem, (size_t)c->node_count * types * sizeof(*gres) + 1);
 	for (uint32_t i = 0; i < c->node_count; i++, gres += types) {
 		bool same = types == 1 && fit_is_as_before(c, i);
@@ -445,6 +447,35 @@ void profile_loads(struct core *c, struct profile *p, const struct bitset *set, 
 	}
 }
 
+/* CPUs of a node that the jobs of the request's partition may have together. */
+static int64_t part_quota(const struct requirements *r, const struct node *n)
+{
+	int64_t each = value_or(r->part->max_cpus_per_socket, INFINITE), all = (each - each % node_tpc(n)) * n->sockets;
+
+	return all < r->max_cpus_node ? all : r->max_cpus_node;
+}
+
+void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at)
+{
+	if (r->max_cpus_node == INFINITE && value_or(r->part->max_cpus_per_socket, INFINITE) == INFINITE &&
+	    !r->whole_user && !p->owners && !c->conf->mcsplugin)
+		return;
+	bitset_foreach(n, r->cand) {
+		int64_t cpus = c->node[n]->cpus, quota = part_quota(r, c->node[n]), left = quota;
+
+		for (uint32_t i = p->head[n]; i && left > 0; i = p->ev[i].next) {
+			const struct job *k = p->ev[i].at > at ? p->ev[i].job : NULL;
+
+			if (k && share_job_shuts(c, r, k))
+				left = 0;
+			else if (k && k->part == r->part)
+				left += p->ev[i].cpus;
+		}
+		if (left < quota && cpus - left > p->load[n].cpus)
+			p->load[n].cpus = (uint32_t)(left > 0 ? cpus - left : cpus);
+	}
+}
+
 bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before)
 {
 	for (uint32_t i = p->head[node]; i && p->ev[i].at < before; i = p->ev[i].next)
@@ -487,10 +518,10 @@ static bool wants_whole_promise(const struct core *c, const struct job *j, const
 		     value_or(p->max_cpus_per_socket, INFINITE) != INFINITE);
 }
 
-/* A node that is now another user's, or a label's, is promised whole, too. */
+/* A node that is now another user's, or a label's, is promised whole, too, and one with cores that belong to its GPUs. */
 static bool is_owned(const struct node *n, const struct job *j)
 {
-	return (n->owner_jobs && n->owner_uid != j->uid) || n->mcs_label;
+	return (n->owner_jobs && n->owner_uid != j->uid) || n->mcs_label || n->conf->restricted_cores_per_gpu;
 }
 
 /* A placement for now needs what it takes. */

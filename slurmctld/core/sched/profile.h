@@ -14,6 +14,7 @@ struct profile_event {
 	int32_t cpus, jobs;
 	int64_t mem;
 	const uint64_t *gres;           /* times sign, per type; or NULL */
+	const struct job *job;          /* that ends; NULL for a promise */
 	int32_t sign;
 	bool promised;
 	bool shared;                    /* of a first one: other nodes have this list, too */
@@ -27,6 +28,7 @@ struct profile_end {
 
 struct profile {
 	bool expected;                  /* jobs end when they probably do, not at their limits */
+	bool owners;                    /* some job keeps other users from its nodes */
 	struct arena mem;
 	uint32_t node_count;
 	struct load *base;              /* now; gres always set */
@@ -74,6 +76,9 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 #define PL_PROMISES 2u          /* promises count */
 void profile_loads(struct core *c, struct profile *p, const struct bitset *set, int64_t from,
 		   int64_t to, unsigned what);
+/* Add to p->load what the jobs that still run at that time close to this request beyond their own CPUs: the rest of
+ * a node that is for one user or label, and what is beyond MaxCPUsPerNode or MaxCPUsPerSocket of its partition. */
+void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at);
 /* Does a promise of the node begin before that time? */
 bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before);
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,

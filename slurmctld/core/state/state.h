@@ -234,6 +234,7 @@ struct core {
 	struct core_stats stats;
 	bool shutting_down;
 	bool stepmgr;                   /* no controller: one job's steps (stepmgr.h) */
+	uint32_t *node_ranks;           /* stepmgr.c: in the network, as the controller has told them; or NULL */
 	struct stepmgr_waiter *waiters; /* stepmgr.c: who waits for the end of all steps */
 	uint32_t waiter_count;
 };

@@ -106,6 +106,11 @@ static void nodes_load(struct core *c, const struct stepmgr_records *r)
 		n->state = NODE_STATE_ALLOCATED;
 		n->last_response = c->now;
 	}
+	if (r->job.resources.node_ranks_count == c->node_count) {
+		size_t size = c->node_count * sizeof(*c->node_ranks);
+
+		c->node_ranks = memcpy(mem_alloc(size), r->job.resources.node_ranks, size);
+	}
 }
 
 static struct part *part_load(struct core *c, const struct part_record *r)

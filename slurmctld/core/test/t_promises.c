@@ -4,7 +4,7 @@
  * leaves, the job still fits.  Else it would wait for ever, and have others preempted in vain.
  * Other seeds show about one late start in 4,000.
  *
- *   t_promises [SEED [JOBS]] */
+ *   t_promises [SEED [JOBS [SITE]]]      SITE: SelectTypeParameters, and more lines of slurm.conf */
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/sched/profile.h"
 #include "slurmctld/core/sched/sched_i.h"
@@ -199,6 +199,10 @@ int main(int argc, char **argv)
 	uint32_t jobs = argc > 2 ? (uint32_t)atoi(argv[2]) : 2000;
 
 	seed = argc > 1 ? (uint32_t)atoi(argv[1]) : 1;
+	if (argc > 3) {
+		stream(argv[3], false, jobs);
+		return tap_done();
+	}
 	for (uint32_t i = 0; i < 6; i++)
 		run(select[i / 2], i & 1, jobs);
 	for (uint32_t i = 0; i < 6; i++)

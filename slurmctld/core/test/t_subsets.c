@@ -5,7 +5,7 @@
  * No job that starts takes memory that its node does not have.
  * Other seeds show a breach about once in 50,000 requests, for GPUs with --mincpus or under CR_Socket.
  *
- *   t_subsets [SEED [JOBS]] */
+ *   t_subsets [SEED [JOBS [SITE]]]       SITE: SelectTypeParameters, and more lines of slurm.conf */
 #include "slurmctld/core/test/requests.h"
 
 #define RUNNING_MOST 8
@@ -103,7 +103,7 @@ int main(int argc, char **argv)
 	uint32_t jobs = argc > 2 ? (uint32_t)atoi(argv[2]) : 2000;
 
 	seed = argc > 1 ? (uint32_t)atoi(argv[1]) : 1;
-	for (uint32_t i = 0; i < 12; i++)
-		run(select[i / 4], i & 1, i & 2, jobs);
+	for (uint32_t i = 0; i < (argc > 3 ? 4 : 12); i++)
+		run(argc > 3 ? argv[3] : select[i / 4], i & 1, i & 2, jobs);
 	return tap_done();
 }

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * What one wide job costs, with each way to choose its nodes, and one wide step of it.  Not a test: prints
+ * milliseconds of CPU, which should grow as the nodes do.
+ *
+ *   bench_wide [NODES [WORD]]      NODES: a multiple of 40; only the rows with that word */
+#include "compat-tests/bench/cpu_clock.h"
+#include "conf/topo.h"
+#include "slurmctld/core/test/devices.h"
+
+#define LEAF 20                 /* nodes of a switch or block */
+#define TEXT(s) ((char *)(uintptr_t)(s))
+
+static struct world W;
+static uint32_t nodes;
+static struct arena mem;
+
+/* Leaves of nodes, and for a tree one switch above them. */
+static void network(enum conf_topo_kind kind)
+{
+	static uint32_t sizes[] = { LEAF, 4 * LEAF };
+	static struct conf_topo t;
+	uint32_t leaves = nodes / LEAF;
+
+	t = (struct conf_topo){ .name = TEXT("default"), .kind = kind, .unit_count = leaves + (kind == CONF_TOPO_TREE),
+				.unit = arena_zalloc(&mem, (leaves + 1) * sizeof(*t.unit)), .size = sizes, .size_count = 2 };
+	for (uint32_t i = 0; i < leaves; i++)
+		t.unit[i] = (struct conf_topo_unit){ .name = arena_printf(&mem, "s%u", i),
+						     .nodes = arena_printf(&mem, "n[%u-%u]", i * LEAF + 1, (i + 1) * LEAF) };
+	t.unit[leaves] = (struct conf_topo_unit){ .name = TEXT("top"), .children = arena_printf(&mem, "s[0-%u]", leaves - 1) };
+	W.c->conf->topos = &t;
+	W.c->conf->topo_count = 1;
+	topo_build_all(W.c);
+}
+
+/* With "gaps" every other node is drained; with "uneven" three of four are smaller. */
+static void cluster(const char *row)
+{
+	const struct record gpus = { "gpu", NULL, 4, NULL, CONF_GRES_FILE };
+
+	world_begin(&W, arena_printf(&mem, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		"SelectTypeParameters=CR_Core%s\n%sGresTypes=gpu\nNodeName=DEFAULT Gres=gpu:4 Feature=f\nNodeName=n[1-%u] CPUs=16\n"
+		"NodeName=n[%u-%u] CPUs=%u\nPartitionName=p Nodes=ALL Default=YES\n", strstr(row, "LLN") ? ",CR_LLN" : "",
+		strstr(row, "dragonfly") ? "TopologyParam=Dragonfly\n" : "", nodes / 4, nodes / 4 + 1, nodes, strstr(row, "uneven") ? 8 : 16));
+	W.rowless = true;
+	for (uint32_t i = 0; i < nodes; i++) {
+		struct node *n = W.c->node[i];
+
+		register_with(&W, n->name, &gpus, 1);
+		if (i % 2 && strstr(row, "gaps"))
+			node_move(W.c, n, n->state | NODE_STATE_DRAIN);
+	}
+	if (strstr(row, "tree") || strstr(row, "block"))
+		network(strstr(row, "tree") ? CONF_TOPO_TREE : CONF_TOPO_BLOCK);
+	sched_nodes_changed(W.c);
+}
+
+/* Of half of all nodes. */
+static uint32_t job_of(const char *row)
+{
+	struct job_desc_msg *d = desc(&W, true);
+
+	d->min_nodes = d->max_nodes = d->num_tasks = d->min_cpus = nodes / 2;
+	d->bitflags = strstr(row, "--spread-job") ? SPREAD_JOB : 0;
+	d->shared = strstr(row, "--exclusive=topo") ? JOB_SHARED_TOPO : strstr(row, "--exclusive") ? JOB_SHARED_NONE : NO_VAL16;
+	d->segment_size = strstr(row, "--segment=2") ? 2 : NO_VAL16;
+	d->contiguous = strstr(row, "--contiguous") != NULL;
+	d->features = strstr(row, "-C") ? arena_printf(&mem, "f*%u", nodes / 4) : NULL;
+	d->req_nodes = strstr(row, "-w") ? arena_printf(&mem, "n[1-%u]", nodes / 2) : NULL;
+	d->tres_per_job = strstr(row, "--gpus") ? arena_printf(&mem, "gres/gpu:%u", 2 * nodes) : NULL;
+	if (strstr(row, "--switches")) {
+		d->min_nodes = 2;
+		d->req_switch = 1;
+		d->wait4switch = 300;
+	}
+	return submit(&W, d);
+}
+
+/* Of all CPUs of the job.  True: it has begun. */
+static bool step_of(const char *row, const struct job *j)
+{
+	struct job_step_create_request_msg *m = step_desc(&W, j->id);
+
+	m->min_nodes = m->max_nodes = j->alloc->node_count;
+	m->num_tasks = m->cpu_count = j->alloc->total_cpus;
+	if (strstr(row, "no -n"))
+		m->num_tasks = m->cpu_count = NO_VAL;
+	if (strstr(row, "arbitrary")) {
+		m->task_dist = DIST_ARBITRARY;
+		m->node_list = job_str(j, JS_NODES);
+	}
+	rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, m);
+	return reply(&W, RESPONSE_JOB_STEP_CREATE) != NULL;
+}
+
+static void measure(const char *row)
+{
+	const struct job *j;
+	double began, started;
+	bool stepped;
+
+	cluster(row);
+	began = cpu_ms();
+	j = job_find(W.c, job_of(row));
+	sched(&W);
+	started = cpu_ms();
+	stepped = j && j->alloc && step_of(row, j);
+	printf("%-28s job %8.1f  step %8.1f%s\n", row, started - began, cpu_ms() - started, stepped ? "" : "  (has not begun)");
+	fflush(stdout);
+	world_end(&W);
+	arena_fini(&mem);
+}
+
+int main(int argc, char **argv)
+{
+	static const char *const rows[] = {
+		"plain", "gaps", "--gpus", "gaps --gpus", "LLN", "--spread-job", "--contiguous", "-C", "-w", "tree", "tree --gpus",
+		"tree --switches", "tree dragonfly", "block", "block --segment=2", "block --exclusive=topo",
+		"uneven --exclusive", "no -n", "arbitrary",
+	};
+
+	nodes = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 4000;
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+		if (argc < 3 || strstr(rows[i], argv[2]))
+			measure(rows[i]);
+	return 0;
+}
