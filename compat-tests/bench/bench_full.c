@@ -8,6 +8,7 @@
 #include <signal.h>
 
 #include "compat-tests/bench/cluster.h"
+#include "slurmctld/core/test/network.h"
 #include "wire/proto/step.h"
 
 #define ENDS 100
@@ -155,6 +156,25 @@ static void wide(struct job_desc_msg *d, uint32_t i)
 		d->min_nodes = d->num_tasks = W.c->node_count / 10;
 }
 
+static void several(struct job_desc_msg *d, uint32_t i)
+{
+	d->min_nodes = d->max_nodes = d->num_tasks = i % 8 ? 1 : 2 + i / 8 % 15;
+}
+
+static void in_tree(struct job_desc_msg *d, uint32_t i)
+{
+	if (!i)
+		network(W.c, CONF_TOPO_TREE);
+	several(d, i);
+}
+
+static void in_blocks(struct job_desc_msg *d, uint32_t i)
+{
+	if (!i)
+		network(W.c, CONF_TOPO_BLOCK);
+	several(d, i);
+}
+
 #define HIGH "PartitionName=high Nodes=ALL DefMemPerCPU=100 PriorityTier=2\n"
 #define TIERS HIGH "PreemptType=preempt/partition_prio\n"
 #define TWICE "PartitionName=twice Nodes=ALL DefMemPerCPU=100 OverSubscribe=FORCE:2\n"
@@ -195,6 +215,9 @@ static const struct kind {
 	{ "cancel", urgent, TIERS "PreemptMode=CANCEL\n", 1 },
 	{ "suspend", urgent, TIERS "PreemptMode=SUSPEND,GANG\n", 1 },
 	{ "wide", wide, "", 1 },
+	{ "several", several, "", 1 },
+	{ "tree", in_tree, "", 1 },
+	{ "blocks", in_blocks, "", 1 },
 	{ "least-loaded", NULL, "SelectTypeParameters=CR_Core_Memory,CR_LLN\n", 1 },
 	{ "components", NULL, "", 2 },
 	{ "components-100", NULL, "", 100 },

@@ -5,33 +5,12 @@
  *
  *   bench_wide [NODES [WORD]]      NODES: a multiple of 40; only the rows with that word */
 #include "compat-tests/bench/cpu_clock.h"
-#include "conf/topo.h"
 #include "slurmctld/core/test/devices.h"
-
-#define LEAF 20                 /* nodes of a switch or block */
-#define TEXT(s) ((char *)(uintptr_t)(s))
+#include "slurmctld/core/test/network.h"
 
 static struct world W;
 static uint32_t nodes;
 static struct arena mem;
-
-/* Leaves of nodes, and for a tree one switch above them. */
-static void network(enum conf_topo_kind kind)
-{
-	static uint32_t sizes[] = { LEAF, 4 * LEAF };
-	static struct conf_topo t;
-	uint32_t leaves = nodes / LEAF;
-
-	t = (struct conf_topo){ .name = TEXT("default"), .kind = kind, .unit_count = leaves + (kind == CONF_TOPO_TREE),
-				.unit = arena_zalloc(&mem, (leaves + 1) * sizeof(*t.unit)), .size = sizes, .size_count = 2 };
-	for (uint32_t i = 0; i < leaves; i++)
-		t.unit[i] = (struct conf_topo_unit){ .name = arena_printf(&mem, "s%u", i),
-						     .nodes = arena_printf(&mem, "n[%u-%u]", i * LEAF + 1, (i + 1) * LEAF) };
-	t.unit[leaves] = (struct conf_topo_unit){ .name = TEXT("top"), .children = arena_printf(&mem, "s[0-%u]", leaves - 1) };
-	W.c->conf->topos = &t;
-	W.c->conf->topo_count = 1;
-	topo_build_all(W.c);
-}
 
 /* With "gaps" every other node is drained; with "uneven" three of four are smaller. */
 static void cluster(const char *row)
@@ -51,7 +30,7 @@ static void cluster(const char *row)
 			node_move(W.c, n, n->state | NODE_STATE_DRAIN);
 	}
 	if (strstr(row, "tree") || strstr(row, "block"))
-		network(strstr(row, "tree") ? CONF_TOPO_TREE : CONF_TOPO_BLOCK);
+		network(W.c, strstr(row, "tree") ? CONF_TOPO_TREE : CONF_TOPO_BLOCK);
 	sched_nodes_changed(W.c);
 }
 
@@ -68,7 +47,15 @@ static uint32_t job_of(const char *row)
 	d->features = strstr(row, "-C") ? arena_printf(&mem, "f*%u", nodes / 4) : NULL;
 	d->req_nodes = strstr(row, "-w") ? arena_printf(&mem, "n[1-%u]", nodes / 2) : NULL;
 	d->tres_per_job = strstr(row, "--gpus") ? arena_printf(&mem, "gres/gpu:%u", 2 * nodes) : NULL;
+	if (strstr(row, "sizes")) {
+		d->min_nodes = d->min_cpus = 1;
+		d->num_tasks = NO_VAL;
+		d->max_nodes = nodes;
+		d->job_size_str = arena_printf(&mem, "1-%u", nodes);
+	}
 	if (strstr(row, "--switches")) {
+		d->num_tasks = NO_VAL;
+		d->min_cpus = 2;
 		d->min_nodes = 2;
 		d->req_switch = 1;
 		d->wait4switch = 300;
@@ -116,7 +103,7 @@ int main(int argc, char **argv)
 	static const char *const rows[] = {
 		"plain", "gaps", "--gpus", "gaps --gpus", "LLN", "--spread-job", "--contiguous", "-C", "-w", "tree", "tree --gpus",
 		"tree --switches", "tree dragonfly", "block", "block --segment=2", "block --exclusive=topo",
-		"uneven --exclusive", "no -n", "arbitrary",
+		"gaps sizes", "gaps sizes --contiguous", "uneven --exclusive", "no -n", "arbitrary",
 	};
 
 	nodes = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 4000;

@@ -85,6 +85,12 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"sacct .*Priority", "^command out$", r"[^\n]*\|(500|1000)(\|[^\n]*)?", r"[^\n]*\|50(\|[^\n]*)?",
+          "stock's accounts keep the priority that a job had in an earlier partition; scontrol shows ours on both"),
+    Known(ANY, r"--time-min=", "^command err$", ".*Invalid qos specification", ".*Invalid time-min.*", "it is refused for two reasons: either is told"),
+    Known(ANY, "srun --jobid", "^command err$", ".*Invalid user id", ".*Access/permission denied",
+          "a step in another's job: stock's step manager has other words for it than its controller"),
+    Known(ANY, "KeepPartInfo", r"^partition \S+ DefMemPerCPU$", r"\d+", r"\d+", "stock forgets this one of the settings that it is to keep"),
     Known(ANY, r"-d after:\{j\d+\}", r"^job \S+ Reason$", "Dependency", "BeginTime",
           "it waited for the start of an array that was cancelled: stock has not counted the tasks that never ran"),
     Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|job_requeued_in\w+",
@@ -639,6 +645,9 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^node \S+ State$", r"\+BLOCKED", "in a tree stock shows nodes as blocked that it gives to anybody", "conf .*topology/tree"),
+    Idle(r"^command err$|^job \S+ said$", r"\nsalloc: Waiting for resource configuration", "the nodes may be ready when salloc first asks",
+         "conf PrologFlags"),
     Idle(r"^job \S+ said$", r"\n|s(run|alloc): Licenses currently unavailable", "behind another job stock has not looked at its licenses", " -L "),
     Idle("^command out$", r"\w+\|(?!PENDING)[A-Z][^\n]*|\n", "a job counts as one that waited if it began a second after it came", "sacct .* -s PD"),
     Idle(r"^job \S+ ReqTRES$", r"\b(mem|billing)=\w+,?", "stock reckons these for the new partition when its scheduler looks at the job", "Partition="),
@@ -690,6 +699,9 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*-m arbitrary)(?=.*(--cpus-per-gpu|--mincpus))", "Requested node configuration is not available", r"\1",
+           "the named nodes have these CPUs: stock offers no more than one for each task there"),
+    Better(ANY, r"sbatch -J (\w+) ", "Requested GRES option unsupported by configured SelectType", r"\1", "ours serves --gpus under select/linear, too"),
     Better(ANY, r"sbatch -J (\w+) -p short (?=.*-G[3-9])(?=.* -n1\d)", "Requested node configuration is not available", r"\1",
            "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
     Better(ANY, r"sbatch -J (\w+) .*-n\d+ -C '\w+\*\d'", "Requested nodes are busy", r"\1",
@@ -763,6 +775,10 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"(?=.*\*1)(?=.* -N\d-\d)", "NumNodes", r"\d", r"\d", "beside counted features stock takes the least of a range of nodes, ours the most, as elsewhere"),
+    Apart(ANY, "conf SelectType=select/linear", "JOB_GRES", r"(gpu:\w+:\d,?)*", r"(gpu:\w+:\d,?)+", "here a job has the GPUs of its whole nodes"),
+    Apart(ANY, r"(?=.*--gpus=\w+:\d,)(?=.*--exclusive)", "AllocTRES", r".*mem=8000M.*", r".*mem=4000M.*",
+          "stock charges the memory of a whole node's GPUs once for each type that was named"),
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
     Apart(ANY, "conf .*DefaultTime=NONE", "Reason|TimeLimit", r"PartitionTimeLimit|0[1-5]:\d\d:00", "None|00:40:00|02:00:00",
           "it has named no time: stock gives it a MaxWall above MaxTime and lets it wait for ever, ours the smaller one"),

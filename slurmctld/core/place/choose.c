@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * The choice of nodes.  What stock's cons_tres chooses: nodes of the lowest
- * weight; runs of neighbouring nodes, the smallest that is enough; inside a run
- * the one node that fits tightest when one can do, else from the lowest index
- * on.  A job that may not have more than one node gets the first that can do.
+ * weight, as a rule in runs of neighbours (choose_runs.c).  A job that may not
+ * have more than one node gets the first that can do.
  * Changes nothing but scratch space. */
 #include <stdlib.h>
 
@@ -75,15 +74,6 @@ static bool units_enough(const struct attempt *a, const uint64_t *units)
 	return true;
 }
 
-/* All that the whole job still needs is on this one node. */
-static bool job_gres_on(const struct attempt *a, uint32_t i)
-{
-	for (uint32_t k = 0; a->of && k < a->of->count; k++)
-		if (a->gres_left[k] > a->of->now[i]->gres[k].units)
-			return false;
-	return true;
-}
-
 /* CPUs to take of node i: as many as are left, less a core for each node that is still to come,
  * but those that its devices need. */
 static uint32_t cpus_with_gres(const struct attempt *a, uint32_t i)
@@ -117,6 +107,8 @@ static uint32_t offer_accept(struct attempt *a, uint32_t i)
 
 	cpus = a->r->must_tasks && a->r->must_tasks[i] ? a->r->must_tasks[i] * a->r->cpt :
 		cpus_with_gres(a, i);
+	if (a->r->must_tasks && cpus < a->of->now[i]->least)    /* --cpus-per-gpu may be more than its tasks there have */
+		cpus = a->of->now[i]->least < a->of->now[i]->cpus ? a->of->now[i]->least : a->of->now[i]->cpus;
 	if (!cpus || cpus > a->of->now[i]->cpus)
 		return 0;
 	o = a->of->now[i] = offer_copy(a->c, a->of, a->of->now[i]);
@@ -259,43 +251,6 @@ uint64_t attempt_weight(const struct attempt *a, uint32_t i)
 	return weight | (n->state & NODE_STATE_POWERED_DOWN ? BOOT_WEIGHT : n->state & NODE_STATE_POWERING_UP ? BOOTING_WEIGHT : 0);
 }
 
-/* The last node from i on that is like it for this request (alike.c). */
-static uint32_t stretch_last(const struct attempt *a, uint32_t i)
-{
-	return a->one_by_one ? i : a->cand[i].last;
-}
-
-/* Runs of neighbours.  A required node is in its run but counts as taken. */
-static uint32_t runs_build(struct attempt *a, struct run *run)
-{
-	const struct bitset *looked = a->c->placer->looked;
-	uint32_t n = 0, after = UINT32_MAX;     /* the node that would follow in the last run */
-
-	for (uint32_t i = bitset_next(looked, 0), last; i != UINT32_MAX;
-	     i = bitset_next(looked, last + 1)) {
-		uint64_t weight;
-
-		last = stretch_last(a, i);
-		if (!a->cand[i].cpus)
-			continue;
-		/* with --contiguous a run goes over all weights, and has that of its last node */
-		weight = a->r->contiguous ? a->c->node[last]->weight : attempt_weight(a, i);
-		if (i != after || (run[n - 1].weight != weight && !a->r->contiguous))
-			run[n++] = (struct run){.first = i, .must = UINT32_MAX};
-		run[n - 1].weight = weight;
-		run[n - 1].last = last;
-		after = last + 1;
-		if (bitset_test(a->taken, i)) {
-			if (run[n - 1].must == UINT32_MAX)
-				run[n - 1].must = i;
-			continue;
-		}
-		run[n - 1].nodes += last - i + 1;
-		run[n - 1].cpus += (uint64_t)a->cand[i].cpus * (last - i + 1);
-	}
-	return n;
-}
-
 bool attempt_enough(const struct attempt *a, uint64_t nodes, uint64_t cpus)
 {
 	int64_t need = a->rem_nodes;
@@ -322,155 +277,47 @@ bool tally_enough(const struct attempt *a, const struct tally *t)
 	return attempt_enough(a, t->nodes, t->cpus) && (t->units ? units_enough(a, t->units) : gres_done(a));
 }
 
-static bool run_enough(const struct attempt *a, const struct run *run)
+struct loaded {
+	uint64_t weight, idle;          /* idle: the share of its CPUs, in 2^-32 */
+	uint32_t node;
+};
+
+/* Least loaded: of the lowest weight the largest share of idle CPUs, then the lowest index. */
+static int loaded_cmp(const void *x, const void *y)
 {
-	uint64_t *units;
+	const struct loaded *a = x, *b = y;
 
-	if (!attempt_enough(a, run->nodes, run->cpus))
-		return false;
-	if (!a->of)
-		return true;
-	units = arena_zalloc(&a->c->placer->mem, (a->of->count + 1) * sizeof(*units));
-	for (uint32_t i = run->first, last; i <= run->last && !units_enough(a, units); i = last + 1) {
-		last = stretch_last(a, i);
-		for (uint32_t k = 0; k < a->of->count && !bitset_test(a->taken, i); k++)
-			units[k] += a->cand[i].cpus ?
-				a->of->now[i]->gres[k].units * (last - i + 1) : 0;
-	}
-	return units_enough(a, units);
-}
-
-/* Which of two runs to take first:
- *  1. the one with required nodes
- *  2. lower weight
- *  3. enough rather than not
- *  4. of two that are enough the smaller, of two that are not the larger
- *  5. the lower index */
-static bool run_better(const struct attempt *a, const struct run *x, const struct run *best)
-{
-	bool ex, eb;
-
-	if ((x->must != UINT32_MAX) != (best->must != UINT32_MAX))
-		return x->must != UINT32_MAX;
-	if (x->weight != best->weight)
-		return x->weight < best->weight;
-	ex = run_enough(a, x);
-	eb = run_enough(a, best);
-	if (ex != eb)
-		return ex;
-	if (x->cpus != best->cpus)
-		return ex ? x->cpus < best->cpus : x->cpus > best->cpus;
-	return false;
-}
-
-static void take_range(struct attempt *a, uint32_t first, uint32_t last)
-{
-	for (uint32_t i = first; i <= last && !attempt_done(a) && a->nodes_left > 0; i++) {
-		if (bitset_test(a->taken, i) || !a->cand[i].cpus)
-			continue;
-		/* only one more may come, and this one would not do */
-		if (a->nodes_left == 1 && (int64_t)a->cand[i].cpus < a->rem_cpus)
-			continue;
-		attempt_take(a, i);
-	}
-}
-
-/* The one node that does, with the fewest CPUs. */
-static uint32_t choose_tightest(const struct attempt *a, const struct run *run)
-{
-	uint32_t best = UINT32_MAX;
-
-	for (uint32_t i = run->first; i <= run->last; i = stretch_last(a, i) + 1) {
-		if (bitset_test(a->taken, i) || !a->cand[i].cpus ||
-		    (int64_t)a->cand[i].cpus < a->rem_cpus || !job_gres_on(a, i))
-			continue;
-		if (best == UINT32_MAX || a->cand[i].cpus < a->cand[best].cpus)
-			best = i;
-	}
-	return best;
-}
-
-static void take_run(struct attempt *a, const struct run *run)
-{
-	uint32_t one;
-
-	if (run->must != UINT32_MAX) {  /* upwards from the required node, then down */
-		take_range(a, run->must, run->last);
-		for (uint32_t i = run->must; i-- > run->first && !attempt_done(a) &&
-		     a->nodes_left > 0; )
-			if (!bitset_test(a->taken, i) && a->cand[i].cpus)
-				attempt_take(a, i);
-		return;
-	}
-	one = a->rem_nodes <= 1 ? choose_tightest(a, run) : UINT32_MAX;
-	if (one != UINT32_MAX)
-		attempt_take(a, one);
-	else
-		take_range(a, run->first, run->last);
-}
-
-static void choose_runs(struct attempt *a)
-{
-	struct run *run = a->c->placer->runs;
-	uint32_t n = runs_build(a, run);
-
-	while (!attempt_done(a) && a->nodes_left > 0) {
-		struct run *best = NULL;
-
-		for (uint32_t i = 0; i < n; i++) {
-			if (!run[i].nodes)
-				continue;
-			if (a->r->contiguous && (!run_enough(a, &run[i]) ||
-			    (a->r->must && run[i].must == UINT32_MAX)))
-				continue;
-			if (!best || run_better(a, &run[i], best))
-				best = &run[i];
-		}
-		if (!best)
-			break;
-		take_run(a, best);
-		best->nodes = 0;
-		if (a->r->contiguous)
-			break;
-	}
-}
-
-/* Least loaded: the largest share of idle CPUs, then the lowest index. */
-static uint32_t least_loaded(const struct attempt *a)
-{
-	uint32_t best = UINT32_MAX;
-
-	for (uint32_t i = 0; i < a->c->node_count; i++) {
-		const struct node *n = a->c->node[i], *b;
-
-		if (bitset_test(a->taken, i) || !a->cand[i].cpus)
-			continue;
-		if (best == UINT32_MAX) {
-			best = i;
-			continue;
-		}
-		b = a->c->node[best];
-		if (attempt_weight(a, i) != attempt_weight(a, best)) {
-			if (attempt_weight(a, i) < attempt_weight(a, best))
-				best = i;
-		} else if ((uint64_t)(n->cpus - n->cpus_alloc) * b->cpus >
-			   (uint64_t)(b->cpus - b->cpus_alloc) * n->cpus) {
-			best = i;
-		}
-	}
-	return best;
+	if (a->weight != b->weight)
+		return a->weight < b->weight ? -1 : 1;
+	if (a->idle != b->idle)
+		return a->idle > b->idle ? -1 : 1;
+	return (a->node > b->node) - (a->node < b->node);
 }
 
 static void choose_least_loaded(struct attempt *a)
 {
-	while (!attempt_done(a) && a->nodes_left > 0) {
-		uint32_t i = least_loaded(a);
+	struct loaded *v = mem_alloc((a->c->node_count + 1) * sizeof(*v));
+	uint32_t count = 0;
 
-		if (i == UINT32_MAX)
-			break;
-		if (!attempt_take(a, i))
-			a->cand[i].cpus = 0;
+	bitset_foreach(i, a->c->placer->looked) {
+		const struct node *n = a->c->node[i];
+		uint64_t idle = a->cand[i].cpus && n->cpus > n->cpus_alloc ? ((uint64_t)(n->cpus - n->cpus_alloc) << 32) / n->cpus : 0;
+
+		if (a->cand[i].cpus && !bitset_test(a->taken, i))
+			v[count++] = (struct loaded){ attempt_weight(a, i), idle, i };
 	}
+	for (uint32_t at = 0; at < count && attempt_wants_more(a); at++) {
+		uint32_t best = at;
+
+		if (at == SEARCHES_MOST)
+			qsort(v + at, count - at, sizeof(*v), loaded_cmp);
+		for (uint32_t k = at + 1; at < SEARCHES_MOST && k < count; k++)
+			best = loaded_cmp(&v[k], &v[best]) < 0 ? k : best;
+		if (!attempt_take(a, v[best].node))
+			a->cand[v[best].node].cpus = 0;
+		v[best] = v[at];
+	}
+	free(v);
 }
 
 int weighed_cmp(const void *x, const void *y)
@@ -606,12 +453,12 @@ void attempt_by_weight(struct attempt *a, const struct bitset *from, struct by_w
 	w->enough = tally_enough(a, &sum);
 }
 
-bool attempt_take_set(struct attempt *a, const struct bitset *set)
+bool attempt_take_set(struct attempt *a, const struct bitset *set, const struct bitset *among)
 {
 	bitset_foreach(i, set) {
 		if (a->nodes_left <= 0)
 			break;
-		if (bitset_test(a->taken, i) || !a->cand[i].cpus || !attempt_take(a, i))
+		if ((among && !bitset_test(among, i)) || bitset_test(a->taken, i) || !a->cand[i].cpus || !attempt_take(a, i))
 			continue;
 		if (attempt_done(a))
 			return true;
@@ -815,12 +662,16 @@ static bool attempt_reduce(struct attempt *a)
  * allows it; else it waits for a better time. */
 static bool switches_good(struct attempt *a, bool *again)
 {
+	uint32_t most;
+
 	*again = false;
 	if (!a->r->max_switches ||
 	    tree_leaves(a->r->topo, a->taken) <= a->r->max_switches)
 		return true;
-	*again = a->want_nodes > a->r->min_nodes;
-	a->want_nodes -= *again;
+	most = a->want_nodes > a->r->min_nodes ? tree_most_nodes(a, a->r->max_switches) : 0;
+	*again = most >= a->r->min_nodes;
+	if (*again)
+		a->want_nodes = most < a->want_nodes ? most : size_below(a->want_nodes, a->r->min_nodes, a->shrunk++);
 	return false;
 }
 

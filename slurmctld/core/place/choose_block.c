@@ -6,6 +6,13 @@
  * jobs of that size.  Changes nothing but scratch space. */
 #include "slurmctld/core/place/choose_i.h"
 
+/* What the map has of one block. */
+struct block_sum {
+	bool known;                     /* the map has not changed there since */
+	struct tally tally;
+	uint64_t weight;                /* the lowest */
+};
+
 struct blocks {
 	struct attempt *a;
 	const struct topo *t;
@@ -16,6 +23,9 @@ struct blocks {
 	int64_t low_left;               /* of those it may still begin */
 	bool count_low;
 	uint32_t *on_base, *on_low, *on_block;
+	uint32_t *in_map;               /* nodes of each base block, where its block's sum is known */
+	struct block_sum *sum;
+	uint32_t chosen;                /* the block */
 	bool *used;                     /* base blocks in use */
 	struct bitset *map;             /* nodes it may have */
 	struct bitset *inside;          /* those of the block chosen */
@@ -63,12 +73,44 @@ static void sizes_find(struct blocks *b, uint32_t nodes)
 
 /* ---- which block ------------------------------------------------------- */
 
+/* The base block behind the last of a block. */
+static uint32_t block_end(const struct blocks *b, uint32_t block)
+{
+	return (block + 1) * b->per_block < b->base ? (block + 1) * b->per_block : b->base;
+}
+
+static void block_count(struct blocks *b, uint32_t block)
+{
+	struct block_sum *s = &b->sum[block];
+
+	*s = (struct block_sum){ .known = true, .weight = UINT64_MAX };
+	for (uint32_t k = block * b->per_block; k < block_end(b, block); k++) {
+		b->in_map[k] = 0;
+		bitset_foreach(i, b->t->unit[k].nodes) {
+			if (!bitset_test(b->map, i))
+				continue;
+			b->in_map[k]++;
+			tally_add(b->a, &s->tally, i);
+			if (attempt_weight(b->a, i) < s->weight)
+				s->weight = attempt_weight(b->a, i);
+		}
+	}
+}
+
+static void sums_forget(struct blocks *b)
+{
+	memset(b->sum, 0, b->base * sizeof(*b->sum));
+}
+
 static void count_nodes(struct blocks *b)
 {
+	for (uint32_t k = 0; k < b->block_count; k++)
+		if (!b->sum[k].known)
+			block_count(b, k);
 	memset(b->on_block, 0, b->block_count * sizeof(*b->on_block));
 	memset(b->on_low, 0, b->base * sizeof(*b->on_low));
 	for (uint32_t i = 0; i < b->base; i++) {
-		uint32_t n = bitset_count_and(b->t->unit[i].nodes, b->map);
+		uint32_t n = b->in_map[i];
 
 		b->on_base[i] = n;
 		b->on_block[i / b->per_block] += n;
@@ -127,26 +169,20 @@ static uint32_t group_nodes(const struct blocks *b, uint32_t group)
 static uint32_t block_find(struct blocks *b)
 {
 	const struct bitset *must = b->a->r->must;
-	struct bitset *set = attempt_set(b->a);
 	uint32_t best = TOPO_NONE;
 	uint64_t best_weight = 0;
 
 	for (uint32_t k = 0; k < b->block_count; k++) {
-		uint64_t weight = UINT64_MAX;
-		struct tally sum = { 0 };
+		uint64_t weight = b->sum[k].weight;
 
 		if (b->per_group &&
 		    group_nodes(b, k * b->per_block / b->per_group) < b->group_nodes)
 			continue;
-		block_nodes(b, k, set);
-		if (must && bitset_overlap(set, must))
+		if (must)
+			block_nodes(b, k, b->inside);
+		if (must && bitset_overlap(b->inside, must))
 			return k;
-		bitset_foreach(i, set) {
-			tally_add(b->a, &sum, i);
-			if (attempt_weight(b->a, i) < weight)
-				weight = attempt_weight(b->a, i);
-		}
-		if (must || !b->on_block[k] || !tally_enough(b->a, &sum) ||
+		if (must || !b->on_block[k] || !tally_enough(b->a, &b->sum[k].tally) ||
 		    (int64_t)usable_of(b, k) < b->a->rem_nodes)
 			continue;
 		if (best == TOPO_NONE || weight < best_weight ||
@@ -188,11 +224,7 @@ static void use_all_of(struct blocks *b, uint32_t block, const struct bitset *se
 
 static bool take_base(struct blocks *b, const struct bitset *best, uint32_t i)
 {
-	struct bitset *set = attempt_set(b->a);
-
-	bitset_copy(set, b->t->unit[i].nodes);
-	bitset_and(set, best);
-	return attempt_take_set(b->a, set);
+	return attempt_take_set(b->a, b->t->unit[i].nodes, best);
 }
 
 /* Is base block x better than best, of those in different blocks of the next
@@ -266,7 +298,7 @@ static bool fill_bases(struct blocks *b, uint32_t block, const struct bitset *be
 static void count_best(struct blocks *b, const struct bitset *best)
 {
 	memset(b->on_low, 0, b->base * sizeof(*b->on_low));
-	for (uint32_t i = 0; i < b->base; i++) {
+	for (uint32_t i = b->chosen * b->per_block; i < block_end(b, b->chosen); i++) {
 		b->on_base[i] = b->used[i] ? 0 : bitset_count_and(b->t->unit[i].nodes, best);
 		b->on_low[i >> b->low] += b->on_base[i];
 	}
@@ -286,6 +318,8 @@ static bool choose_one(struct blocks *b, uint32_t nodes)
 	block = block_find(b);
 	if (block == TOPO_NONE)
 		return false;
+	b->chosen = block;
+	b->sum[block].known = false;    /* a segment takes nodes there */
 	block_nodes(b, block, b->inside);
 	if (must && !bitset_subset(must, b->inside))
 		return false;
@@ -299,7 +333,7 @@ static bool choose_one(struct blocks *b, uint32_t nodes)
 	if (!by.enough)
 		return false;
 	if (by.lower) {
-		if (attempt_take_set(a, by.lower))
+		if (attempt_take_set(a, by.lower, NULL))
 			return true;
 		use_all_of(b, block, by.lower);
 		if (b->low_left < 0)
@@ -351,6 +385,7 @@ static void group_keep(struct blocks *b, const struct bitset *taken, struct bits
 	for (i = first; i < first + b->per_group && i < b->base; i++)
 		bitset_or(group, b->t->unit[i].nodes);
 	bitset_and(b->map, group);
+	sums_forget(b);
 	b->per_group = 0;
 }
 
@@ -370,7 +405,7 @@ static bool segments_in_turn(struct blocks *b, uint32_t segments, uint32_t size,
 		if (good && b->per_group)
 			group_keep(b, a->taken, group);
 		bitset_and_not(b->map, a->taken);
-		for (uint32_t i = 0; i < b->base && a->r->spread_segments; i++)
+		for (uint32_t i = b->chosen * b->per_block; i < block_end(b, b->chosen) && a->r->spread_segments; i++)
 			if (bitset_overlap(b->t->unit[i].nodes, a->taken))
 				bitset_and_not(b->map, b->t->unit[i].nodes);
 		bitset_clear_all(a->taken);
@@ -396,6 +431,7 @@ static bool choose_segments(struct blocks *b, uint32_t size)
 		if (a->r->near_segments)
 			group_find(b, segments, size);
 		bitset_copy(b->map, left);
+		sums_forget(b);
 		good = segments_in_turn(b, segments, size, all, group);
 		bitset_and_not(left, group);
 	} while (!good && bitset_next(group, 0) != UINT32_MAX);
@@ -416,6 +452,8 @@ bool choose_block(struct attempt *a, const struct topo *t)
 	b.on_base = arena_zalloc(mem, (b.base + 1) * sizeof(*b.on_base));
 	b.on_low = arena_zalloc(mem, (b.base + 1) * sizeof(*b.on_low));
 	b.on_block = arena_zalloc(mem, (b.base + 1) * sizeof(*b.on_block));
+	b.in_map = arena_zalloc(mem, (b.base + 1) * sizeof(*b.in_map));
+	b.sum = arena_zalloc(mem, (b.base + 1) * sizeof(*b.sum));
 	b.used = arena_zalloc(mem, b.base + 1);
 	b.inside = attempt_set(a);
 	b.map = attempt_set(a);

@@ -19,6 +19,7 @@ struct cells {
 	struct attempt *a;
 	const struct topo *t;
 	struct bitset *map;             /* nodes that may be taken */
+	struct bitset *place, *larger;  /* toruses: room for the nodes of a shape, and of the next larger one */
 	uint32_t size, segments;        /* nodes of each */
 };
 
@@ -109,7 +110,7 @@ static uint32_t breaks_of(const struct cells *w, const struct part_found *f,
 			  const struct bitset *nodes)
 {
 	const struct topo_shape *next = next_larger(f->unit, f->shape);
-	struct bitset *set = next ? attempt_set(w->a) : NULL;
+	struct bitset *set = w->larger;
 	uint32_t n = 0;
 
 	for (uint32_t i = 0; next && i < next->places; i++)
@@ -132,9 +133,17 @@ static bool torus_better(const struct part_found *x, const struct part_found *be
 static void torus_look(const struct cells *w, const struct topo_unit *u, const struct topo_shape *s,
 		       const struct bitset *must, struct part_found *best, struct bitset *chosen)
 {
-	struct part_found f = { .unit = u, .shape = s, .idle = bitset_count_and(u->nodes, w->map) };
-	struct bitset *set = attempt_set(w->a);
+	struct part_found f = { .unit = u, .shape = s, .weight = UINT64_MAX };
+	struct bitset *set = w->place;
 
+	for (uint32_t k = 0; k < u->cells; k++) {
+		uint64_t weight = bitset_test(w->map, u->cell[k]) ? attempt_weight(w->a, u->cell[k]) : UINT64_MAX;
+
+		f.idle += weight != UINT64_MAX;
+		f.weight = weight < f.weight ? weight : f.weight;
+	}
+	if (f.idle < w->size || !torus_better(&f, best))        /* not even with its lowest weight */
+		return;
 	for (f.at = 0; f.at < s->places; f.at++) {
 		if (!topo_shape_nodes(u, s, f.at, set) || !bitset_subset(set, w->map) ||
 		    (must && !bitset_subset(must, set)))
@@ -156,6 +165,8 @@ static bool torus_choose(struct cells *w)
 	const struct bitset *must = w->segments == 1 ? w->a->r->must : NULL;
 	struct bitset *chosen = attempt_set(w->a);
 
+	w->place = attempt_set(w->a);
+	w->larger = attempt_set(w->a);
 	for (uint32_t k = 0; k < w->segments; k++) {
 		struct part_found best = { 0 };
 

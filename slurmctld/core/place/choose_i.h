@@ -23,6 +23,7 @@ struct attempt {
 	struct bitset *gone;            /* nodes to try without from now on */
 	struct bitset *give_up;         /* nodes to try without; NULL none in particular */
 	uint32_t dropped;               /* nodes left out one by one, for their size */
+	uint32_t shrunk;                /* how often want_nodes was lowered */
 	bool largest_first;             /* nodes come by size, not as they stand */
 	const struct conf_resource *per_node;   /* of which each node needs units_each */
 	uint64_t units_each;
@@ -44,6 +45,29 @@ uint64_t attempt_weight(const struct attempt *a, uint32_t i);
 bool attempt_enough(const struct attempt *a, uint64_t nodes, uint64_t cpus);
 struct bitset *attempt_set(struct attempt *a);  /* empty, in scratch */
 
+static inline bool attempt_wants_more(const struct attempt *a)
+{
+	return a->nodes_left > 0 && !attempt_done(a);
+}
+
+/* All that the whole job still needs is on this one node. */
+static inline bool job_gres_on(const struct attempt *a, uint32_t i)
+{
+	for (uint32_t k = 0; a->of && k < a->of->count; k++)
+		if (a->gres_left[k] > a->of->now[i]->gres[k].units)
+			return false;
+	return true;
+}
+
+/* The last node from i on that is like it for this request (alike.c). */
+static inline uint32_t stretch_last(const struct attempt *a, uint32_t i)
+{
+	return a->one_by_one ? i : a->cand[i].last;
+}
+
+/* Most jobs need few nodes: the best is searched for so often, then the rest is sorted. */
+#define SEARCHES_MOST 8
+
 /* What some nodes would give together.  Begins as zeros. */
 struct tally {
 	uint64_t nodes, cpus;
@@ -52,12 +76,6 @@ struct tally {
 void tally_add(const struct attempt *a, struct tally *t, uint32_t node);
 /* Is that enough for what is left, gres too? */
 bool tally_enough(const struct attempt *a, const struct tally *t);
-
-struct weighed {
-	uint64_t weight;
-	uint32_t node;
-};
-int weighed_cmp(const void *x, const void *y);
 
 /* Nodes of a set by weight, in classes: those of the lower weights are all
  * taken before any of a higher one. */
@@ -69,11 +87,12 @@ struct by_weight {
 };
 /* Required nodes, which are taken already, are not among them. */
 void attempt_by_weight(struct attempt *a, const struct bitset *from, struct by_weight *w);
-/* Take nodes of set in order; true: done. */
-bool attempt_take_set(struct attempt *a, const struct bitset *set);
+/* Take nodes of set in order, those among the others if given; true: done. */
+bool attempt_take_set(struct attempt *a, const struct bitset *set, const struct bitset *among);
 
 /* Required nodes are taken and more is wanted.  False: not like this; whether
  * what was taken is enough is for the caller to see. */
+void choose_runs(struct attempt *a);
 bool choose_tree(struct attempt *a, const struct topo *t);
 bool choose_dragonfly(struct attempt *a, const struct topo *t);
 bool choose_block(struct attempt *a, const struct topo *t);
@@ -85,5 +104,7 @@ bool largest_enough(const struct attempt *a, const uint32_t *cpus);
 bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus);
 /* Leaf switches with nodes of the set. */
 uint32_t tree_leaves(const struct topo *t, const struct bitset *set);
+/* The most nodes that the attempt could have on so many leaf switches. */
+uint32_t tree_most_nodes(struct attempt *a, uint32_t leaves);
 
 #endif

@@ -3,6 +3,8 @@
  * Nodes in a tree of switches, as stock chooses them: below one switch that has
  * enough; then leaf switches, near those in use first, of these the one that is
  * just large enough, else the largest.  Changes nothing but scratch space. */
+#include <stdlib.h>
+
 #include "slurmctld/core/place/choose_i.h"
 
 #define FAR UINT64_MAX
@@ -26,6 +28,22 @@ uint32_t tree_leaves(const struct topo *t, const struct bitset *set)
 	for (uint32_t i = 0; i < t->unit_count; i++)
 		n += !t->unit[i].level && bitset_overlap(t->unit[i].nodes, set);
 	return n;
+}
+
+uint32_t tree_most_nodes(struct attempt *a, uint32_t leaves)
+{
+	const struct topo *t = a->r->topo;
+	struct weighed *v = arena_zalloc(&a->c->placer->mem, (t->unit_count + 1) * sizeof(*v));
+	uint32_t most = 0;
+
+	for (uint32_t s = 0; s < t->unit_count; s++)
+		if (!t->unit[s].level)
+			bitset_foreach(i, t->unit[s].nodes)
+				v[s].weight += a->cand[i].cpus != 0;
+	qsort(v, t->unit_count, sizeof(*v), weighed_cmp);
+	for (uint32_t k = 1; k <= leaves && k <= t->unit_count; k++)
+		most += (uint32_t)v[t->unit_count - k].weight;
+	return most;
 }
 
 /* ---- the switch above all ---------------------------------------------- */
@@ -184,11 +202,7 @@ static uint32_t leaf_best(const struct tree *w)
 
 static bool take_leaf(struct tree *w, const struct bitset *from, uint32_t leaf)
 {
-	struct bitset *set = attempt_set(w->a);
-
-	bitset_copy(set, from);
-	bitset_and(set, w->t->unit[leaf].nodes);
-	return attempt_take_set(w->a, set);
+	return attempt_take_set(w->a, w->t->unit[leaf].nodes, from);
 }
 
 /* What is left on switches in use already. */
@@ -229,7 +243,7 @@ static void fill_leaves(struct tree *w, const struct bitset *best)
 /* Nodes of the lowest weights are in, whatever their switch. */
 static bool take_lower(struct tree *w, const struct by_weight *by)
 {
-	if (attempt_take_set(w->a, by->lower))
+	if (attempt_take_set(w->a, by->lower, NULL))
 		return true;
 	for (uint32_t s = 0; s < w->t->unit_count; s++)
 		w->used[s] |= bitset_overlap(w->t->unit[s].nodes, by->lower);

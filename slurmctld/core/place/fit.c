@@ -215,6 +215,7 @@ static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_v
 		c->placer->work += open ? last - i + 1 : 0;
 		found += k.cpus ? last - i + 1 : 0;
 	}
+	r->nodes_found = found > r->nodes_found ? found : r->nodes_found;
 	return found;
 }
 
@@ -347,16 +348,21 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 static enum err fit_sized(struct core *c, struct requirements *r, enum fit_view view,
 			  struct arena *mem, struct placement *out)
 {
-	struct requirements one = *r;
+	uint32_t most = r->max_nodes, tries = 0, least;
+	struct requirements one;
 
 	if (!r->sizes)
 		return fit_apart(c, r, view, mem, out);
-	for (uint32_t n = r->sizes->bits; n-- > 1 && n >= r->min_nodes; ) {
-		if (!bitset_test(r->sizes, n) || n > r->max_nodes)
+	one = *r;
+	one.nodes_found = 0;
+	least = bitset_next(r->sizes, r->min_nodes);
+	for (uint32_t n = r->sizes->bits; n-- > least; ) {
+		if (!bitset_test(r->sizes, n) || n > most)
 			continue;
 		one.min_nodes = one.want_nodes = one.max_nodes = n;
 		if (fit_apart(c, &one, view, mem, out) == E_OK)
 			return E_OK;
+		most = one.nodes_found < n ? one.nodes_found : size_below(n, least, tries++);
 	}
 	return E_NODES_BUSY;
 }

@@ -49,6 +49,7 @@ struct requirements {
 	const struct part *part;
 	uint32_t uid;
 	uint32_t min_nodes, max_nodes, want_nodes;
+	uint32_t nodes_found;           /* noted by a placement: the most that had anything for it */
 	bool one_node;                  /* it may have no more */
 	const struct bitset *sizes;     /* the numbers of nodes that it may have, or NULL: any */
 	uint32_t min_cpus, max_cpus;    /* max: never NO_VAL, at least min */
@@ -132,7 +133,22 @@ struct run {
 	uint32_t nodes;
 	uint64_t cpus, weight;
 	uint32_t must;                  /* a required node among them, or UINT32_MAX */
+	uint64_t *units;                /* of each kind of gres; NULL: not counted yet */
 };
+
+/* A node, or a place among nodes, to be sorted: by weight, then by number. */
+struct weighed {
+	uint64_t weight;
+	uint32_t node;
+};
+int weighed_cmp(const void *x, const void *y);
+
+/* The size to try for a job that takes fewer nodes than it wants, after so many tries: each one at first, then in
+ * strides of an eighth, for every try looks at all nodes. */
+static inline uint32_t size_below(uint32_t size, uint32_t least, uint32_t tries)
+{
+	return size - 1 - (tries < 32 ? 0 : (size - least) / 8);
+}
 
 /* A job that holds resources. */
 struct holder {

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "conf/names.h"
-#include "slurmctld/core/place/choose_i.h"
+#include "conf/topo.h"
 #include "slurmctld/core/place/step_i.h"
 #include "slurmctld/core/place/steps.h"
 

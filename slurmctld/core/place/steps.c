@@ -276,20 +276,19 @@ static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cp
 		got++;
 		rem -= q->usable[k];
 	}
-	for (uint32_t far = 0; got < nodes; got++) {    /* the largest of those that are left */
-		uint32_t best = UINT32_MAX;
+	if (got < nodes) {              /* the largest of those that are left */
+		struct weighed *v = arena_alloc(q->mem, q->n * sizeof(*v));
+		uint32_t n = 0;
 
-		for (uint32_t i = 0; i < q->n; i++) {
-			uint32_t k = in_turn(q, i);
-
-			if (set[k] && !take[k] && (best == UINT32_MAX || q->usable[k] > q->usable[in_turn(q, best)]))
-				best = i;
+		for (uint32_t i = 0; i < q->n; i++)
+			if (set[in_turn(q, i)] && !take[in_turn(q, i)])
+				v[n++] = (struct weighed){ ~q->usable[in_turn(q, i)], i };
+		qsort(v, n, sizeof(*v), weighed_cmp);
+		for (uint32_t k = 0; k < n && got < nodes; k++, got++) {
+			last = !k || v[k].node > last ? v[k].node : last;
+			take[in_turn(q, v[k].node)] = true;
+			rem -= q->usable[in_turn(q, v[k].node)];
 		}
-		if (best == UINT32_MAX)
-			break;
-		last = far = best > far ? best : far;
-		take[in_turn(q, best)] = true;
-		rem -= q->usable[in_turn(q, best)];
 	}
 	if (got < nodes || rem > 0)
 		return false;
@@ -377,24 +376,18 @@ static enum err use_list(struct step_req *q)
 /* Without -n: as many tasks as the largest nodes hold. */
 static enum err default_tasks(struct step_req *q, const bool *set)
 {
-	uint32_t cpt = q->cpt ? q->cpt : 1, nodes = q->max_nodes, tasks = 0;
-	bool *used = arena_zalloc(q->mem, q->n + 1);
+	uint32_t cpt = q->cpt ? q->cpt : 1, n = 0, tasks = 0;
+	struct weighed *v;
 
 	if (q->tasks != NO_VAL || q->external)
 		return E_OK;
-	while (nodes--) {
-		uint32_t best = UINT32_MAX;
-
-		for (uint32_t k = 0; k < q->n; k++)
-			if (set[k] && !used[k] &&
-			    (best == UINT32_MAX ||
-			     q->alloc->share[k].cpus > q->alloc->share[best].cpus))
-				best = k;
-		if (best == UINT32_MAX)
-			break;
-		used[best] = true;
-		tasks += q->alloc->share[best].cpus / cpt;
-	}
+	v = arena_alloc(q->mem, q->n * sizeof(*v));
+	for (uint32_t k = 0; k < q->n; k++)
+		if (set[k])
+			v[n++] = (struct weighed){ UINT32_MAX - q->alloc->share[k].cpus, k };
+	qsort(v, n, sizeof(*v), weighed_cmp);
+	for (uint32_t i = 0; i < n && i < q->max_nodes; i++)
+		tasks += q->alloc->share[v[i].node].cpus / cpt;
 	if (!tasks)
 		return E_TOO_MANY_REQUESTED_CPUS;
 	q->tasks = tasks;
@@ -552,16 +545,22 @@ static void fill_nodes(struct step_req *q, struct step *out, uint32_t *share)
 /* Arbitrary: the list says where each task goes. */
 static enum err tasks_by_list(struct step_req *q, struct step *out, const uint32_t *share)
 {
+	uint32_t *count = arena_zalloc(q->mem, q->n * sizeof(*count));
+	uint32_t **next = arena_zalloc(q->mem, q->n * sizeof(*next));   /* both by node of the job */
+
 	if (q->list_count < out->num_tasks)
 		return E_BAD_TASK_COUNT;
+	for (uint32_t t = 0; t < out->num_tasks; t++)
+		count[q->list[t]]++;
 	for (uint32_t i = 0; i < out->node_count; i++) {
-		out->tids[i] = mem_zalloc((out->num_tasks + 1) * sizeof(uint32_t));
-		for (uint32_t t = 0; t < out->num_tasks; t++)
-			if (q->list[t] == share[i])
-				out->tids[i][out->tasks[i]++] = t;
-		if (!out->tasks[i])
+		if (!count[share[i]] || count[share[i]] > UINT16_MAX)
 			return E_BAD_TASK_COUNT;
+		out->tasks[i] = (uint16_t)count[share[i]];
+		next[share[i]] = out->tids[i] = mem_alloc(out->tasks[i] * sizeof(uint32_t));
 	}
+	for (uint32_t t = 0; t < out->num_tasks; t++)
+		if (next[q->list[t]])
+			*next[q->list[t]]++ = t;
 	return E_OK;
 }
 

@@ -4,13 +4,12 @@
  * or an option that these nodes satisfy.  Requests and loads are drawn at random.
  *
  *   t_ways [SEED [JOBS]] */
-#include "conf/topo.h"
+#include "slurmctld/core/test/network.h"
 #include "slurmctld/core/test/requests.h"
 
 #define RUNNING_MOST 6
 #define ONE_IN 2000                     /* the search is not exhaustive: fewer than this may be lost */
 #define WITH_FEATURE 0x22               /* n2 and n6 */
-#define TEXT(s) ((char *)(uintptr_t)(s))
 
 enum way { TREE, TREES, BLOCK, RING, SWITCH, LLN, SPREAD, CONTIGUOUS, COUNTED, PREFER, FIRST, LAST, FEWEST, WAYS };
 static const char *const way_name[WAYS] = {

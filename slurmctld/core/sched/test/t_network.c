@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * Nodes chosen by the network: what stock 24.11.5 gave for the same sbatch
- * lines with the same nodes drained; segments as 26.05.5. */
+ * lines with the same nodes drained; segments and single nodes as 26.05.5. */
 #include "conf/topo.h"
 #include "slurmctld/core/sched/explain.h"
 #include "slurmctld/core/sched/test/world.h"
@@ -69,7 +69,7 @@ static const struct conf_topo_unit block_units[] = {
 };
 static const uint32_t block_sizes[] = { 1, 2, 4 };
 static const struct row by_block[] = {
-	{"", "-N1", "q2"}, {"", "-N2", "q[1-2]"}, {"", "-N3", "c[2-4]"}, {"", "-N4", "c[1-4]"},
+	{"", "-N1", "c1"}, {"", "-N2", "q[1-2]"}, {"", "-N3", "c[2-4]"}, {"", "-N4", "c[1-4]"},
 	{"", "-N5", NULL}, {"", "--segment=1 -N5", "c[2-4],q[1-2]"}, {"c2,c4", "-N3", NULL},
 	{"c2,c4", "--segment=1 -N2", "q[1-2]"}, {"c1", "-N3", "c[2-4]"}, {"c2", "-N3", "c[1,3-4]"},
 	{"q1", "-N2", "c[3-4]"}, {"q1", "-n2", "q2"}, {"c2,c3", "--segment=2 -N2", "q[1-2]"},
