@@ -282,7 +282,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "modify resource .*cluster=", "^command (err|out)$", "(.*Data has not changed.*)?", "(Nothing modified)?", "nothing was there"),
     Known(ANY, ANY, r"^job \S+ Reason$", f"Resources|Priority|None|{KEPT}", KEPT, TURN, "BEHIND"),
     Known(ANY, ANY, r"^job \S+ Reason$", KEPT, "Resources|Priority", TURN, "BEHIND"),
-    Known(ANY, "^in .*: srun -I ", "^command err$", ".*Requested nodes are busy.*", ".*Unable to create step for job.*",
+    Known(ANY, "^in .*: srun --immediate ", "^command err$", ".*Requested nodes are busy.*", ".*Unable to create step for job.*",
           "no other step runs: stock calls nodes busy that can never hold this one, ours says what they lack"),
     Known(ANY, "srun ", "^command err$", r"srun: Cancelled pending job step.*", r".*Unable to create step for job.*",
           "the job has no other step, and not what this one wants: on stock it waits for ever"),

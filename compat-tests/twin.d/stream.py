@@ -91,7 +91,7 @@ class Stream:
         """A step that says where its tasks go."""
         draw, own = self.random, sorted(node_names(seen[f"job {job}", "NodeList"]))
         words = " ".join(draw.choice(some.split()) for some, chance in ways.OF_STEP.items() if draw.random() < chance)
-        return f"in {{{job}}}: srun -I {self.fill(re.sub('{own}', lambda _: draw.choice(own), words), seen)} ./task.sh"
+        return f"in {{{job}}}: srun --immediate {self.fill(re.sub('{own}', lambda _: draw.choice(own), words), seen)} ./task.sh"
 
     def next(self, seen: Seen) -> str:
         """The next line, when this is to be seen."""

@@ -4,8 +4,10 @@ from rarer import rows
 from site_of_both import NAMES
 
 EQUAL = "; ".join(f"NodeName={name} Weight=1" for name in NAMES)
+SHUFFLED = "; ".join(f"NodeName={name} Weight={weight}" for name, weight in zip(NAMES, (8, 3, 5, 7, 1, 6, 2, 4)))
+WEIGHTS = [EQUAL, SHUFFLED, SHUFFLED]
 TREE = "TopologyPlugin=topology/tree; topology.conf=racks"
-NETWORKS = [line + weights for weights in ("", "; " + EQUAL) for line in
+NETWORKS = [f"{line}; {weights}" for weights in WEIGHTS for line in
             (TREE, TREE, TREE + "; TopologyParam=Dragonfly", *["TopologyPlugin=topology/block; topology.conf=blocks"] * 2)]
 OPTIONS = {
     "network": rows("--switches=1\n--switches=2\n--segment=1\n-N2 --segment=1\n-N4 --segment=2\n--exclusive=topo\n-x {N}"),

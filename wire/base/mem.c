@@ -151,16 +151,21 @@ char *arena_printf(struct arena *a, const char *fmt, ...)
 	return s;
 }
 
-void arena_reset(struct arena *a)
+void arena_back(struct arena *a, struct arena_mark to)
 {
-	while (a->next) {
+	while (a->next && a->base != to.base) {
 		struct arena *n = a->next;
 
 		free(a->base);
 		*a = *n;
 		free(n);
 	}
-	a->len = 0;
+	a->len = to.len;
+}
+
+void arena_reset(struct arena *a)
+{
+	arena_back(a, (struct arena_mark){ NULL, 0 });
 }
 
 void arena_fini(struct arena *a)

@@ -40,6 +40,16 @@ char *arena_strdup(struct arena *a, const char *s);     /* NULL gives NULL */
 char *arena_strndup(struct arena *a, const char *s, size_t n);
 char *arena_printf(struct arena *a, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
+/* Give back all that was allocated since the mark.  The arena must not have been reset in between. */
+struct arena_mark {
+	const char *base;
+	size_t len;
+};
+static inline struct arena_mark arena_mark(const struct arena *a)
+{
+	return (struct arena_mark){ a->base, a->len };
+}
+void arena_back(struct arena *a, struct arena_mark to);
 void arena_reset(struct arena *a);              /* keeps one block */
 void arena_fini(struct arena *a);               /* frees all; reusable */
 

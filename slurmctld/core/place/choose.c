@@ -707,27 +707,31 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 				a.want_nodes = r->min_nodes;    /* as few as have the devices */
 	}
 	while (enough_in_sum(&a)) {
+		const struct arena_mark before = arena_mark(&c->placer->mem);
+		const bool kept = cpus != NULL;
+
 		if (attempt_run(&a)) {
 			if (view == FIT_EMPTY || switches_good(&a, &again))
 				return a.taken;
 			offers_reset(&a);
+			arena_back(&c->placer->mem, before);
 			if (again)
 				continue;
 			cpus = cpus ? cpus : cpus_keep(&a);
 			break;
 		}
 		offers_reset(&a);
-		if (a.first) {
-			a.first = false;
-			continue;
-		}
 		if (!cpus) {
 			cpus = cpus_keep(&a);
 			if (!largest_enough(&a, cpus))
 				return NULL;
 		}
-		if (!attempt_reduce(&a))
+		if (a.first)
+			a.first = false;
+		else if (!attempt_reduce(&a))
 			break;
+		if (kept)               /* nothing of a failed attempt is needed any more */
+			arena_back(&c->placer->mem, before);
 	}
 	return cpus && (choose_largest(&a, cpus, false) || (of && choose_largest(&a, cpus, true))) ? a.taken : NULL;
 }

@@ -7,27 +7,43 @@
 
 #include "slurmctld/core/place/choose_i.h"
 
-static int cpus_cmp(const void *x, const void *y)
+static int falling_cmp(const void *x, const void *y)
 {
-	const uint32_t *a = x, *b = y;
+	const uint64_t *a = x, *b = y;
 
 	return (*a < *b) - (*a > *b);
 }
 
+/* Have so many nodes as the job may have that much together?  v: what each node has; it is put in another order. */
+static bool largest_have(const struct attempt *a, uint64_t *v, uint64_t want)
+{
+	uint32_t n = 0;
+
+	for (uint32_t i = 0; i < a->c->node_count; i++)
+		if (v[i])
+			v[n++] = v[i];
+	if (a->r->max_nodes < n)
+		qsort(v, n, sizeof(*v), falling_cmp);
+	for (uint32_t i = 0; i < n && i < a->r->max_nodes; i++)
+		want -= v[i] < want ? v[i] : want;
+	return !want;
+}
+
 bool largest_enough(const struct attempt *a, const uint32_t *cpus)
 {
-	const struct requirements *r = a->r;
-	uint32_t n = a->c->node_count;
-	uint32_t *v = arena_alloc(&a->c->placer->mem, (n + 1) * sizeof(*v));
-	uint64_t sum = 0;
+	uint64_t *v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
 
-	if (a->of || r->overcommit || r->max_nodes >= n)
-		return true;
-	memcpy(v, cpus, n * sizeof(*v));
-	qsort(v, n, sizeof(*v), cpus_cmp);
-	for (uint32_t i = 0; i < r->max_nodes; i++)
-		sum += v[i];
-	return sum >= r->min_cpus;
+	for (uint32_t k = 0; a->of && k < a->of->count; k++) {
+		if (!a->of->need[k].job)
+			continue;
+		for (uint32_t i = 0; i < a->c->node_count; i++)
+			v[i] = cpus[i] ? a->of->node[i]->gres[k].units : 0;
+		if (!largest_have(a, v, a->of->need[k].job))
+			return false;
+	}
+	for (uint32_t i = 0; i < a->c->node_count; i++)
+		v[i] = cpus[i];
+	return a->r->overcommit || largest_have(a, v, a->r->min_cpus);
 }
 
 /* Would any choice among the nodes of this switch or block satisfy the network? */

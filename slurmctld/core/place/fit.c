@@ -144,7 +144,10 @@ static struct differences differences_of(const struct core *c, const struct requ
 			r->part->max_cpus_per_socket != INFINITE;
 	} else {
 		d.load = view == FIT_LOAD ? s->load : NULL;
-		d.alike = r->any_gres ? NULL : s->twins;
+		if (!r->any_gres)       /* twins may differ in their gres */
+			d.alike = s->twins;
+		else if (s->trial_lifted || bitset_next(c->touched, 0) != UINT32_MAX)
+			d.alike = NULL;
 		d.idle = view == FIT_LOAD && s->busy_first;
 		d.jobs = (s->trial && r->max_cpus_node != INFINITE) || s->trial_lifted || trial_minds_users(c, r);
 	}

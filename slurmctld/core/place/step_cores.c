@@ -31,10 +31,12 @@ uint32_t step_cores_used(const struct step_req *q, uint32_t k)
 	return n;
 }
 
-static bool core_open(const struct step_req *q, uint32_t bit, bool all, const struct bitset *out)
+static bool core_open(const struct step_req *q, const struct job_share *s, uint32_t core, bool all, const struct bitset *out)
 {
+	uint32_t bit = s->core_off + core;
+
 	if (!bitset_test(q->alloc->cores, bit) || bitset_test(out, bit) ||
-	    (q->near && !bitset_test(q->near, bit)))
+	    (q->near && !bitset_test(q->near, core)))
 		return false;
 	return all || q->overlap || !bitset_test(q->alloc->cores_step, bit);
 }
@@ -46,7 +48,7 @@ static uint32_t pick_block(const struct step_req *q, const struct job_share *s, 
 	uint32_t got = 0;
 
 	for (uint32_t i = 0; i < s->cores && got < want; i++) {
-		if (!core_open(q, s->core_off + i, all, out))
+		if (!core_open(q, s, i, all, out))
 			continue;
 		bitset_set(out, s->core_off + i);
 		got++;
@@ -67,7 +69,7 @@ static uint32_t pick_cyclic(const struct step_req *q, const struct job_share *s,
 		before = got;
 		for (uint32_t so = 0; so < n->sockets && got < want; so++) {
 			for (uint32_t i = so * cps; i < (so + 1) * cps && got < want; i++) {
-				if (!core_open(q, s->core_off + i, all, out))
+				if (!core_open(q, s, i, all, out))
 					continue;
 				bitset_set(out, s->core_off + i);
 				got++;
@@ -81,8 +83,8 @@ static uint32_t pick_cyclic(const struct step_req *q, const struct job_share *s,
 	return got;
 }
 
-/* Cores of the job near all devices that the step has on a node, and near any of them; both
- * NULL: its devices lie near every core. */
+/* Cores of the job near all devices that the step has on a node, and near any of them, as the
+ * node numbers them; both NULL: its devices lie near every core. */
 struct cores_near {
 	struct bitset *all, *any;
 };
@@ -102,11 +104,11 @@ static void near_devices(const struct step_req *q, const struct step *out, uint3
 			anywhere |= !cores;
 			if (!cores)
 				continue;
-			here = arena_alloc(q->mem, bitset_sizeof(q->alloc->cores->bits));
-			bitset_init(here, q->alloc->cores->bits);
+			here = arena_alloc(q->mem, bitset_sizeof(s->cores));
+			bitset_init(here, s->cores);
 			bitset_foreach(b, cores)
-				if (b < s->cores)
-					bitset_set(here, s->core_off + b);
+				if (bitset_test(q->alloc->cores, s->core_off + b))
+					bitset_set(here, b);
 			if (!set[0]) {
 				set[0] = here;
 				set[1] = arena_alloc(q->mem, bitset_sizeof(here->bits));
@@ -148,7 +150,7 @@ enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct s
 			continue;
 		/* a bound step keeps to near cores, unless the job has too few: it would wait for ever */
 		if (pass == 2 && near.any && q->job->bitflags & GRES_ENFORCE_BIND && !q->external &&
-		    bitset_count_and(near.any, q->alloc->cores) >= least) {
+		    bitset_count(near.any) >= least) {
 			want = least;
 			break;
 		}

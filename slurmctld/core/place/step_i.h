@@ -34,7 +34,7 @@ struct step_req {
 	uint64_t gpu_mem_mb;
 	uint64_t gpus;                  /* on the node that was given last */
 	uint32_t gres_impossible;       /* nodes that can never give the gres */
-	const struct bitset *near;      /* the only cores of the job to be picked now; NULL all */
+	const struct bitset *near;      /* the only cores of the node to be picked now; NULL all */
 	const uint32_t *list;           /* arbitrary: job node index per task */
 	uint32_t list_count;
 };

@@ -9,6 +9,7 @@
 #include "conf/names.h"
 #include "slurmctld/core/place/step_i.h"
 #include "slurmctld/core/place/steps.h"
+#include "slurmctld/core/state/job_texts.h"
 #include "wire/proto/step.h"
 
 /* ---- the request ------------------------------------------------------- */
@@ -457,7 +458,7 @@ static enum err apply_features(struct step_req *q)
 	if (!q->msg->features || !*q->msg->features ||
 	    streq(q->msg->features, job_str(q->job, JS_FEATURES)))
 		return E_OK;
-	if (feature_parse(q->c, q->msg->features, &f, NULL))
+	if (strlen(q->msg->features) > job_texts[JS_FEATURES].limit || feature_parse(q->c, q->msg->features, &f, NULL))
 		return E_INVALID_FEATURE;
 	for (uint32_t k = 0; k < q->n; k++)
 		if (!bitset_test(f.alt[0], q->alloc->share[k].node))

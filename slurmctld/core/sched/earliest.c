@@ -114,6 +114,7 @@ static enum err plan_now(struct core *c, struct plan *p, struct requirements *r,
 static enum err request_at(struct core *c, struct plan *p, struct requirements *r, int64_t at,
 			   int64_t limit, struct placement *out)
 {
+	struct arena_mark before;
 	enum err e;
 
 	r->closed = NULL;
@@ -121,6 +122,7 @@ static enum err request_at(struct core *c, struct plan *p, struct requirements *
 	r->blocked_gres = NULL;
 	if (limit && !window_set(c, r, at))
 		return E_NODES_BUSY;
+	before = arena_mark(&c->placer->mem);
 	profile_loads(c, &p->prof, nodes_asked(c, r, r->cand), at, limit ? at + limit : at + 1,
 		      gres_flag(r) | (limit ? PL_PROMISES : 0));
 	profile_loads_for(c, &p->prof, r, at);
@@ -130,6 +132,7 @@ static enum err request_at(struct core *c, struct plan *p, struct requirements *
 	e = fit_request(c, r, FIT_LOAD, &p->place, out);
 	c->placer->busy_first = false;
 	c->placer->load = NULL;
+	arena_back(&c->placer->mem, before);
 	return e;
 }
 

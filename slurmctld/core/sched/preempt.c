@@ -200,8 +200,10 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 {
 	bool exact = r->any_gres || r->tps || r->cfg_cores > 1 || r->cfg_sockets > 1, fits;
 	struct core *c = t->c;
+	struct arena_mark before;
 
 	stopped_keep_cores(c, r);
+	before = arena_mark(&c->placer->mem);
 	if (t->plan)
 		profile_loads(c, t->p, r->alone ? r->alone->nodes : r->cand, c->now,
 			      c->now + limit_sec + t->leave_sec,
@@ -216,6 +218,7 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 		trial_lift(c, true);
 	c->placer->trial = 0;
 	c->placer->load = NULL;
+	arena_back(&c->placer->mem, before);
 	return fits;
 }
 

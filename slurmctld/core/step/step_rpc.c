@@ -456,6 +456,10 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 	rc = step_make(c, ev, j, &s, &why);
 	if (step_lacks_room(rc))
 		step_wait(c, ev, j);
+	if (rc == E_INSUFFICIENT_GRES && m->step_id.step_id == NO_VAL) {        /* Slurm has numbered it by then */
+		(void)step_next_id(c, j);
+		job_dirty(c, j);
+	}
 	if (rc == E_PROTOCOL_VERSION_ERROR)
 		effect_log(out, 3, "%s", why.text);
 	if (step_lacks_room(rc) || rc == E_DISABLED) {

@@ -3,6 +3,7 @@
  * Jobs of many nodes on a cluster with gaps: they get the nodes that the rules say, which are followed here one node or
  * run at a time, and no request makes the controller take much memory. */
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/test/devices.h"
 #include "slurmctld/core/test/network.h"
 
 #define NODES 2000
@@ -102,21 +103,62 @@ static void least_loaded(void)
 	world_end(&W);
 }
 
+static void is_frugal(const char *what, bool done)
+{
+	size_t scratch = 0;
+
+	for (const struct arena *a = &W.c->placer->mem; a; a = a->next)
+		scratch += a->cap;
+	ok(done && scratch >> 20 < SCRATCH_MOST_MB, "%s, with %zu MB of scratch space", what, scratch >> 20);
+}
+
 /* Start it, and count its nodes on each leaf.  Returns the leaves that have any. */
 static uint32_t start_frugally(const char *what, struct job_desc_msg *d, uint32_t *on_leaf)
 {
 	const struct bitset *got = start(d);
 	uint32_t leaves = 0;
-	size_t scratch = 0;
 
-	for (const struct arena *a = &W.c->placer->mem; a; a = a->next)
-		scratch += a->cap;
-	ok(got && scratch >> 20 < SCRATCH_MOST_MB, "%s starts, with %zu MB of scratch space", what, scratch >> 20);
+	is_frugal(what, got != NULL);
 	memset(on_leaf, 0, NODES / LEAF * sizeof(*on_leaf));
 	for (uint32_t i = 0; got && i < NODES; i++)
 		leaves += bitset_test(got, i) && !on_leaf[i / LEAF]++;
 	world_end(&W);
 	return leaves;
+}
+
+static uint32_t with_gpus(uint32_t nodes, const char *gpus, uint32_t minutes)
+{
+	struct job_desc_msg *d = of_nodes(nodes, nodes);
+	uint32_t id;
+
+	d->tres_per_job = gpus;
+	d->time_limit = minutes;
+	id = submit(&W, d);
+	sched(&W);
+	return id;
+}
+
+static void gpus(void)
+{
+	const struct record near[] = { { "gpu", NULL, 2, "0-31", CONF_GRES_FILE }, { "gpu", NULL, 2, "32-63", CONF_GRES_FILE } };
+	struct job_step_create_request_msg *m;
+	uint32_t id;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\nSelectTypeParameters=CR_Core\n"
+		"GresTypes=gpu\nNodeName=n[1-2000] Sockets=2 CoresPerSocket=32 Gres=gpu:4\nPartitionName=p Nodes=ALL Default=YES\n");
+	W.rowless = true;
+	for (uint32_t i = 0; i < NODES; i++)
+		register_with(&W, W.c->node[i]->name, near, 2);
+	m = step_desc(&W, with_gpus(1000, "gres/gpu:4000", 100));
+	m->min_nodes = m->max_nodes = m->num_tasks = m->cpu_count = 1000;
+	rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, m);
+	is_frugal("a step on 1000 nodes with GPUs near cores", reply(&W, RESPONSE_JOB_STEP_CREATE) != NULL);
+	for (uint32_t i = 0; i < 250; i++)
+		with_gpus(4, "gres/gpu:7", 10 + i);
+	tick(&W, 10);
+	id = with_gpus(1700, "gres/gpu:6800", 10);
+	is_frugal("a plan for 6800 GPUs", job_find(W.c, id)->start_time > W.now);
+	world_end(&W);
 }
 
 static void networks(void)
@@ -148,5 +190,6 @@ int main(void)
 		runs(want);
 	least_loaded();
 	networks();
+	gpus();
 	return tap_done();
 }
