@@ -93,10 +93,12 @@ class Half(slcluster.Cluster):
     def write_conf(self, **changes: str) -> None:
         """Keys that name a file are not for slurm.conf: they choose its text."""
         conf = self.meta["conf"]
-        files = {name: site.FILES[name, conf.pop(name)] for name in list(conf) if name.endswith(".conf")}
+        files = {name: site.FILES[name, conf.pop(name)] for name in list(conf) if name.endswith((".conf", ".yaml"))}
         self.files = self.files | files
         super().write_conf(**changes)
         for release in {"ours", self.release, self.clients}:
+            for path in glob.glob(self.path("etc", release, "*.yaml")):     # no key switches these off
+                os.unlink(path)
             for name, text in self.files.items():
                 with open(self.path("etc", release, name), "w") as f:
                     f.write(text.replace("{dir}", self.dir))

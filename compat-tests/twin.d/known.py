@@ -85,6 +85,13 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"^in .* -c\d", "^command err$", r".*Invalid generic resource \(gres\) specification.*", ".*More processors requested than permitted.*",
+          "a node of the job has too few CPUs for a task: stock blames the gres"),
+    Known(ANY, "--signal=TERM@", r"^job \S+ said$", ".*DUE TO TIME LIMIT.*", ".*DUE to SIGNAL Terminated.*",
+          "the clock has jumped over the warning and the limit: either signal comes first"),
+    Known(ANY, "--signal=B:USR1@", r"^sacct \S+ \S+\.batch$", r".*\|CANCELLED\|0:15\|.*", r".*\|CANCELLED\|0:10\|.*", "the same"),
+    Known(ANY, "requeuehold", r"^job \S+ Reason$", "JobHeldAdmin", "job_requeued_in_held_state", "stock loses these words while the job is Cleaning"),
+    Known(ANY, "conf TopologyParam=Dragonfly", r"^job \S+ Switches$", "", r"[2-9]@\S+", "more than one switch means any there: stock forgets the wish, ours shows it"),
     Known(ANY, r"sacct .*Priority", "^command out$", r"[^\n]*\|(500|1000)(\|[^\n]*)?", r"[^\n]*\|50(\|[^\n]*)?",
           "stock's accounts keep the priority that a job had in an earlier partition; scontrol shows ours on both"),
     Known(ANY, r"--time-min=", "^command err$", ".*Invalid qos specification", ".*Invalid time-min.*", "it is refused for two reasons: either is told"),
@@ -1049,11 +1056,15 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
 
 
 def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
-    """Stock's backfill has started a job that waits for its turn here, where a job for several partitions comes before it:
-    stock plans that one in its first partition, ours where it begins first, and keeps its promise."""
+    """Stock's backfill has started a job that waits for its turn here, where ours keeps a promise to one ahead of it.
+    That one is for several partitions, and stock plans it in its first, ours where it begins first; or it wants those
+    nodes, and stock has found no plan for it at all."""
+    taken = node_names(stock.get((key[0], "NodeList"), ""))
     return key[1] == "JobState" and found[key] == ("RUNNING", "PENDING") and stock.get((key[0], SCHEDULER)) == "Backfill" and \
-        any(field == START and "," in stock[name, "Partition"] and behind(ours, key[0], name) and
-            0 < int(ours.get((name, START), "0")) < int(at) - 120 for (name, field), at in stock.items())
+        any(field == START and behind(ours, key[0], name) and
+            ("," in stock[name, "Partition"] and 0 < int(ours.get((name, START), "0")) < int(at) - 120 or
+             (at, stock[name, "Reason"]) == ("0", "Resources") and taken & node_names(ours.get((name, PLANNED), "")))
+            for (name, field), at in stock.items())
 
 
 def planned_elsewhere(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:

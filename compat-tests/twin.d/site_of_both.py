@@ -43,6 +43,21 @@ NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x[2-3] Cores=4-7
 NodeName=g3 Name=gpu Type=a100 File={dir}/dev/x[0-1] Cores=0-7
 NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3] Cores=8-15
 """,
+    ("gres.conf", "untyped"): "NodeName=g[1-3] Name=gpu File={dir}/dev/x[0-3]\n",
+    ("gres.conf", "links"): """\
+NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x0 Cores=0-3 Links=-1,0,2,1
+NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x1 Cores=0-3 Links=0,-1,1,2
+NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x2 Cores=4-7 Links=2,1,-1,0
+NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x3 Cores=4-7 Links=1,2,0,-1
+""" + GRES.split("\n", 1)[1],
+    ("topology.yaml", "rings"): """\
+- topology: rings
+  cluster_default: true
+  ring:
+    rings:
+      - {ring: r1, nodes: "a2,b1,a1,a3"}
+      - {ring: r2, nodes: "g2,g1,g3,b2"}
+""",
     ("gres.conf", "shards"): GRES + "NodeName=g[1-2] Name=shard Count=16\n",
     ("gres.conf", "explicit"): GRES.replace("\n", " Flags=explicit\n"),
     ("gres.conf", "digits"): GRES.replace("v100", "2080ti"),

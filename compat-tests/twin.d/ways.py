@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Words for the ways in which nodes are chosen, for jobs of any shape and with GPUs too, and for their steps."""
-from rarer import rows
+from rarer import machines, rows
 from site_of_both import NAMES
 
 EQUAL = "; ".join(f"NodeName={name} Weight=1" for name in NAMES)
@@ -8,7 +8,8 @@ SHUFFLED = "; ".join(f"NodeName={name} Weight={weight}" for name, weight in zip(
 WEIGHTS = [EQUAL, SHUFFLED, SHUFFLED]
 TREE = "TopologyPlugin=topology/tree; topology.conf=racks"
 NETWORKS = [f"{line}; {weights}" for weights in WEIGHTS for line in
-            (TREE, TREE, TREE + "; TopologyParam=Dragonfly", *["TopologyPlugin=topology/block; topology.conf=blocks"] * 2)]
+            (TREE, TREE + "; TopologyParam=SwitchAsNodeRank", TREE + "; TopologyParam=Dragonfly", "TopologyPlugin=topology/block; topology.conf=blocks")]
+DEVICES = ["gres.conf=untyped; " + machines("g1 g2 g3", "Gres=gpu:4"), "gres.conf=links", "gres.conf=near; " + machines("g1 g3", "RestrictedCoresPerGPU=1")]
 OPTIONS = {
     "network": rows("--switches=1\n--switches=2\n--segment=1\n-N2 --segment=1\n-N4 --segment=2\n--exclusive=topo\n-x {N}"),
     "way": rows("""

@@ -258,6 +258,7 @@ AREAS = {
     "ranks": area("sbatch=70 end=10 move=12 order=8", "cpu=.8 mem=.4 time=.4 who=.4 license=.15", .3)._replace(panels=dials.RANKS),
     "networks": area("sbatch=50 end=32 step=18", "cpu=.5 network=.4 mem=.1", .55)._replace(sites=1, lines=ways.NETWORKS),
     "ways": area("sbatch=55 end=45", "way=1 tasks=.4 nodes=.3 each=.2 withgpu=.15", 1),
+    "devices": area("sbatch=52 end=34 step=14", "cpu=.4 gpumore=.3", .8)._replace(sites=1, lines=ways.DEVICES),
     "weights": area("sbatch=56 end=34 reserve=10", "cpu=.7 place=.5 mem=.2", .25)._replace(sites=1, lines=ways.WEIGHTS),
     "layouts": area("sbatch=12 end=10 layout=78", "wide=1", .3),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),

@@ -8,31 +8,32 @@
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/base/sluid.h"
+#include "wire/base/strbuf.h"
 #include "wire/cpu_freq.h"
 
 /* "4(x2),2" */
 const char *job_cpus_per_node(struct effects *out, const struct job *j)
 {
-	uint16_t *value;
-	uint32_t *reps, n = cpu_groups(out, j, &value, &reps);
-	const char *s = "";
+	uint32_t n = j->alloc ? j->alloc->node_count : 0;
+	uint16_t *cpus = arena_alloc(&out->mem, (n + 1) * sizeof(*cpus));
 
 	for (uint32_t i = 0; i < n; i++)
-		s = arena_printf(&out->mem, reps[i] > 1 ? "%s%s%u(x%u)" : "%s%s%u", s,
-				 i ? "," : "", value[i], reps[i]);
-	return s;
+		cpus[i] = j->alloc->share[i].cpus;
+	return n ? counts_text(out, cpus, n) : "";
 }
 
 const char *counts_text(struct effects *out, const uint16_t *count, uint32_t n)
 {
-	char *s = NULL;
+	struct strbuf b = { 0 };
+	const char *s;
 
 	for (uint32_t i = 0, run; i < n; i += run) {
 		for (run = 1; i + run < n && count[i + run] == count[i]; run++)
 			;
-		s = arena_printf(&out->mem, run > 1 ? "%s%s%u(x%u)" : "%s%s%u", s ? s : "",
-				 s ? "," : "", count[i], run);
+		strbuf_printf(&b, run > 1 ? "%s%u(x%u)" : "%s%u", i ? "," : "", count[i], run);
 	}
+	s = arena_strdup(&out->mem, b.s);
+	strbuf_fini(&b);
 	return s;
 }
 

@@ -213,23 +213,47 @@ static bool take_must(struct attempt *a)
 	return true;
 }
 
-/* "a*4": that many nodes with the feature, before any others. */
-static bool take_counted(struct attempt *a)
+/* Nodes for the k-th count of the constraint, beside those that stand for earlier ones.  Those that are taken already
+ * come first; the last resort leaves to later counts what these could use. */
+static bool take_count(struct attempt *a, uint32_t k, struct bitset *counted, struct weighed *v)
 {
-	for (uint32_t k = 0; k < a->r->feat_count; k++) {
-		const struct feat_need *f = &a->r->feat[k];
-		uint32_t have = bitset_count_and(a->taken, f->nodes);
+	const struct feat_need *f = a->r->feat;
+	uint32_t n = 0, have = 0;
 
-		bitset_foreach(i, f->nodes) {
-			if (have >= f->count)
-				break;
-			if (bitset_test(a->taken, i) || !a->cand[i].cpus ||
-			    a->nodes_left <= 0 || !attempt_take(a, i))
-				continue;
+	bitset_foreach(i, f[k].nodes) {
+		uint64_t weight;
+
+		if (!a->cand[i].cpus || bitset_test(counted, i))
+			continue;
+		weight = bitset_test(a->taken, i) ? 0 : a->largest_first ? UINT32_MAX - a->cand[i].cpus : attempt_weight(a, i) + 1;
+		for (uint32_t later = k + 1; a->largest_first && later < a->r->feat_count; later++)
+			weight += (uint64_t)bitset_test(f[later].nodes, i) << 32;
+		v[n++] = (struct weighed){ weight, i };
+	}
+	qsort(v, n, sizeof(*v), weighed_cmp);
+	for (uint32_t at = 0; at < n && have < f[k].count; at++)
+		if (bitset_test(a->taken, v[at].node) || (a->nodes_left > 0 && attempt_take(a, v[at].node))) {
+			bitset_set(counted, v[at].node);
 			have++;
 		}
-		if (have < f->count)
+	return have == f[k].count;
+}
+
+/* "[a*4&b*2]": that many nodes with each feature, before any others.  A node stands for one count alone, unless the job
+ * may not have as many nodes as they are together. */
+static bool take_counted(struct attempt *a)
+{
+	struct weighed *v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
+	struct bitset *counted = attempt_set(a);
+	uint64_t sum = 0;
+
+	for (uint32_t k = 0; k < a->r->feat_count; k++)
+		sum += a->r->feat[k].count;
+	for (uint32_t k = 0; k < a->r->feat_count; k++) {
+		if (!take_count(a, k, counted, v))
 			return false;
+		if (sum > a->r->max_nodes)
+			bitset_clear_all(counted);
 	}
 	return true;
 }
@@ -537,7 +561,7 @@ bool attempt_begin(struct attempt *a)
 		return false;
 	if (a->of && !a->largest_first)
 		offers_fit_all(a);
-	return take_counted(a);
+	return !a->r->feat_count || take_counted(a);
 }
 
 /* The network decides: of these kinds, where any of its nodes is free. */

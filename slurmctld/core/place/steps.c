@@ -141,6 +141,14 @@ static bool node_up(const struct node *n)
 	return (n->state & NODE_STATE_BASE) != NODE_STATE_DOWN;
 }
 
+/* Of so many CPUs of the job's node k those that --threads-per-core leaves. */
+static uint32_t threads_asked(const struct step_req *q, uint32_t k, uint32_t cpus)
+{
+	uint32_t use = requirements_set16(q->msg->threads_per_core), per = use ? step_core_cpus(q, k) : 0;
+
+	return use < per ? cpus / per * use : cpus;
+}
+
 static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 {
 	uint32_t cpus = q->alloc->share[k].cpus, per = step_core_cpus(q, k);
@@ -155,11 +163,7 @@ static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 		q->job_blocked_nodes++;
 		return 0;
 	}
-	cpus -= used;
-	if (q->msg->threads_per_core && q->msg->threads_per_core != NO_VAL16 &&
-	    q->msg->threads_per_core < per)
-		cpus = cpus / per * q->msg->threads_per_core;
-	return cpus;
+	return threads_asked(q, k, cpus - used);
 }
 
 /* CPUs under the memory asked for; idle: were no other step there. */
@@ -175,6 +179,12 @@ static uint32_t cpus_by_mem(const struct step_req *q, uint32_t k, uint32_t cpus,
 	if (!(q->mem_mb & MEM_PER_CPU))
 		return free_mb < per ? 0 : cpus;
 	return free_mb / per < cpus ? (uint32_t)(free_mb / per) : cpus;
+}
+
+/* A node too small for a task is not worth waiting for. */
+static bool too_small(const struct step_req *q, uint32_t k)
+{
+	return threads_asked(q, k, q->alloc->share[k].cpus) < q->cpt;
 }
 
 static bool all_needed(const struct step_req *q)
@@ -210,12 +220,12 @@ static enum err look_at_nodes(struct step_req *q)
 		if (all_needed(q)) {
 			if (ever / cpt == 0 && q->gres && !step_gres_limit(q, k, before, true))
 				return E_INVALID_GRES;
-			if (!q->gres && q->alloc->share[k].cpus < cpt)
+			if (too_small(q, k))
 				return E_TOO_MANY_REQUESTED_CPUS;
 			return E_NODES_BUSY;    /* who lacks memory waits, on stock for ever */
 		}
 		q->avail[k] = false;
-		q->mem_blocked_nodes += q->alloc->share[k].cpus >= cpt;        /* a node too small for a task is not worth waiting for */
+		q->mem_blocked_nodes += !too_small(q, k);
 	}
 	return E_OK;
 }
@@ -355,6 +365,8 @@ static enum err use_list(struct step_req *q)
 	for (uint32_t i = 0; i < n; i++) {
 		distinct += !named[v[i]];
 		named[v[i]] = true;
+		if (!q->avail[v[i]] && too_small(q, v[i]))
+			return E_TOO_MANY_REQUESTED_CPUS;
 		if (!q->avail[v[i]])
 			return q->job_blocked_nodes || q->mem_blocked_nodes ? E_NODES_BUSY :
 				E_INVALID_TASK_MEMORY;

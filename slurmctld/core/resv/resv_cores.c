@@ -199,6 +199,20 @@ static struct job *as_job(struct change *k, uint32_t nodes)
 	return j;
 }
 
+bool resv_pick_as_job(struct change *k, const struct part *p, const struct bitset *from, uint32_t count)
+{
+	struct job *j = as_job(k, count);
+	struct placement pl;
+	enum err rc;
+
+	j->num_tasks = j->min_cpus = j->max_nodes = count;
+	rc = sched_place_cores(k->c, j, p, from, NULL, NULL, NULL, &k->out->mem, &pl);
+	job_free(j);
+	for (uint32_t i = 0; rc == E_OK && i < pl.node_count; i++)
+		bitset_set(k->r->nodes, pl.share[i].node);
+	return rc == E_OK;
+}
+
 static enum err cores_fit_on(struct change *k, const struct part *p, struct bitset *named,
 			     const struct resv_try *t, uint32_t nodes)
 {

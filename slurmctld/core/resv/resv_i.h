@@ -66,5 +66,7 @@ enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bi
 char *resv_gres_text(const struct core *c, const uint64_t *units);
 /* It has gres of nodes whose devices were not known then: choose them now. */
 void resv_number_devices(struct core *c, struct resv *r);
+/* Add so many whole nodes of these, as a job would get them: by weight and network.  False: no such job fits. */
+bool resv_pick_as_job(struct change *k, const struct part *p, const struct bitset *from, uint32_t count);
 
 #endif

@@ -231,9 +231,15 @@ static void only_with_features(struct change *k, const struct feat_expr *f, stru
 	bitset_and(set, any);
 }
 
-/* Nodes that are powered down come last. */
-static void resv_nodes_take(const struct core *c, struct bitset *to, const struct bitset *from, uint32_t *want)
+/* The nodes that a job would get.  With IGNORE_JOBS, or where no job fits, the first; those that are powered down last. */
+static void resv_nodes_take(struct change *k, struct bitset *from, uint32_t *want)
 {
+	const struct core *c = k->c;
+	struct bitset *to = k->r->nodes;
+
+	bitset_and_not(from, to);
+	if (!(k->r->flags & RESV_IGN_JOBS) && resv_pick_as_job(k, part_find(c, k->r->partition), from, *want))
+		*want = 0;
 	for (int off = 0; off < 2; off++)
 		bitset_foreach(i, from) {
 			if (!*want)
@@ -253,7 +259,7 @@ static enum err take_of(struct change *k, const struct bitset *from, uint32_t *w
 	for (enum resv_try_kind n = 0; n < RESV_TRIES && *want; n++)
 		for (int jobs = 0; jobs < (k->r->flags & RESV_IGN_JOBS ? 2 : 1) && *want; jobs++)
 			if (resv_try_make(k, from, n, false, jobs, &t))
-				resv_nodes_take(k->c, k->r->nodes, t.nodes, want);
+				resv_nodes_take(k, t.nodes, want);
 	return *want ? E_NODES_BUSY : E_OK;
 }
 
@@ -261,20 +267,23 @@ static enum err take_of(struct change *k, const struct bitset *from, uint32_t *w
 static enum err take_needs(struct change *k, const struct feat_expr *f,
 			   const struct bitset *from, const struct bitset *stay, uint32_t *want)
 {
+	struct feat_need *need = arena_alloc(&k->out->mem, f->need_count * sizeof(*need));
 	enum err rc = E_OK;
 
+	for (uint32_t i = 0; i < f->need_count; i++)    /* a placement takes the scratch space that f is in */
+		need[i] = (struct feat_need){ mem_set(k, f->need[i].nodes), f->need[i].count };
 	for (uint32_t i = 0; i < f->need_count; i++) {
 		struct bitset *some = mem_set(k, stay);
-		uint32_t n = f->need[i].count, has;
+		uint32_t n = need[i].count, has;
 
-		bitset_and(some, f->need[i].nodes);
+		bitset_and(some, need[i].nodes);
 		has = bitset_count(some);
 		n -= has < n ? has : n;
 		if (stay && n > *want)
 			n = *want;
 		*want -= n < *want ? n : *want;
 		bitset_copy(some, from);
-		bitset_and(some, f->need[i].nodes);
+		bitset_and(some, need[i].nodes);
 		if (take_of(k, some, &n) != E_OK)
 			rc = E_NODES_BUSY;
 	}
