@@ -290,7 +290,7 @@ static void cred_resources(struct core *c, struct effects *out, const struct job
 	cr->cpu_array_count = cpu_groups(out, j, &cr->cpu_array, &cr->cpu_array_reps);
 	cr->cpu_array_n = cr->cpu_array_reps_count = cr->cpu_array_count;
 	cr->job_nhosts = a->node_count;
-	cr->job_hostlist = effects_hostlist(c, out, a->nodes);
+	cr->job_hostlist = effects_job_nodes(c, out, j);
 	for (uint32_t i = 0; i < a->node_count; i++)
 		mb[i] = a->mem_to_mb && a->mem_to_mb < a->share[i].mem_mb ? a->mem_to_mb : a->share[i].mem_mb;
 	memory_groups(out, mb, a->node_count, &cr->job_mem_alloc_size, &cr->job_mem_alloc,

@@ -56,7 +56,7 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	m->job_state = j->state | (job_is_pending(j) && record_state_back(j) == JOB_NODE_FAIL ? JOB_NODE_FAIL : 0);
 	m->job_uid = j->uid;
 	m->job_gid = j->gid;
-	m->nodes = effects_hostlist(c, out, j->alloc->nodes);
+	m->nodes = effects_job_nodes(c, out, j);
 	m->start_time = j->start_time;
 	m->time = m->cred.cred.ctime;   /* no credential of the job is younger */
 	m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));

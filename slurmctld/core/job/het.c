@@ -72,16 +72,19 @@ static void env_component(const struct core *c, struct effects *out, const struc
 		env_put(out, v, n, j->pn_min_memory & MEM_PER_CPU ? "SLURM_MEM_PER_CPU" :
 			"SLURM_MEM_PER_NODE", at,
 			arena_printf(&out->mem, "%llu", (unsigned long long)mem));
+	if (j->rare->segment_size)
+		env_put(out, v, n, "SLURM_JOB_SEGMENT_SIZE", at,
+			arena_printf(&out->mem, "%u", j->rare->segment_size));
 	if (!j->alloc)
 		return;
 	env_put(out, v, n, "SLURM_JOB_CPUS_PER_NODE", at, job_cpus_per_node(out, j));
-	env_put(out, v, n, "SLURM_JOB_NODELIST", at, job_str(j, JS_NODES));
+	env_put(out, v, n, "SLURM_JOB_NODELIST", at, effects_job_nodes(c, out, j));
 	env_put(out, v, n, "SLURM_JOB_NUM_NODES", at,
 		arena_printf(&out->mem, "%u", j->alloc->node_count));
 	env_put(out, v, n, "SLURM_TASKS_PER_NODE", at, job_tasks_per_node(c, out, j));
 }
 
-#define ENV_OF_COMPONENT 24     /* two names for each */
+#define ENV_OF_COMPONENT 26     /* two names for each */
 
 void het_environment(const struct core *c, struct effects *out, const struct job *j,
 		     const char ***v, uint32_t *n)

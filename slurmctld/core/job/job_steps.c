@@ -49,7 +49,7 @@ static void step_limit_kill(struct core *c, struct job *j, struct step *s, struc
 	m->job_state = j->state;
 	m->job_uid = j->uid;
 	m->job_gid = j->gid;
-	m->nodes = effects_hostlist(c, out, j->alloc->nodes);
+	m->nodes = effects_job_nodes(c, out, j);
 	m->time = c->now;
 	m->start_time = j->start_time;
 	e = effect_nodes(c, out, REQUEST_KILL_TIMELIMIT, m);

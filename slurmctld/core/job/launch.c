@@ -110,7 +110,7 @@ void alloc_response_fill(struct core *c, struct effects *out, const struct job *
 	m->uid = j->uid;
 	if (j->alloc) {
 		m->node_cnt = j->alloc->node_count;
-		m->node_list = effects_hostlist(c, out, j->alloc->nodes);
+		m->node_list = effects_job_nodes(c, out, j);
 		m->num_cpu_groups = cpu_groups(out, j, &m->cpus_per_node, &m->cpu_count_reps);
 		m->cpus_per_node_count = m->cpu_count_reps_count = m->num_cpu_groups;
 	}
@@ -209,7 +209,7 @@ void job_launch_prolog(struct core *c, struct job *j, struct effects *out)
 	m->het_job_id = j->rare->het_job_id;
 	m->uid = j->uid;
 	m->gid = j->gid;
-	m->nodes = effects_hostlist(c, out, j->alloc->nodes);
+	m->nodes = effects_job_nodes(c, out, j);
 	gres_prep_fill(c, out, j, &m->job_gres_prep, &m->job_gres_prep_count);
 	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
 	if (j->rare->x11)
@@ -240,7 +240,7 @@ static void batch_resources(struct core *c, struct job *j, struct effects *out,
 
 	m->num_cpu_groups = cpu_groups(out, j, &m->cpus_per_node, &m->cpu_count_reps);
 	m->cpus_per_node_count = m->cpu_count_reps_count = m->num_cpu_groups;
-	m->nodes = effects_hostlist(c, out, j->alloc->nodes);
+	m->nodes = effects_job_nodes(c, out, j);
 	cred_fill_job(c, out, j, cr);
 	cr->step_id.step_id = STEP_BATCH;
 	cr->step_hostlist = text(out, j, JS_BATCH_HOST);

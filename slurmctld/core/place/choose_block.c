@@ -352,14 +352,15 @@ static void segment_begin(struct blocks *b, uint32_t nth, uint32_t segments)
 {
 	const struct requirements *r = b->a->r;
 	struct attempt *a = b->a;
+	int64_t more = segments - 1 - nth;      /* the first ones take what does not divide */
 
 	a->rem_nodes = a->rem_min = r->min_nodes / segments;
 	a->nodes_left = r->max_nodes / segments;
 	a->rem_cpus = r->overcommit && !r->pn_cpus ? r->min_nodes / segments :
-		r->min_cpus / segments;
-	a->rem_max = r->max_cpus / segments;
+		(r->min_cpus + more) / segments;
+	a->rem_max = (r->max_cpus + more) / segments;
 	for (uint32_t k = 0; a->of && k < a->of->count; k++)    /* each its part of the gres of the whole job */
-		a->gres_left[k] = (a->of->need[k].job + segments - 1 - nth) / segments;
+		a->gres_left[k] = (a->of->need[k].job + (uint64_t)more) / segments;
 }
 
 /* The smallest block that can hold all segments. */

@@ -132,12 +132,22 @@ void effect_node_add(struct effect *e, const struct node *n)
 	bitset_set((struct bitset *)(uintptr_t)e->nodes, n->index);
 }
 
-char *effects_hostlist(struct core *c, struct effects *out, const struct bitset *nodes)
+static char *text_moved(struct effects *out, char *text)
 {
-	char *text = node_set_text(c, nodes, true), *copy = arena_strdup(&out->mem, text);
+	char *copy = arena_strdup(&out->mem, text);
 
 	free(text);
 	return copy;
+}
+
+char *effects_hostlist(struct core *c, struct effects *out, const struct bitset *nodes)
+{
+	return text_moved(out, node_set_text(c, nodes, true));
+}
+
+char *effects_job_nodes(const struct core *c, struct effects *out, const struct job *j)
+{
+	return text_moved(out, node_set_text(c, j->alloc->nodes, false));
 }
 
 struct effect *effect_run(struct effects *out, enum run_kind kind, const char *const *argv)

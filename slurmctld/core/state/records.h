@@ -54,6 +54,9 @@ void effect_node_add(struct effect *e, const struct node *n);
 struct bitset *effects_bitset(struct effects *out, uint32_t bits);
 /* "n[1-4]", in the effects' arena. */
 char *effects_hostlist(struct core *c, struct effects *out, const struct bitset *nodes);
+/* A job's nodes in the order of its shares, which need not be that of their names: a node finds
+ * its cores, memory and devices by its place in this list. */
+char *effects_job_nodes(const struct core *c, struct effects *out, const struct job *j);
 /* Have the daemon start a program; argv ends with NULL and lives in the arena. */
 struct effect *effect_run(struct effects *out, enum run_kind kind, const char *const *argv);
 /* The object's row is to be deleted from the journal at the end of this event. */

@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A node that joins a running cluster, under a name that comes before the others: on each node of a job
+tasks get the CPUs and GPUs that the job has there, also when slurmctld has started again."""
+# own
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sltest  # noqa: E402
+from sltest import ADDR, NODES, STOCK, VER, done, main, new_cluster, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
+
+CPUS = {"c1": 2, "c2": 4, "c3": 6}
+TELL = "sh -c 'echo $SLURMD_NODENAME $SLURM_CPUS_ON_NODE $SLURM_STEP_GPUS'"
+HAS = ["c1 2 0", "c2 3 1", "c3 5 2"]
+
+
+def line(name):
+    host, port = NODES[name]
+    return f"NodeName={name} NodeAddr={ADDR[host]} Port={port} CPUs={CPUS[name]} RealMemory=1000 Gres=gpu:4\n"
+
+
+def cluster(**conf):
+    if sltest._shared:
+        sltest._shared.stop()
+    c = sltest._shared = new_cluster(
+        start=False, node_lines=line("c2") + line("c3"), part_lines="PartitionName=all Default=YES Nodes=ALL\n",
+        gres="AutoDetect=off\nName=gpu File={dir}/dev/x[0-3]\n",
+        conf={"SelectTypeParameters": "CR_CPU", "GresTypes": "gpu", "SlurmdParameters": "config_overrides", **conf})
+    os.makedirs(c.path("dev"), exist_ok=True)
+    for n in range(4):
+        os.symlink("/dev/null", c.path("dev", f"x{n}"))
+    c.start(nodes=["c2", "c3"])
+    for node, gpus in (("c2", 1), ("c3", 2)):
+        wait_state(sbatch(f"-o none -w {node} --gres=gpu:{gpus}", wrap="sleep 1000"), "RUNNING")
+    return c
+
+
+def tasks_of(job):
+    said = run(f"srun --jobid={job} --overlap -N3 -n3 {TELL}")
+    return sorted(said.out.splitlines()) or said.err
+
+
+def each_its_own(c):
+    c.wait_idle(nodes=["c1"])
+    job = sbatch("-o script.out -N3 -n10 --gres=gpu:1",
+                 wrap="echo $SLURMD_NODENAME $SLURM_CPUS_ON_NODE $SLURM_JOB_GPUS; sleep 1000")
+    wait_state(job, "RUNNING")
+    same(tasks_of(job), HAS, "the tasks of a step")
+    wait_for(lambda: run("cat script.out").out, 30)
+    script = run("cat script.out").out.strip()
+    same([script], [has for has in HAS if has[:2] == script[:2]], "the script")
+    c.kill("slurmctld")
+    c.start_ctld()
+    wait_for(lambda: "UP" in run("scontrol ping").out, 30)
+    same(tasks_of(job), HAS, "after a restart")
+
+
+def by_reconfigure():
+    c = cluster()
+    c.meta["node_lines"] += line("c1")
+    c.write_conf()
+    run("scontrol reconfigure")
+    c.start_node("c1")
+    each_its_own(c)
+
+
+def dynamic():
+    c = cluster(MaxNodeCount="20", TreeWidth="65533")
+    c.start_node("c1", "-Z", "--conf", line("c1").split(None, 1)[1].strip())
+    each_its_own(c)
+
+
+if STOCK and VER < (23, 11):
+    skip("nodes that join", "this release has to be restarted for them")
+    done()
+main(by_reconfigure, dynamic)
