@@ -4,15 +4,18 @@
 tasks get the CPUs and GPUs that the job has there, also when slurmctld has started again."""
 # own
 import os
+import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import slmove  # noqa: E402
 import sltest  # noqa: E402
-from sltest import ADDR, NODES, STOCK, VER, done, main, new_cluster, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
+from sltest import ADDR, NODES, REL, STOCK, VER, done, main, new_cluster, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
 
 CPUS = {"c1": 2, "c2": 4, "c3": 6}
 TELL = "sh -c 'echo $SLURMD_NODENAME $SLURM_CPUS_ON_NODE $SLURM_STEP_GPUS'"
 HAS = ["c1 2 0", "c2 3 1", "c3 5 2"]
+SHOWN = [("c1", "0-1"), ("c2", "1-3"), ("c3", "1-5")]
 
 
 def line(name):
@@ -41,6 +44,10 @@ def tasks_of(job):
     return sorted(said.out.splitlines()) or said.err
 
 
+def shown(job):
+    return sorted(re.findall(r" Nodes=(\w+) CPU_IDs=(\S+)", run(f"scontrol -d show job {job}").out))
+
+
 def each_its_own(c):
     c.wait_idle(nodes=["c1"])
     job = sbatch("-o script.out -N3 -n10 --gres=gpu:1",
@@ -54,6 +61,8 @@ def each_its_own(c):
     c.start_ctld()
     wait_for(lambda: "UP" in run("scontrol ping").out, 30)
     same(tasks_of(job), HAS, "after a restart")
+    same(shown(job), SHOWN, "and so it is shown")
+    return job
 
 
 def by_reconfigure():
@@ -62,7 +71,13 @@ def by_reconfigure():
     c.write_conf()
     run("scontrol reconfigure")
     c.start_node("c1")
-    each_its_own(c)
+    job = each_its_own(c)
+    site = slmove.Site(c)
+    site.stop()
+    site.move_out(REL)
+    site.start()
+    same(shown(job), SHOWN, "stock's slurmctld takes the job over")
+    same(run("sinfo -h -N -o %C").out.split(), ["2/0/0/2", "4/0/0/4", "6/0/0/6"], "and charges each node its part")
 
 
 def dynamic():

@@ -9,17 +9,14 @@
 #include <stdlib.h>
 
 #include "auth/cred.h"
-#include "conf/suboptions.h"
 #include "slurmctld/agent/agent_i.h"
+#include "slurmctld/core/state/records.h"
 #include "wire/base/log.h"
 #include "wire/proto/misc.h"
 
 bool agent_others_know(const struct ctld *c, const struct node *n)
 {
-	if (n->state & (NODE_STATE_DYNAMIC_FUTURE | NODE_STATE_DYNAMIC_NORM))
-		return false;
-	return !(n->state & NODE_STATE_CLOUD) ||
-	       conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, cloud_dns));
+	return remote_node_known(c->conf, n->state);
 }
 
 void send_addrs_note(struct send *s)

@@ -29,6 +29,9 @@ enum err export_file(struct export *x, const char *name, struct err_text *why);
 /* ---- export_jobs.c ---------------------------------------------------------------- */
 enum err export_jobs(struct export *x, struct err_text *why);
 
+/* ---- export_order.c: the job's shares, and all that goes by them, in the order of the nodes' numbers */
+void export_shares_sort(struct core *c, struct job *j);
+
 /* ---- export_things.c --------------------------------------------------------------- */
 enum err export_nodes(struct export *x, struct err_text *why);
 enum err export_parts(struct export *x, struct err_text *why);

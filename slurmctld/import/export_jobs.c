@@ -227,7 +227,7 @@ static void own_step(const struct core *c, const struct job *j, uint32_t id, str
 	r->time_limit = INFINITE;
 	r->start_time = j->start_time;
 	r->name = batch ? "batch" : "extern";
-	layout_fill(&r->layout, batch ? c->node[job_batch_share(c, j)->node]->name :
+	layout_fill(&r->layout, batch ? c->node[job_batch_node(c, j)]->name :
 		    job_str(j, JS_NODES), n, j->start_protocol, mem);
 	r->layout.task_cnt = n;
 	usage_fill(c, &r->jobacct, mem);
@@ -536,8 +536,10 @@ enum err export_jobs(struct export *x, struct err_text *why)
 
 	export_head(x, SAVED_HEAD);
 	wire_pack(&x->file, &saved_jobs_desc, &head, x->release);
-	for (const struct job *j = x->core->job_first; j && !e; j = j->next)
+	for (struct job *j = x->core->job_first; j && !e; j = j->next) {
+		export_shares_sort(x->core, j);
 		e = job_out(x, j, m, why);
+	}
 	free(m);
 	return e ? e : export_file(x, "job_state", why);
 }

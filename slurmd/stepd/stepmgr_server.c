@@ -18,6 +18,7 @@
 
 #include "auth/signing.h"
 #include "slurmctld/core/core.h"
+#include "slurmctld/core/state/records.h"
 #include "slurmctld/core/step/stepmgr.h"
 #include "slurmd/stepd/report/courier.h"
 #include "wire/base/log.h"
@@ -55,8 +56,8 @@ static void node_conf(const struct conf *conf, const struct node_record *r,
 		*n = *known;
 	n->name = (char *)(uintptr_t)r->name;
 	n->hostname = (char *)(uintptr_t)(r->node_hostname ? r->node_hostname : r->name);
-	/* NodeAddr as seen from here; a dynamic node is known by its address only */
-	if (!known || !n->addr)
+	/* NodeAddr as seen from here; a cloud or dynamic node is where the controller says */
+	if (!known || !n->addr || !remote_node_known(conf, r->node_state))
 		n->addr = (char *)(uintptr_t)(r->comm_name ? r->comm_name : n->hostname);
 	n->port = r->port ? r->port : n->port;
 	n->cpus = r->cpus;

@@ -19,6 +19,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "slurmd/stepd/given/abode.h"
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/site/pid_space.h"
 #include "slurmd/stepd/track/proc.h"
@@ -450,13 +451,14 @@ static bool answer_groups(const struct caller *c)
 
 #define HOST_ANY_CALLER 1       /* not only processes of the step may ask */
 
-/* The address of a node, as slurm.conf has it.  One that is given there as a name is for
+/* The address of a node, as slurm.conf or the credential has it.  One that is given there as a name is for
  * the resolver to find, which is about to ask us again. */
 static bool answer_host(const struct caller *c)
 {
 	const int *w = c->asked.words;
-	const struct conf_node *n = conf_node_find(c->step->conf, (const char *)&w[3]);
-	const char *text = n && n->addr ? n->addr : "";
+	const char *name = (const char *)&w[3];
+	struct abode at;
+	const char *text = abode_find(c->step->conf, c->step->cred, name, &at) ? at.host : "";
 	int found = 1, family = AF_INET, len = 4;
 	struct strbuf b = { 0 };
 	uint8_t addr[16];
@@ -469,9 +471,9 @@ static bool answer_host(const struct caller *c)
 	found = found && (w[1] & HOST_ANY_CALLER || caller_in_step(c));
 	answer_add(&b, &found, sizeof found);
 	if (found) {
-		answer_add_text(&b, n->name);
+		answer_add_text(&b, name);
 		answer_add(&b, &found, sizeof found);   /* one other name, which is the same */
-		answer_add_text(&b, n->name);
+		answer_add_text(&b, name);
 		answer_add(&b, &family, sizeof family);
 		answer_add(&b, &len, sizeof len);
 		answer_add(&b, addr, (size_t)len);

@@ -291,6 +291,7 @@ static void cred_resources(struct core *c, struct effects *out, const struct job
 	cr->cpu_array_n = cr->cpu_array_reps_count = cr->cpu_array_count;
 	cr->job_nhosts = a->node_count;
 	cr->job_hostlist = effects_job_nodes(c, out, j);
+	remote_cred_fill(c, out, j, cr);
 	for (uint32_t i = 0; i < a->node_count; i++)
 		mb[i] = a->mem_to_mb && a->mem_to_mb < a->share[i].mem_mb ? a->mem_to_mb : a->share[i].mem_mb;
 	memory_groups(out, mb, a->node_count, &cr->job_mem_alloc_size, &cr->job_mem_alloc,

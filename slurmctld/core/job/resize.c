@@ -246,9 +246,10 @@ enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct 
 		bitset_clear(gone, host);
 		kept = 1;
 	}
-	for (uint32_t i = bitset_next(gone, 0); i != UINT32_MAX && kept < count;
-	     i = bitset_next(gone, i + 1), kept++)
-		bitset_clear(gone, i);
+	for (const struct job_share *s = j->alloc->share; kept < count; s++) {
+		kept += bitset_test(gone, s->node);
+		bitset_clear(gone, s->node);
+	}
 	job_shrink(c, j, gone, false, out);
 	bitset_free(gone);
 	if (j->cpus_per_task && j->num_tasks > j->alloc->total_cpus / j->cpus_per_task)

@@ -9,10 +9,8 @@
 #include "wire/proto/base.h"
 #include "wire/proto/step.h"
 
-static const char *nodes_shown(const struct core *c, const struct bitset *nodes, bool sorted,
-			       struct arena *mem)
+static const char *names_moved(char *heap, struct arena *mem)
 {
-	char *heap = nodes ? node_set_text(c, nodes, sorted) : NULL;
 	const char *text = heap && *heap ? arena_strdup(mem, heap) : NULL;
 
 	free(heap);
@@ -21,12 +19,12 @@ static const char *nodes_shown(const struct core *c, const struct bitset *nodes,
 
 const char *show_nodes(const struct core *c, const struct bitset *nodes, struct arena *mem)
 {
-	return nodes_shown(c, nodes, true, mem);
+	return nodes ? names_moved(node_set_text(c, nodes, true), mem) : NULL;
 }
 
 const char *show_nodes_in_order(const struct core *c, const struct bitset *nodes, struct arena *mem)
 {
-	return nodes_shown(c, nodes, false, mem);
+	return nodes ? names_moved(node_set_text(c, nodes, false), mem) : NULL;
 }
 
 static const char *index_text(const struct core *c, const struct step *s, struct arena *mem,
@@ -164,7 +162,7 @@ void show_resources(const struct core *c, const struct job *j, struct job_resour
 	r->nhosts = n;
 	/* of a whole node what was asked for */
 	r->ncpus = a->whole_node && j->min_cpus < a->total_cpus ? j->min_cpus : a->total_cpus;
-	r->nodes = show_nodes_in_order(c, a->nodes, mem);
+	r->nodes = names_moved(node_shares_text(c, a->share, n, false), mem);
 	r->whole_node = a->whole_node;
 	r->node_req = node_use(j);
 	r->threads_per_core = j->rare->threads_per_core;

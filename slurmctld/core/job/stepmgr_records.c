@@ -154,8 +154,8 @@ void stepmgr_records_fill(struct core *c, struct effects *out, const struct job 
 	wire_init(&stepmgr_records_desc, r);
 	job_fill(c, out, j, &r->job);
 	r->nodes = arena_alloc(&out->mem, j->alloc->node_count * sizeof(*r->nodes) + 1);
-	bitset_foreach(i, j->alloc->nodes)
-		node_record_fill(c, out, c->node[i], release, &r->nodes[r->nodes_count++]);
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		node_record_fill(c, out, c->node[j->alloc->share[i].node], release, &r->nodes[r->nodes_count++]);
 	if (j->part)
 		part_record_fill(out, j->part, &r->part);
 }

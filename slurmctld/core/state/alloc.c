@@ -79,8 +79,8 @@ const struct job_share *job_batch_share(const struct core *c, const struct job *
 	struct job_share *s = j->alloc->share;
 	const struct node *n;
 
-	/* Only --batch takes another than the first, and this is asked with every registration. */
-	if (!host || !job_str(j, JS_BATCH_FEATURES))
+	/* Nearly always the first, and this is asked with every registration. */
+	if (!host || streq(host, c->node[s->node]->name))
 		return s;
 	n = node_find(c, host);
 	for (uint32_t i = 0; n && i < j->alloc->node_count; i++)
@@ -129,11 +129,12 @@ uint32_t alloc_find(const struct job_alloc *a, uint32_t node)
 		return UINT32_MAX;
 	/* Nearly always they are in the order of their numbers, and each node of thousands asks. */
 	i = bitset_count_below(a->nodes, node);
-	if (i < a->node_count && a->share[i].node == node)
-		return i;
-	for (i = 0; i < a->node_count; i++)
-		if (a->share[i].node == node)
-			return i;
+	for (uint32_t far = 0; far < a->node_count; far++) {    /* a restart has sorted in some that were added */
+		if (i + far < a->node_count && a->share[i + far].node == node)
+			return i + far;
+		if (far <= i && a->share[i - far].node == node)
+			return i - far;
+	}
 	return UINT32_MAX;
 }
 

@@ -60,7 +60,7 @@ static inline uint64_t share_parts(const struct job_share *s, uint32_t type, uin
  * cleaned up. */
 struct job_alloc {
 	uint32_t node_count;
-	struct job_share *share;
+	struct job_share *share;        /* by node number at its start; they keep that order when the numbers change */
 	struct bitset *cores;           /* allocated, over the nodes' cores one after another */
 	struct bitset *cores_step;      /* of those, in use by steps that do not overlap */
 	uint32_t next_step;             /* the share that the next step begins with */

@@ -400,6 +400,13 @@ bool remote_cluster(const struct core *c, const char *name);
 /* Where we and the job's nodes are, for a client of another cluster. */
 void remote_fill(const struct core *c, struct effects *out, const struct job *j,
 		 struct resource_allocation_response_msg *m);
+/* Do others find a node of this state without our help? */
+bool remote_node_known(const struct conf *conf, uint32_t state);
+/* "name:[address]:hostname,..." for the job's nodes that they do not find, as far as these are up; or NULL. */
+const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j, bool all_components);
+/* The same in a credential, with the addresses and ports of all its nodes. */
+struct cred;
+void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr);
 /* "10.0.0.1" in network order. */
 bool remote_parse_ipv4(const char *text, uint8_t ip[4]);
 

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Clients of other clusters (srun -M): their slurm.conf names neither us nor
- * our nodes, so the answer to their allocation does. */
+ * Addresses for those whose slurm.conf does not have them.  Clients of other clusters (srun -M)
+ * know neither us nor our nodes, so the answer to their allocation names both.  Nobody knows
+ * where cloud and dynamic nodes are, so a job's credentials say it. */
 #include <stdlib.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/state/records.h"
+#include "wire/base/strbuf.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/assoc.h"
+#include "wire/proto/cred.h"
 
 #define FAMILY_IPV4 2
 #define CLUSTER_FLAG_MULTSD 0x80u
@@ -43,6 +47,57 @@ static void node_addr(const struct core *c, const struct node *n, struct wire_ad
 	a->port = n->port ? n->port : c->conf->slurmdport;
 }
 
+static struct wire_addr *job_addrs(const struct core *c, struct effects *out, const struct job *j)
+{
+	struct wire_addr *a = arena_zalloc(&out->mem, j->alloc->node_count * sizeof *a);
+
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		node_addr(c, c->node[j->alloc->share[i].node], &a[i]);
+	return a;
+}
+
+bool remote_node_known(const struct conf *conf, uint32_t state)
+{
+	if (state & (NODE_STATE_DYNAMIC_FUTURE | NODE_STATE_DYNAMIC_NORM))
+		return false;
+	return !(state & NODE_STATE_CLOUD) || conf_sub_set(conf, CONF_SUB(slurmctldparameters, cloud_dns));
+}
+
+const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j, bool all_components)
+{
+	const struct job *leader = all_components ? het_leader(c, j) : NULL;
+	struct strbuf b = { 0 };
+	const char *text;
+
+	for (const struct job *k = leader ? leader : j; k; k = leader ? k->ties->het_next : NULL)
+		for (uint32_t i = 0; k->alloc && i < k->alloc->node_count; i++) {
+			const struct node *n = c->node[k->alloc->share[i].node];
+
+			if (remote_node_known(c->conf, n->state) || n->state & NODE_POWER_AWAY)
+				continue;
+			strbuf_sep(&b, ",");
+			strbuf_printf(&b, "%s:[%s]:%s", n->name, n->addr ? n->addr : n->name, n->hostname ? n->hostname : n->name);
+		}
+	text = arena_strdup(&out->mem, b.s);
+	strbuf_fini(&b);
+	return text;
+}
+
+void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr)
+{
+	struct wire_addr *a;
+
+	cr->job_alias_list = remote_aliases(c, out, j, true);   /* one MPI world may span the components */
+	if (!cr->job_alias_list)
+		return;
+	a = job_addrs(c, out, j);
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		if (!a[i].family)       /* a stock step daemon would believe it */
+			return;
+	cr->job_node_addrs = a;
+	cr->job_node_addrs_count = j->alloc->node_count;
+}
+
 void remote_fill(const struct core *c, struct effects *out, const struct job *j,
 		 struct resource_allocation_response_msg *m)
 {
@@ -51,9 +106,8 @@ void remote_fill(const struct core *c, struct effects *out, const struct job *j,
 	if (!j->alloc || c->control_index >= c->conf->control_count)
 		return;
 	m->has_node_addr = 1;
-	m->node_addr = arena_zalloc(&out->mem, j->alloc->node_count * sizeof *m->node_addr);
-	bitset_foreach(i, j->alloc->nodes)
-		node_addr(c, c->node[i], &m->node_addr[m->node_addr_count++]);
+	m->node_addr = job_addrs(c, out, j);
+	m->node_addr_count = j->alloc->node_count;
 	m->has_cluster = 1;
 	wire_init(&slurmdb_cluster_rec_desc, r);
 	r->present = true;

@@ -104,6 +104,8 @@ static void nodes_load(struct core *c, const struct stepmgr_records *r)
 		node_set_str(&n->features_active, r->nodes[i].features_act);
 		node_gres_load(c, n, r->nodes[i].gres_list, r->nodes[i].gres_list_count);
 		n->state = NODE_STATE_ALLOCATED;
+		if (!remote_node_known(c->conf, r->nodes[i].node_state))
+			n->state |= NODE_STATE_DYNAMIC_NORM;    /* credentials say where it is */
 		n->last_response = c->now;
 	}
 	if (r->job.resources.node_ranks_count == c->node_count) {

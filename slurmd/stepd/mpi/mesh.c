@@ -24,6 +24,7 @@
 
 #include "auth/rpc.h"
 #include "slurmd/job/mpi_door.h"
+#include "slurmd/stepd/given/abode.h"
 #include "wire/base/log.h"
 #include "wire/proto/mpi.h"
 #include "wire/proto/step.h"
@@ -250,8 +251,7 @@ static void *dial_main(void *arg)
 {
 	struct dial *d = arg;
 	const struct world *w = d->c->world;
-	const char *name = w->node[d->link->node];
-	const struct conf_node *n = conf_node_find(d->c->conf, name);
+	struct abode at;
 	time_t end = time(NULL) + DIAL_SEC;
 	struct forward_data_msg m;
 	char address[64];
@@ -260,9 +260,10 @@ static void *dial_main(void *arg)
 	wire_init(&forward_data_msg_desc, &m);
 	mpi_door_name(address, sizeof address, w->job_id, w->step_id, d->link->node);
 	m.address = address;
+	(void)abode_find(d->c->conf, d->c->cred, w->node[d->link->node], &at);
 	for (useconds_t ms = 5;; ms = ms * 2 < DIAL_STEP_MS_MAX ? ms * 2 : DIAL_STEP_MS_MAX) {
 		d->why.text[0] = '\0';
-		e = dial_once(d, n ? n->addr : name, n ? n->port : d->c->conf->slurmdport, &m);
+		e = dial_once(d, at.host, at.port, &m);
 		if (!e || d->once || time(NULL) > end)
 			break;
 		usleep(ms * 1000);

@@ -13,6 +13,7 @@
 #include "conf/conf.h"
 #include "slurmd/stepd/mpi/world.h"
 
+struct cred;
 struct mpi_frame;
 
 struct event_base;
@@ -30,6 +31,7 @@ struct mesh_config {
 	struct event_base *base;
 	struct auth *auth;
 	const struct conf *conf;
+	const struct cred *cred;        /* says where nodes are that conf does not know */
 	const struct world *world;
 	enum wire_version version;      /* the step's, the same on all nodes */
 	int door;                       /* mesh_door() */

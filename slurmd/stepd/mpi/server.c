@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "auth/rpc.h"
+#include "slurmd/stepd/given/abode.h"
 #include "wire/proto/mpi.h"
 #include "wire/proto/step.h"
 
@@ -79,7 +80,7 @@ static void srun_tell(const struct step *s, int status)
 static enum err step_kill(const struct step *s, const struct job_step_kill_msg *m)
 {
 	const char *manager = s->launch->stepmgr;
-	const struct conf_node *n = manager ? conf_node_find(s->conf, manager) : NULL;
+	struct abode at;
 	struct rpc_ctld ctld = s->ctld;
 	struct rpc_reply reply = {0};
 	struct err_text why = {""};
@@ -87,7 +88,8 @@ static enum err step_kill(const struct step *s, const struct job_step_kill_msg *
 	enum err e;
 
 	if (manager && *manager) {
-		e = rpc_resolve(n ? n->addr : manager, n ? n->port : s->conf->slurmdport, &a);
+		(void)abode_find(s->conf, s->cred, manager, &at);
+		e = rpc_resolve(at.host, at.port, &a);
 		if (!e)
 			e = rpc_call(s->auth, &a, s->version, s->conf->slurmd_uid,
 				     REQUEST_CANCEL_JOB_STEP, m, ctld.timeout_ms, &reply, &why);
@@ -223,7 +225,7 @@ static void on_gathered(void *arg, void *token, bool ok, char *data, size_t len)
 static enum err network_start(struct server *v, struct err_text *why)
 {
 	const struct mesh_config m = {
-		.base = v->base, .auth = v->step->auth, .conf = v->step->conf,
+		.base = v->base, .auth = v->step->auth, .conf = v->step->conf, .cred = v->step->cred,
 		.world = &v->world, .version = v->step->version, .door = v->door,
 		.got = on_frame, .lost = on_lost, .arg = v,
 	};

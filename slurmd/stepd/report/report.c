@@ -19,6 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "slurmd/stepd/given/abode.h"
 #include "slurmd/stepd/track/acct.h"
 #include "wire/base/log.h"
 #include "wire/proto/cred.h"
@@ -493,19 +494,19 @@ void report_exits(struct step *s)
 static void manager_find(const struct step *s, struct message *m)
 {
 	const char *name = s->launch ? s->launch->stepmgr : NULL;
-	const struct conf_node *n;
+	struct abode at;
 
 	if (!name || !*name || !hostlist_has(s->cred->job_hostlist, name))
 		return;
-	n = conf_node_find(s->conf, name);
-	m->manager_host = arena_strdup(&m->mem, n ? n->addr : name);
-	m->manager_port = n ? n->port : s->conf->slurmdport;
+	(void)abode_find(s->conf, s->cred, name, &at);
+	m->manager_host = arena_strdup(&m->mem, at.host);
+	m->manager_port = at.port;
 }
 
 static void complete_message(struct step *s, uint32_t first, uint32_t last, uint32_t rc,
 			     const struct acct *a)
 {
-	const struct conf_node *parent = NULL;
+	struct abode parent;
 	struct step_complete_msg *b;
 	struct message *m;
 	void *body;
@@ -521,11 +522,9 @@ static void complete_message(struct step *s, uint32_t first, uint32_t last, uint
 	m->version = s->version;
 	m->complete = b;
 	manager_find(s, m);
-	if (s->tree.parent >= 0 && s->parent_node)
-		parent = conf_node_find(s->conf, s->parent_node);
-	if (parent) {
-		m->parent_host = arena_strdup(&m->mem, parent->addr);
-		m->parent_port = parent->port;
+	if (s->tree.parent >= 0 && s->parent_node && abode_find(s->conf, s->cred, s->parent_node, &parent)) {
+		m->parent_host = arena_strdup(&m->mem, parent.host);
+		m->parent_port = parent.port;
 	}
 	report_post(s, m);
 }
