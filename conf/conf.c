@@ -53,7 +53,7 @@ struct conf *conf_for_nodes(struct conf *base, const struct conf_node *nodes, ui
 			*texts[k] = arena_strdup(&c->mem, *texts[k]);
 		n->gres_list = NULL;
 		n->gres_count = 0;
-		n->file = NULL;
+		n->file = n->made = NULL;
 	}
 	return c;
 }

@@ -98,6 +98,7 @@ struct conf_node {
 	uint16_t restricted_cores_per_gpu;
 	uint32_t suspend_time_sec;      /* NO_VAL unset */
 	bool cloud, dynamic;
+	const char *made;       /* the whole line of a node that was made at run time, or NULL */
 	const char *file;       /* where its NodeName line is */
 	unsigned line;
 	uint32_t place;         /* among all nodes as they are written, from 0 on */

@@ -288,7 +288,19 @@ static enum err open_journal(struct ctld *c, struct err_text *why)
 	}
 }
 
-static enum err start_core(struct ctld *c, struct err_text *why)
+/* While we waited for control slurm.conf may have changed, and nodes may have come and gone. */
+static enum err conf_catch_up(struct ctld *c, bool waited, struct err_text *why)
+{
+	struct err_text bad = { "" };
+	bool changed = false;
+	enum err e = c->opt.clean ? E_OK : dynamic_follow_journal(c, &changed, why);
+
+	if (!e && (waited || changed) && ctld_reconfigure(c, false, &bad))
+		log_error("going on with the configuration as it was read before: %s", bad.text);
+	return e;
+}
+
+static enum err start_core(struct ctld *c, bool waited, struct err_text *why)
 {
 	struct effects eff = { 0 };
 	int64_t now = clock_wall_usec() / 1000000;
@@ -297,10 +309,11 @@ static enum err start_core(struct ctld *c, struct err_text *why)
 
 	if (getrandom(&seed, sizeof seed, 0) != sizeof seed)
 		seed = (uint64_t)clock_wall_usec();
-	e = core_new(c->conf, now, seed, &c->core, why);
-	if (e)
-		return e;
 	e = open_journal(c, why);
+	if (!e)
+		e = conf_catch_up(c, waited, why);
+	if (!e)
+		e = core_new(c->conf, now, seed, &c->core, why);
 	if (!e)
 		e = journal_load(c->journal, c->core, c->opt.ignore_errors, why);
 	if (e)
@@ -327,7 +340,7 @@ static void take_alone(struct ctld *c)
 
 	if (lease_take_alone(c->lease, &why))
 		log_fatal("%s", why.text);
-	if (start_core(c, &why))
+	if (start_core(c, false, &why))
 		log_fatal("%s", why.text);
 	log_info("Running as primary controller");
 	standby_run_prog(c->conf, true);
@@ -339,7 +352,7 @@ void ctld_take_control(struct ctld *c)
 
 	if (c->replicate)       /* an address that moves is there while we read our own copy */
 		standby_run_prog(c->conf, true);
-	if (start_core(c, &why))
+	if (start_core(c, true, &why))
 		log_fatal("%s", why.text);
 	journal_beat_every(c->journal, c->conf->slurmctldtimeout / 4);
 	log_info("Running as primary controller");

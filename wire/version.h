@@ -38,6 +38,7 @@ enum wire_version {
 	VS22,           /* reservations: whether their prolog and epilog have run */
 	VS23,           /* nodes: the PowerAction of an order that waits */
 	VS24,           /* jobs: what they asked for before MaxMemPerCPU; nodes: gres that an update has set */
+	VS25,           /* nodes: the line of one that was made at run time */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

@@ -150,8 +150,14 @@ def crowd(g: Group) -> None:
     run("scontrol takeover 2", c=g.c)
     ok(wait_for(lambda: g.leader() == "slurmctld3" and all("HTTP/1.1 204" in g.readyz(n) for n in g.names), 60),
        "those that sacctmgr asks are followers")
-    code = f"""import socket, sys
-all = [socket.create_connection((host, 6819)) for host in {ADDR["a"], ADDR["b"]} for i in range(320)]
+    code = f"""import socket, sys, time
+def connect(host):
+    for _ in range(100):    # who was the leader opens this port a moment after it is ready
+        try:
+            return socket.create_connection((host, 6819))
+        except ConnectionRefusedError:
+            time.sleep(.1)
+all = [connect(host) for host in {ADDR["a"], ADDR["b"]} for i in range(320)]
 for s in all:
     s.send(b"x")
 print("there", flush=True)

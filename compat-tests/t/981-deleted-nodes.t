@@ -47,7 +47,41 @@ def made():
     ok(states[0] == states[1] and "CLOUD" in states[0], "in the state of a new one", states)
 
 
+def there():
+    return [f"dyn{n}" for n in range(3, 7) if shown(f"dyn{n}")]
+
+
+def some():
+    """Those of a list that can be deleted are."""
+    run("scontrol create nodename=dyn[3-6] state=cloud", c=C)
+    like(run("scontrol delete nodename=dyn[6-8]", c=C).err, r"failed to delete nodes dyn\[7-8\]", "the others are named")
+    same(there(), ["dyn3", "dyn4", "dyn5"], "one is gone")
+
+
+def again():
+    C.kill("slurmctld")
+    C.start_ctld()
+    wait_for(lambda: shown("c1"), 30)
+
+
+def kept():
+    """What happens to one leaves the others, and the jobs that only wanted to avoid it."""
+    if STOCK:
+        return skip("nodes and the journal", "stock has none")
+    C.meta["extra"] += "NodeName=dyn3 State=CLOUD\n"
+    C.write_conf()
+    run("scontrol reconfigure", c=C)
+    same(there(), ["dyn3", "dyn4", "dyn5"], "one is written into slurm.conf")
+    avoids = sbatch("-H -p normal -x dyn5 -o none", wrap="true", c=C)
+    run("scontrol delete nodename=dyn5", c=C)
+    os.unlink(C.path("state", "dynamic_nodes.conf"))
+    again()
+    same(there(), ["dyn3", "dyn4"], "the journal alone, as a backup has it, knows them")
+    run(f"scontrol release {avoids}", c=C)
+    same(wait_end(avoids, 30, c=C), "COMPLETED", "a job that excludes a deleted node runs", job(avoids, C))
+
+
 if STOCK and VER < (23, 2):
     skip("dynamic nodes", "this release does not show them")
     done()
-main(registered, made)
+main(registered, made, some, kept)

@@ -40,7 +40,7 @@ def cluster(**conf):
 
 
 def tasks_of(job):
-    said = run(f"srun --jobid={job} --overlap -N3 -n3 {TELL}")
+    said = run(f"srun --jobid={job} --overlap -N3 -n3 {TELL}", timeout=15)
     return sorted(said.out.splitlines()) or said.err
 
 
@@ -65,25 +65,30 @@ def each_its_own(c):
     return job
 
 
+def there_and_back(c, job):
+    site = slmove.Site(c)
+    for whose, move in (("stock's", lambda: site.move_out(REL)), ("our", site.move_in)):
+        site.stop()
+        move()
+        site.start()
+        same(shown(job), SHOWN, f"{whose} slurmctld takes the job over")
+        same(run("sinfo -h -N -o %C").out.split(), ["2/0/0/2", "4/0/0/4", "6/0/0/6"], "and charges each node its part")
+    same(tasks_of(job), HAS, "after the two moves")
+
+
 def by_reconfigure():
     c = cluster()
     c.meta["node_lines"] += line("c1")
     c.write_conf()
     run("scontrol reconfigure")
     c.start_node("c1")
-    job = each_its_own(c)
-    site = slmove.Site(c)
-    site.stop()
-    site.move_out(REL)
-    site.start()
-    same(shown(job), SHOWN, "stock's slurmctld takes the job over")
-    same(run("sinfo -h -N -o %C").out.split(), ["2/0/0/2", "4/0/0/4", "6/0/0/6"], "and charges each node its part")
+    there_and_back(c, each_its_own(c))
 
 
 def dynamic():
     c = cluster(MaxNodeCount="20", TreeWidth="65533")
     c.start_node("c1", "-Z", "--conf", line("c1").split(None, 1)[1].strip())
-    each_its_own(c)
+    there_and_back(c, each_its_own(c))
 
 
 if STOCK and VER < (23, 11):

@@ -20,3 +20,9 @@ OPTIONS = {
 OF_STEP = {"-n{1-8}": .6, "-N{1-3} -N1-{2-3}": .4, "-c{1-3}": .25, "--exact --exclusive --overlap -O": .4,
            "--ntasks-per-node={1-3} --ntasks-per-core=1 --threads-per-core=1": .2, "--mem={1-9}00 --mem-per-cpu={1-6}00": .15,
            "-mcyclic -mblock -mplane={2-3} -mblock,pack -mblock,nopack": .3, "-w{own} -w{own},{own} -x{own} -r{0-2} -Camd -Cintel": .5}
+# Nodes that come and go between the others: all that goes by a node's number has to follow
+JOINERS = rows("""
+root# scontrol create nodename=a0 cpus={1-4} state=future\nroot# scontrol create nodename=c[1-{1-9}0] cpus=2 state=future
+root# scontrol create nodename=b0 cpus=4 gres=gpu:h{1-2}00:2 features=new state=future
+root# scontrol delete nodename=a0\nroot# scontrol delete nodename=b0\nroot# scontrol delete nodename=c[1-10]
+restart slurmctld""")

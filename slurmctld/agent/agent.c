@@ -486,7 +486,7 @@ void send_finish(struct send *s, enum err e)
 
 static uint32_t node_of(const struct send *s, const char *name)
 {
-	const struct node *n = name ? node_find(s->agent->ctld->core, name) : NULL;
+	const struct node *n = name ? node_find_ever(s->agent->ctld->core, name) : NULL;
 
 	if (n)
 		for (uint32_t i = 1; i < s->count; i++)

@@ -22,6 +22,10 @@ void store_abandon(struct store *st);   /* touches nothing */
 /* ignore: leave out rows the core cannot read, with an error in the log. */
 enum err store_load(struct store *st, struct core *core, bool ignore, struct err_text *why);
 
+/* Tell the name of each node that has a row, and its line if it was made at run time (else NULL). */
+typedef void store_node_fn(void *arg, const char *name, const char *made);
+enum err store_nodes(struct store *st, store_node_fn *each, void *arg, struct err_text *why);
+
 /* No job, reservation, trigger, crontab or record for the accounting service is there. */
 bool store_is_unused(struct store *st);
 /* Delete all rows, within a transaction. */

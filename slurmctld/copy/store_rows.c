@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "wire/base/log.h"
+#include "wire/proto/state.h"
 
 /* ---- rows of other layouts --------------------------------------------- */
 
@@ -275,6 +276,33 @@ enum err store_load(struct store *st, struct core *core, bool ignore, struct err
 	}
 	sqlite3_db_release_memory(st->db);
 	return e;
+}
+
+/* Damaged rows are passed over: store_load() speaks of them. */
+enum err store_nodes(struct store *st, store_node_fn *each, void *arg, struct err_text *why)
+{
+	struct arena mem = { 0 };
+	sqlite3_stmt *s;
+	char sql[64];
+	int rc;
+
+	snprintf(sql, sizeof sql, "SELECT image FROM %s ORDER BY id", store_table[TAB_NODE]);
+	rc = sqlite3_prepare_v2(st->db, sql, -1, &s, NULL);
+	if (rc)
+		return store_fail(st, rc, why);
+	while ((rc = sqlite3_step(s)) == SQLITE_ROW) {
+		const uint8_t *image = sqlite3_column_blob(s, 0);
+		struct wire_in in = { .p = image, .end = image + sqlite3_column_bytes(s, 0), .mem = &mem };
+		struct node_state_row r;
+
+		wire_unpack(&in, &node_state_row_desc, &r, st->layout);
+		if (!in.failed && r.name)
+			each(arg, r.name, r.made);
+		arena_reset(&mem);
+	}
+	sqlite3_finalize(s);
+	arena_fini(&mem);
+	return rc == SQLITE_DONE ? E_OK : store_fail(st, rc, why);
 }
 
 /* ---- reading records --------------------------------------------------- */

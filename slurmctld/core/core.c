@@ -215,6 +215,8 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		c->node[i]->last_response = now;
 		node_settle(c, c->node[i]);
 		record_node(c, c->node[i]);
+		if (c->node[i]->conf->made)     /* its row may be of an older layout, or cleared away */
+			node_dirty(c, c->node[i]);
 	}
 	resv_settle(c);
 	power_setup(c, false);

@@ -69,13 +69,14 @@ static void node_idle_again(struct node *n)
 
 static void node_retire(struct core *c, struct node *n, struct conf *old)
 {
-	if (!n->keep)
+	if (!n->keep) {
 		n->keep = conf_ref(old);
+		core_row_gone(c, TAB_NODE, name_key(n->name));
+	}
 	if ((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE)
 		return;
 	node_move(c, n, NODE_STATE_DOWN);
 	node_move(c, n, NODE_STATE_FUTURE);
-	core_row_gone(c, TAB_NODE, name_key(n->name));
 }
 
 /* What was said of the one that had this name before. */
@@ -142,7 +143,8 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 		const struct conf_node *cn = conf_node_find(c->conf, n->name);
-		bool back;
+		/* what scontrol has made FUTURE does not return because another node comes or goes */
+		bool back, stays = quiet && !n->keep && (n->conf->state & NODE_STATE_BASE) != NODE_STATE_FUTURE;
 
 		if (!cn) {
 			node_retire(c, n, old);
@@ -154,7 +156,7 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 		node_follow(c, n, cn, quiet);
 		conf_unref(n->keep);
 		n->keep = NULL;
-		if ((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
+		if (!stays && (n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
 		    (cn->state & NODE_STATE_BASE) != NODE_STATE_FUTURE) {
 			node_move(c, n, cn->state);
 			bitset_set(fresh, i);
@@ -200,7 +202,7 @@ static uint32_t nodes_add(struct core *c)
 		const struct conf_node *cn = &c->conf->nodes[i];
 		struct node *n;
 
-		if (node_find(c, cn->name))
+		if (node_find_ever(c, cn->name))
 			continue;
 		n = node_new(c, cn);
 		n->index = c->node_count;
@@ -209,6 +211,9 @@ static uint32_t nodes_add(struct core *c)
 		added++;
 	}
 	node_hash_build(c);
+	bits_widen(&c->silent, c->node_count);
+	for (uint32_t e = 0; e < TRIGGER_NODE_EVENTS; e++)
+		bits_widen(&c->trig_nodes[e], c->node_count);
 	return added;
 }
 

@@ -542,6 +542,7 @@ void image_put_node(struct core *c, struct effects *out, const struct node *n)
 	node_lines(n, lines);
 	r.lines = lines;
 	r.lines_count = NODE_LINE_COUNT;
+	r.made = n->conf->made;
 	r.name = n->name;
 	r.state = n->state;
 	r.version = n->version_known ? wire_version_number(n->version) : 0;

@@ -81,9 +81,9 @@ static bool nodes_of(const struct core *c, const char *text, struct bitset *set)
 {
 	if (!text || *text == '*' || !*text)
 		bitset_set_all(set);
-	else if (nodes_parse(c, text, set, NULL) != E_OK)
-		return false;
-	return true;
+	else
+		(void)nodes_parse(c, text, set, NULL);  /* some may have gone */
+	return bitset_next(set, 0) != UINT32_MAX;
 }
 
 /* Those of its nodes to which that happened. */

@@ -16,6 +16,7 @@
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/import/export_i.h"
 #include "slurmctld/import/import.h"
+#include "slurmctld/import/made.h"
 #include "slurmctld/import/running.h"
 #include "slurmctld/journal/journal.h"
 #include "wire/proto/assoc.h"
@@ -303,10 +304,13 @@ static void export_tell(const struct export *x, const char *dir)
 
 static enum err core_read(struct export *x, struct conf *conf, struct err_text *why)
 {
-	enum err e = core_new(conf, time(NULL), 1, &x->core, why);
+	enum err e = store_open(conf->statesavelocation, false, &x->store, why);
 
-	if (!e)
-		e = store_open(conf->statesavelocation, false, &x->store, why);
+	if (e)
+		return e;
+	conf = made_in_journal(conf, x->store);
+	e = core_new(conf, time(NULL), 1, &x->core, why);
+	conf_unref(conf);
 	if (!e)
 		e = store_load(x->store, x->core, false, why);
 	if (e)

@@ -29,7 +29,7 @@ enum err export_file(struct export *x, const char *name, struct err_text *why);
 /* ---- export_jobs.c ---------------------------------------------------------------- */
 enum err export_jobs(struct export *x, struct err_text *why);
 
-/* ---- export_order.c: the job's shares, and all that goes by them, in the order of the nodes' numbers */
+/* ---- export_order.c: the job's shares, and all that goes by them, in stock's order of nodes */
 void export_shares_sort(struct core *c, struct job *j);
 
 /* ---- export_things.c --------------------------------------------------------------- */

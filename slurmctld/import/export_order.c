@@ -1,16 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * A job keeps its nodes in the order in which it got them, also when a restart has numbered
- * them anew.  Stock reads what a job has on each node in the order of the numbers. */
+ * them anew.  Stock reads what a job has on each node in the order of its own numbers. */
 #include <stdlib.h>
 
 #include "slurmctld/import/export_i.h"
 
-static int by_node(const void *a, const void *b)
+/* Stock numbers dynamic nodes behind those of slurm.conf. */
+static uint64_t place_of(const struct core *c, const struct job_share *s)
 {
-	const struct job_share *x = a, *y = b;
+	return s->node + (c->node[s->node]->conf->state & NODE_STATE_DYNAMIC_NORM ? c->node_count : 0);
+}
 
-	return (x->node > y->node) - (x->node < y->node);
+static int by_place(const void *a, const void *b, void *core)
+{
+	uint64_t x = place_of(core, a), y = place_of(core, b);
+
+	return (x > y) - (x < y);
 }
 
 /* The shares are sorted, and still say where their cores were. */
@@ -29,14 +35,19 @@ static void cores_follow(const struct job_alloc *a, struct bitset **set)
 	bitset_free(old);
 }
 
-static void prolog_sort(struct job_alloc *a)
+static void shares_sort(struct core *c, struct job_alloc *a)
 {
-	struct bitset *old = a->prolog;
+	struct bitset *awaited = bitset_new(c->node_count);
 
-	a->prolog = bitset_new(a->node_count);
-	bitset_foreach(i, old)
-		bitset_set(a->prolog, bitset_count_below(a->nodes, a->share[i].node));
-	bitset_free(old);
+	if (a->prolog) {
+		bitset_foreach(i, a->prolog)
+			bitset_set(awaited, a->share[i].node);
+		bitset_clear_all(a->prolog);
+	}
+	qsort_r(a->share, a->node_count, sizeof *a->share, by_place, c);
+	bitset_foreach(node, awaited)
+		bitset_set(a->prolog, alloc_find(a, node));
+	bitset_free(awaited);
 }
 
 void export_shares_sort(struct core *c, struct job *j)
@@ -47,9 +58,7 @@ void export_shares_sort(struct core *c, struct job *j)
 
 	if (!a)
 		return;
-	if (a->prolog)
-		prolog_sort(a);
-	qsort(a->share, a->node_count, sizeof *a->share, by_node);
+	shares_sort(c, a);
 	cores_follow(a, &a->cores);
 	cores_follow(a, &a->cores_step);
 	for (struct step *s = j->steps; s; s = s->next)

@@ -18,6 +18,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/import/export_i.h"
 #include "slurmctld/import/import_i.h"
+#include "slurmctld/import/made.h"
 #include "slurmctld/import/running.h"
 #include "slurmctld/copy/copy.h"
 #include "wire/proto/saved.h"
@@ -332,10 +333,14 @@ int stock_import(struct conf *conf, const char *dir, const struct import_options
 	time_t now = time(NULL);
 	struct tm tm;
 	int rc = 1;
+	enum err e;
 
-	if (cluster_check(conf, dir, &why) ||
-	    (!opt->look_only && controller_runs(conf, &why)) ||
-	    core_new(conf, now, 1, &im.core, &why))
+	if (cluster_check(conf, dir, &why) || (!opt->look_only && controller_runs(conf, &why)))
+		return import_fail("nothing was written", why.text);
+	conf = made_in_stock(conf, dir);
+	e = core_new(conf, now, 1, &im.core, &why);
+	conf_unref(conf);
+	if (e)
 		return import_fail("nothing was written", why.text);
 	im.core->utc_offset = (int32_t)localtime_r(&now, &tm)->tm_gmtoff;
 	if (all_read(&im, &rows, &why))

@@ -619,6 +619,11 @@ enum err journal_open(struct ctld *c, const char *dir, bool fresh, struct journa
 	return E_OK;
 }
 
+enum err journal_nodes(struct journal *j, store_node_fn *each, void *arg, struct err_text *why)
+{
+	return store_nodes(j->store, each, arg, why);
+}
+
 enum err journal_load(struct journal *j, struct core *core, bool ignore, struct err_text *why)
 {
 	enum err e = store_load(j->store, core, ignore, why);

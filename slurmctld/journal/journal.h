@@ -18,6 +18,8 @@ struct job_script;
  * somebody else's directory, read-only, damaged, in use by another slurmctld. */
 enum err journal_open(struct ctld *c, const char *dir, bool fresh, struct journal **out,
 		      struct err_text *why);
+/* store_nodes(); before journal_load. */
+enum err journal_nodes(struct journal *j, store_node_fn *each, void *arg, struct err_text *why);
 /* Feed all rows to the core; before any other use.  ignore: see store_load. */
 enum err journal_load(struct journal *j, struct core *core, bool ignore, struct err_text *why);
 /* Write the records of a list of steps in one transaction; done(arg) runs in

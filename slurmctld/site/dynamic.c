@@ -14,6 +14,8 @@
 #include "conf/keys.h"
 #include "conf/plugins.h"
 #include "conf/topo.h"
+#include "slurmctld/core/state/node_names.h"
+#include "slurmctld/journal/journal.h"
 #include "slurmctld/site/config_files.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
@@ -71,6 +73,16 @@ static enum err lines_write(const struct conf *conf, const char *text, struct er
 	return e;
 }
 
+/* What a parser has made, or NULL and the first reason why not. */
+static struct conf *parsed(enum err e, struct conf **conf, struct conf_problems *problems, struct err_text *why)
+{
+	for (uint32_t i = 0; e && i < problems->count && !why->text[0]; i++)
+		if (problems->v[i].fatal)
+			err_set(why, E_FAIL, "%s", problems->v[i].text);
+	conf_problems_fini(problems);
+	return e ? NULL : *conf;
+}
+
 /* A line alone, as the nodes of a small cluster. */
 static struct conf *line_parse(const char *line, const struct conf *like, struct err_text *why)
 {
@@ -81,22 +93,90 @@ static struct conf *line_parse(const char *line, const struct conf *like, struct
 				types && *types ? "GresTypes=" : "", types && *types ? types : "",
 				line);
 
-	if (conf_parse(text, NULL, NULL, &conf, &problems)) {
-		conf = NULL;
-		for (uint32_t i = 0; i < problems.count && !why->text[0]; i++)
-			if (problems.v[i].fatal)
-				err_set(why, E_FAIL, "%s", problems.v[i].text);
-	}
-	conf_problems_fini(&problems);
+	conf = parsed(conf_parse(text, NULL, NULL, &conf, &problems), &conf, &problems, why);
 	free(text);
 	return conf;
 }
 
+/* slurm.conf with these lines at its end, or NULL. */
+static struct conf *lines_load(const char *path, const char *lines, struct err_text *why)
+{
+	struct conf_problems problems = { 0 };
+	struct conf *conf = NULL;
+
+	return parsed(conf_load_with(path, lines, &conf, &problems), &conf, &problems, why);
+}
+
+/* The lines that still go with slurm.conf, which may have been edited since; heap text. */
+static char *lines_sound(const struct conf *conf, char *lines)
+{
+	struct strbuf b = { 0 };
+	char *save = NULL;
+
+	for (char *l = strtok_r(lines, "\n", &save); l; l = strtok_r(NULL, "\n", &save)) {
+		struct err_text why = { "" };
+		struct conf *one = line_parse(l, conf, &why);
+		bool sound = one;
+
+		for (uint32_t i = 0; sound && i < one->node_count; i++)
+			sound = !conf_node_find(conf, one->nodes[i].name);
+		if (sound)
+			strbuf_printf(&b, "%s\n", l);
+		else if (!one)
+			log_error("a node made at run time is left out: %s: %s", l, why.text);
+		conf_unref(one);
+	}
+	return b.s ? b.s : mem_strdup("");
+}
+
+/* What stands behind a line's NodeName=. */
+static const char *line_names(const char *line, struct arena *mem)
+{
+	const char *list = strchr(line, '=') ? strchr(line, '=') + 1 : "";
+
+	return arena_printf(mem, "%.*s", (int)strcspn(list, " \t"), list);
+}
+
+/* Mark the nodes of both that come from the lines. */
+static void lines_mark(const struct conf *without, char *lines, struct conf *both)
+{
+	char *save = NULL;
+
+	for (uint32_t i = 0; i < both->node_count; i++)
+		if (!conf_node_find(without, both->nodes[i].name))
+			both->nodes[i].state |= NODE_STATE_DYNAMIC_NORM;
+	for (char *l = strtok_r(lines, "\n", &save); l; l = strtok_r(NULL, "\n", &save)) {
+		const struct conf_node *n = conf_node_find(both, line_names(l, &both->mem));
+
+		if (n)
+			both->nodes[n - both->nodes].made = arena_strdup(&both->mem, l);
+	}
+}
+
+/* *conf becomes one that has the nodes of the lines, too. */
+static void lines_join(const char *path, char *lines, struct conf **conf)
+{
+	struct err_text why = { "" };
+	struct conf *both = lines_load(path, lines, &why);
+	char *sound = NULL;
+
+	if (!both) {
+		lines = sound = lines_sound(*conf, lines);
+		why.text[0] = '\0';
+		both = lines_load(path, lines, &why);
+	}
+	if (both) {
+		lines_mark(*conf, lines, both);
+		conf_unref(*conf);
+		*conf = both;
+	} else {
+		log_error("nodes made at run time are left out: %s", why.text);
+	}
+	free(sound);
+}
+
 enum err dynamic_conf_load(const char *path, struct conf **out, struct conf_problems *problems)
 {
-	struct conf_problems more = { 0 };
-	struct conf *both = NULL, *extra;
-	struct err_text why = { "" };
 	enum err e = conf_load(path, out, problems);
 	char *lines;
 
@@ -110,29 +190,99 @@ enum err dynamic_conf_load(const char *path, struct conf **out, struct conf_prob
 	}
 	config_files_check(*out, problems);
 	lines = lines_read(*out);
-	if (!*lines) {
-		free(lines);
-		return E_OK;
-	}
-	if (conf_load_with(path, lines, &both, &more)) {
-		for (uint32_t i = 0; i < more.count; i++)
-			if (more.v[i].fatal)
-				log_error("nodes made at run time are left out: %s",
-					  more.v[i].text);
-	} else {
-		extra = line_parse(lines, *out, &why);
-		for (uint32_t i = 0; extra && i < extra->node_count; i++)
-			for (uint32_t k = 0; k < both->node_count; k++)
-				if (!strcmp(both->nodes[k].name, extra->nodes[i].name))
-					both->nodes[k].state |= NODE_STATE_DYNAMIC_NORM;
-		conf_unref(extra);
-		conf_unref(*out);
-		*out = both;
-	}
-	conf_problems_fini(&more);
+	if (*lines)
+		lines_join(path, lines, out);
 	free(lines);
 	return E_OK;
 }
+
+struct conf *dynamic_conf_more(struct conf *conf, const char *lines)
+{
+	struct err_text why = { "" };
+	struct conf *more = lines ? lines_load(conf->path, "", &why) : NULL;
+	char *old, *all;
+
+	if (!more)
+		return conf_ref(conf);
+	old = lines_read(conf);
+	all = mem_printf("%s%s", old, lines);
+	lines_join(conf->path, all, &more);
+	free(all);
+	free(old);
+	return more;
+}
+
+/* ---- the journal's word ---------------------------------------------------- */
+
+struct kept {
+	const char *name, *line;
+	bool in_journal;
+};
+
+struct keeping {
+	struct kept *v;                 /* of the file, by name */
+	uint32_t count;
+	struct strbuf text;             /* lines that the file lacks, to begin with */
+};
+
+static int kept_cmp(const void *a, const void *b)
+{
+	return strcmp(((const struct kept *)a)->name, ((const struct kept *)b)->name);
+}
+
+static void kept_read(char *lines, struct keeping *k, struct arena *mem)
+{
+	char *save = NULL;
+	size_t most = 1;
+
+	for (const char *p = lines; *p; p++)
+		most += *p == '\n';
+	k->v = arena_alloc(mem, most * sizeof *k->v);
+	for (char *l = strtok_r(lines, "\n", &save); l; l = strtok_r(NULL, "\n", &save))
+		k->v[k->count++] = (struct kept){ line_names(l, mem), l, false };
+	qsort(k->v, k->count, sizeof *k->v, kept_cmp);
+}
+
+static void row_seen(void *arg, const char *name, const char *made)
+{
+	struct keeping *k = arg;
+	struct kept *own = bsearch(&(struct kept){ .name = name }, k->v, k->count, sizeof *k->v, kept_cmp);
+
+	if (own)
+		own->in_journal = true;
+	if (!made || (own && streq(own->line, made)))
+		return;
+	strbuf_printf(&k->text, "%s\n", made);
+	if (own)
+		own->line = NULL;
+}
+
+enum err dynamic_follow_journal(struct ctld *c, bool *changed, struct err_text *why)
+{
+	char *lines = lines_read(c->conf);
+	struct keeping k = { 0 };
+	struct arena mem = { 0 };
+	enum err e;
+
+	kept_read(lines, &k, &mem);
+	e = journal_nodes(c->journal, row_seen, &k, why);
+	*changed = k.text.len;
+	for (const struct kept *own = k.v; own < k.v + k.count; own++) {
+		/* another controller has deleted it, in a file of its own */
+		if (c->replicate && !own->in_journal && conf_node_find(c->conf, own->name))
+			*changed = true;
+		else if (own->line)
+			strbuf_printf(&k.text, "%s\n", own->line);
+	}
+	if (!e && *changed)
+		e = lines_write(c->conf, k.text.s ? k.text.s : "", why);
+	strbuf_fini(&k.text);
+	arena_fini(&mem);
+	free(lines);
+	return e;
+}
+
+/* ---- adding and deleting --------------------------------------------------- */
 
 static bool dynamic_mentions(const char *line, const char *key)
 {
@@ -199,6 +349,37 @@ static enum err dynamic_node_valid(const struct ctld *c, const struct conf_node 
 	return e ? err_set(why, e, "%s (%s)", err_str((int)e), n->name) : E_OK;
 }
 
+/* What cannot be taken up is not kept. */
+static enum err lines_replace(struct ctld *c, const char *old, const char *lines, struct err_text *why)
+{
+	enum err e = lines_write(c->conf, lines, why);
+
+	if (e)
+		return e;
+	e = c->above->reconfigure(c, true, why);
+	if (e)
+		(void)lines_write(c->conf, old, NULL);
+	return e;
+}
+
+/* A line that is good alone may not go with slurm.conf, and would take all others out with it. */
+static enum err lines_append(struct ctld *c, const char *more, struct err_text *why)
+{
+	struct conf *trial = lines_load(c->conf->path, more, why);
+	char *old, *all;
+	enum err e;
+
+	if (!trial)
+		return E_INVALID_NODE_NAME;
+	conf_unref(trial);
+	old = lines_read(c->conf);
+	all = mem_printf("%s%s", old, more);
+	e = lines_replace(c, old, all, why);
+	free(all);
+	free(old);
+	return e;
+}
+
 /* As in stock the nodes before the first that cannot be added are there, and the
  * answer is an error all the same. */
 enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char *addr,
@@ -206,7 +387,6 @@ enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char
 {
 	struct strbuf b = { 0 };
 	struct conf *fresh;
-	char *lines;
 	uint32_t n = 0;
 	enum err bad = E_OK, e;
 
@@ -219,8 +399,6 @@ enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char
 	fresh = line_parse(line, c->conf, why);
 	if (!fresh)
 		return E_INVALID_NODE_NAME;
-	lines = lines_read(c->conf);
-	strbuf_printf(&b, "%s", lines);
 	for (; n < fresh->node_count; n++) {
 		bad = dynamic_node_valid(c, &fresh->nodes[n], n, why);
 		if (bad)
@@ -228,107 +406,99 @@ enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char
 		dynamic_put_node(&b, line, &fresh->nodes[n], addr);
 	}
 	conf_unref(fresh);
-	e = n ? lines_write(c->conf, b.s, why) : E_OK;
-	if (!e && n) {
-		e = c->above->reconfigure(c, true, why);
-		if (e)          /* what cannot be taken up is not kept */
-			(void)lines_write(c->conf, lines, NULL);
-	}
+	e = n ? lines_append(c, b.s, why) : E_OK;
 	free(b.s);
-	free(lines);
 	return e ? e : bad;
 }
 
-/* Which of the names are in this line: 0 none, all of them the line's count. */
-static uint32_t dynamic_named(const struct conf *line, char **names, uint32_t n, bool *seen)
-{
-	uint32_t hits = 0;
-
-	for (uint32_t i = 0; i < line->node_count; i++)
-		for (uint32_t k = 0; k < n; k++)
-			if (!strcmp(line->nodes[i].name, names[k])) {
-				seen[k] = true;
-				hits++;
-			}
-	return hits;
-}
-
-/* The lines without those of the names; heap text, or NULL. */
-static char *lines_without(struct ctld *c, char *lines, char **names, uint32_t n,
+/* The lines without those of the nodes that go; heap text.  NULL: a line has some that go and some that stay. */
+static char *lines_without(const struct core *c, char *lines, const struct bitset *going, struct arena *mem,
 			   struct err_text *why)
 {
-	bool *seen = mem_zalloc(n + 1);
-	char *left = mem_strdup(""), *save = NULL, *more;
-	struct err_text bad = { "" };
+	struct strbuf b = { 0 };
+	char *save = NULL;
 
-	for (char *l = strtok_r(lines, "\n", &save); l && left; l = strtok_r(NULL, "\n", &save)) {
-		struct conf *one = line_parse(l, c->conf, &bad);
-		uint32_t hits = one ? dynamic_named(one, names, n, seen) : 0;
+	for (char *l = strtok_r(lines, "\n", &save); l; l = strtok_r(NULL, "\n", &save)) {
+		uint32_t count = 0, hits = 0;
+		char **names;
 
+		if (hostlist_expand(line_names(l, mem), mem, &names, &count, NULL))
+			count = 0;
+		for (uint32_t i = 0; i < count; i++) {
+			const struct node *n = node_find(c, names[i]);
+
+			hits += n && bitset_test(going, n->index);
+		}
 		if (!hits) {
-			more = mem_printf("%s%s\n", left, l);
-			free(left);
-			left = more;
-		} else if (hits < one->node_count) {
-			err_set(why, E_FAIL, "nodes that were created together are deleted "
-				"together: %s", l);
-			free(left);
-			left = NULL;
+			strbuf_printf(&b, "%s\n", l);
+		} else if (hits < count) {
+			err_set(why, E_FAIL, "nodes that were created together are deleted together: %s", l);
+			strbuf_fini(&b);
+			return NULL;
 		}
-		conf_unref(one);
 	}
-	for (uint32_t k = 0; left && k < n; k++)
-		if (!seen[k]) {
-			log_info("node %s was not created at run time", names[k]);
-			err_set(why, E_FAIL, "failed to delete nodes %s", names[k]);
-			free(left);
-			left = NULL;
-		}
-	free(seen);
-	return left;
+	return b.s ? b.s : mem_strdup("");
 }
 
-/* Are they all there, and if they were created at run time: is none in use? */
-static enum err dynamic_deletable(const struct ctld *c, char **names, uint32_t n, bool created,
-				  struct err_text *why)
+static enum err deletable(const struct node *n)
 {
-	enum err e = E_OK;
+	if (!n)
+		return E_INVALID_NODE_NAME;
+	if (!(n->conf->state & NODE_STATE_DYNAMIC_NORM))
+		return E_INVALID_NODE_STATE;
+	return n->run_jobs || n->comp_jobs || n->state & NODE_STATE_RES ? E_NODES_BUSY : E_OK;
+}
 
-	for (uint32_t k = 0; k < n && !e; k++) {
-		const struct node *node = node_find(c->core, names[k]);
+/* Marks those that can go.  The error is that of the first that cannot, and names them all. */
+static enum err going_mark(const struct core *c, char **names, uint32_t count, struct bitset *going, struct err_text *why)
+{
+	enum err first = E_OK;
+	uint32_t staying = 0;
+	char *text;
 
-		if (!node || !conf_node_find(c->conf, names[k]))
-			e = E_INVALID_NODE_NAME;
-		else if (created && (node->run_jobs || node->comp_jobs || node->state & NODE_STATE_RES))
-			e = E_NODES_BUSY;
-		if (e) {
-			log_info("node %s cannot be deleted: %s", names[k], err_str((int)e));
-			err_set(why, e, "failed to delete nodes %s", names[k]);
-		}
+	for (uint32_t k = 0; k < count; k++) {
+		const struct node *n = node_find(c, names[k]);
+		enum err e = deletable(n);
+
+		if (e)
+			names[staying++] = names[k];
+		else
+			bitset_set(going, n->index);
+		first = first ? first : e;
 	}
+	if (!first)
+		return E_OK;
+	log_info("node %s cannot be deleted: %s", names[0], err_str((int)first));
+	text = hostlist_compress((const char *const *)names, staying);
+	err_set(why, first, "failed to delete nodes %s", text);
+	free(text);
+	return first;
+}
+
+static enum err going_delete(struct ctld *c, const struct bitset *going, struct arena *mem, struct err_text *why)
+{
+	char *lines = lines_read(c->conf), *left = lines_without(c->core, arena_strdup(mem, lines), going, mem, why);
+	enum err e = left ? lines_replace(c, lines, left, why) : E_INVALID_NODE_STATE;
+
+	free(lines);
+	free(left);
 	return e;
 }
 
 enum err dynamic_delete(struct ctld *c, const char *list, struct err_text *why)
 {
+	struct bitset *going = bitset_new(c->core->node_count);
+	struct err_text failure = { "" };
 	struct arena mem = { 0 };
-	char **names = NULL, *lines, *left = NULL;
+	enum err bad = E_INVALID_NODE_NAME, e = E_OK;
+	char **names = NULL;
 	uint32_t n = 0;
-	enum err e = hostlist_expand(list, &mem, &names, &n, why) ? E_INVALID_NODE_NAME : E_OK;
 
-	if (!e)
-		e = dynamic_deletable(c, names, n, false, why);
-	if (!e) {
-		lines = lines_read(c->conf);
-		left = lines_without(c, lines, names, n, why);
-		free(lines);
-		e = left ? dynamic_deletable(c, names, n, true, why) : E_INVALID_NODE_STATE;
-	}
-	if (!e)
-		e = lines_write(c->conf, left, why);
-	if (!e)
-		e = c->above->reconfigure(c, true, why);
-	free(left);
+	if (!node_names_expand(c->core, list, &mem, &names, &n, NULL, NULL) || !hostlist_expand(list, &mem, &names, &n, why))
+		bad = going_mark(c->core, names, n, going, why);
+	if (bitset_next(going, 0) != UINT32_MAX)
+		e = going_delete(c, going, &mem, &failure);
+	bitset_free(going);
 	arena_fini(&mem);
-	return e;
+	return e ? err_set(why, e, "%s", failure.text) : bad;
 }

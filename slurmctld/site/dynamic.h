@@ -3,7 +3,8 @@
  * Nodes that slurm.conf does not name: made by "scontrol create node" or by
  * slurmd -Z.  Their lines are kept in a file beside the journal and read as if
  * they stood at the end of slurm.conf, so that everything else is as with
- * other nodes. */
+ * other nodes.  A node's row in the journal has its line, too: that is how it
+ * gets to other controllers and into backups. */
 #ifndef SLURMCTLD_DYNAMIC_H
 #define SLURMCTLD_DYNAMIC_H
 
@@ -13,11 +14,17 @@
 enum err dynamic_conf_load(const char *path, struct conf **out,
 			   struct conf_problems *problems);
 
+/* conf with more nodes, for commands that move a state: a reference of its own.  lines may be NULL. */
+struct conf *dynamic_conf_more(struct conf *conf, const char *lines);
+
+/* Make the file say what the journal does, which is open and not yet loaded.  *changed: c->conf is behind now. */
+enum err dynamic_follow_journal(struct ctld *c, bool *changed, struct err_text *why);
+
 /* Add the nodes of a NodeName= line and take them up.  by_admin: State=CLOUD or
  * FUTURE is asked for; addr (may be NULL): where the node is, unless the line says. */
 enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char *addr,
 		     struct err_text *why);
-/* Names: a host list of nodes that were added. */
+/* Names: a host list of nodes that were added, or node sets.  Those that can go do, whatever the answer. */
 enum err dynamic_delete(struct ctld *c, const char *names, struct err_text *why);
 
 #endif

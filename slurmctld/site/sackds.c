@@ -21,7 +21,7 @@ void sackds_tell(struct ctld *c)
 	struct config_response_msg *m;
 	uint32_t count = 0;
 
-	if (!c->core->sackd_first || !c->files)
+	if (!c->active || !c->core->sackd_first || !c->files)
 		return;
 	m = arena_alloc(&out.mem, sizeof *m);
 	config_files_fill(c->files, false, m, &out.mem);

@@ -395,6 +395,7 @@ static void used_free(struct used *u)
 	free(u->rate);
 	free(u->until);
 	free(u->node_jobs);
+	bitset_free(u->nodes);
 	memset(u, 0, sizeof(*u));
 }
 

@@ -55,6 +55,7 @@ struct used {
 	long double *rate;              /* ... by the usage factor of their QOS */
 	long double *until;             /* ... times the seconds from core->used_base to their ends */
 	uint16_t *node_jobs;            /* per node of the cluster: a node counts once */
+	struct bitset *nodes;           /* those that have any; with node_jobs */
 };
 
 /* What they have used, decaying. */
@@ -231,6 +232,8 @@ uint32_t assoc_may_have(const struct core *c, const struct job *j, const struct 
 			const uint64_t *v, const struct bitset *nodes);
 /* The first QOS of "high,normal", or NULL; *names goes on to the next. */
 struct qos *qos_next_named(const struct core *c, const char **names);
+/* The nodes that already count against the node limits of the job's user, account and QOS, in mem; NULL: none. */
+const struct bitset *assoc_nodes_counted(const struct core *c, const struct job *j, const struct part *p, struct arena *mem);
 /* The time limit with which a job starts: its own, or with --time-min as many minutes as limits such as
  * GrpTRESRunMins leave.  The job has its nodes, and is not counted against the limits yet. */
 uint32_t assoc_minutes_left(const struct core *c, const struct job *j);

@@ -278,13 +278,12 @@ struct want {
 };
 
 /* Nodes that the group does not have yet: one that is shared counts once. */
-static uint64_t new_nodes(const struct core *c, const struct used *u, const struct want *w)
+static uint64_t new_nodes(const struct used *u, const struct want *w)
 {
 	uint64_t n = 0;
 
 	if (w->least && u->node_jobs) {         /* it may share all that the group has */
-		for (uint32_t i = 0; i < c->node_count; i++)
-			n += u->node_jobs[i] != 0;
+		n = bitset_count(u->nodes);
 		return w->tres[TRES_NODE] > n ? w->tres[TRES_NODE] - n : 0;
 	}
 	if (!w->nodes || !u->node_jobs)
@@ -313,7 +312,7 @@ static uint64_t would_use(const struct gate *g, enum limit kind, const struct us
 	u = u && !g->alone ? u : &none;
 	switch (kind) {
 	case LIMIT_GRP: case LIMIT_ACCT: case LIMIT_USER:
-		return (u->tres ? u->tres[t] : 0) + more.tres + (t == TRES_NODE ? new_nodes(g->c, u, w) : w->tres[t]);
+		return (u->tres ? u->tres[t] : 0) + more.tres + (t == TRES_NODE ? new_nodes(u, w) : w->tres[t]);
 	case LIMIT_GRP_RUN_MINS: case LIMIT_ACCT_RUN_MINS: case LIMIT_USER_RUN_MINS:
 		return used_run_secs(g->c, u, t) / 60 + more.minutes + want_minutes(g, w, t);
 	case LIMIT_GRP_MINS:
@@ -379,7 +378,7 @@ static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *li
 		if (kind != LIMIT_MIN && !w->tres[t])
 			continue;
 		if (t == TRES_NODE && (kind == LIMIT_GRP || kind == LIMIT_ACCT || kind == LIMIT_USER) &&
-		    !g->alone && !new_nodes(g->c, u, w))
+		    !g->alone && !new_nodes(u, w))
 			continue;
 		use = would_use(g, kind, u, s, w, t);
 		if (kind == LIMIT_MIN ? use < limit[t] : factor == 1 ? use > limit[t] :
@@ -445,6 +444,47 @@ static uint32_t gate_have(struct gate *g, const struct want *w)
 	for (const struct assoc *a = g->assoc; a && !reason; a = a->parent)
 		reason = have_assoc(g, a, w, a != g->assoc);
 	return reason;
+}
+
+static bool limits_nodes(const struct gate *g, enum limit kind, const uint64_t *limit)
+{
+	return limit && limit[TRES_NODE] != NO_LIMIT && !limit_hidden(g, kind, limit, TRES_NODE);
+}
+
+static void counted_add(const struct used *u, struct bitset **set, struct arena *mem)
+{
+	if (!u->nodes || !u->tres[TRES_NODE])
+		return;
+	if (!*set) {
+		*set = arena_alloc(mem, bitset_sizeof(u->nodes->bits));
+		bitset_init(*set, u->nodes->bits);
+	}
+	bitset_or(*set, u->nodes);
+}
+
+const struct bitset *assoc_nodes_counted(const struct core *c, const struct job *j, const struct part *p, struct arena *mem)
+{
+	struct bitset *set = NULL;
+	const struct assoc *a;
+	struct gate g;
+
+	if (!c->accounts || !gate_open(&g, c, j, p))
+		return NULL;
+	for (int i = 0; i < 2; i++) {
+		struct qos *q = g.qos[i];
+
+		if (q && limits_nodes(&g, LIMIT_GRP, q->limit[LIMIT_GRP]))
+			counted_add(&q->used, &set, mem);
+		if (q && limits_nodes(&g, LIMIT_USER, q->limit[LIMIT_USER]))
+			counted_add(&qos_used_by(q, j->uid, NULL)->used, &set, mem);
+		if (q && limits_nodes(&g, LIMIT_ACCT, q->limit[LIMIT_ACCT]))
+			counted_add(&qos_used_by(q, 0, g.assoc->rec->acct)->used, &set, mem);
+	}
+	for (a = g.assoc; a && !limits_nodes(&g, LIMIT_GRP, a->limit[LIMIT_GRP]); a = a->parent)
+		;
+	if (a)
+		counted_add(&a->used, &set, mem);
+	return set;
 }
 
 static bool takes_less_time(const struct job *j)

@@ -47,15 +47,20 @@ static void used_nodes(const struct core *c, struct used *u, const struct bitset
 {
 	uint64_t *n = &used_vector(c, &u->tres)[TRES_NODE];
 
-	if (!u->node_jobs)
+	if (!u->node_jobs) {
 		u->node_jobs = mem_zalloc((c->node_count + 1) * sizeof(*u->node_jobs));
+		u->nodes = bitset_new(c->node_count);
+	}
 	bitset_foreach(i, nodes) {
 		uint16_t *jobs = &u->node_jobs[i];
 
-		if (add && !(*jobs)++)
+		if (add && !(*jobs)++) {
 			++*n;
-		else if (!add && *jobs && !--*jobs)
+			bitset_set(u->nodes, i);
+		} else if (!add && *jobs && !--*jobs) {
 			--*n;
+			bitset_clear(u->nodes, i);
+		}
 	}
 }
 

@@ -216,14 +216,6 @@ static void ping_soon(struct core *c)
 /* A switch that fails takes thousands along: they make one line. */
 static void silence_note(struct core *c, const struct node *n)
 {
-	if (c->silent && c->silent->bits != c->node_count) {
-		struct bitset *wider = bitset_new(c->node_count);
-
-		bitset_foreach(i, c->silent)
-			bitset_set(wider, i);
-		bitset_free(c->silent);
-		c->silent = wider;
-	}
 	if (!c->silent) {
 		c->silent = bitset_new(c->node_count);
 		c->silent_since = c->now;

@@ -266,6 +266,8 @@ uint64_t attempt_weight(const struct attempt *a, uint32_t i)
 
 	if (a->r->contiguous)
 		return 0;
+	if (a->r->counted)
+		weight = weight << 1 | !bitset_test(a->r->counted, i);
 	if (a->of)      /* of those of one weight the ones with more GPUs near free cores */
 		weight = weight << CLOSE_BITS | (a->of->node[i] ? 255 - a->of->node[i]->close : 255);
 	if (own && own->flags & RESV_FLEX && own->nodes && !bitset_test(own->nodes, i))

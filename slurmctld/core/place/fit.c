@@ -127,6 +127,7 @@ struct differences {
 	struct gres_kept **gres;        /* reserved for others */
 	struct bitset **cores;
 	const struct bitset *first;     /* of its FLEX reservation; NULL: none */
+	const struct bitset *counted;   /* see requirements */
 	bool jobs;                      /* whose jobs run there matters */
 	bool idle;                      /* whether any run there now */
 	uint32_t types;                 /* of gres, when it asks for any */
@@ -152,6 +153,7 @@ static struct differences differences_of(const struct core *c, const struct requ
 		d.jobs = (s->trial && r->max_cpus_node != INFINITE) || s->trial_lifted || trial_minds_users(c, r);
 	}
 	d.first = r->own && r->own->flags & RESV_FLEX ? r->own->nodes : NULL;
+	d.counted = r->counted;
 	d.types = r->any_gres ? c->gres_type_count : 0;
 	return d;
 }
@@ -172,6 +174,8 @@ static uint32_t alike_until(const struct core *c, const struct differences *d, c
 	end = bitset_next_not(nodes, i + 1, true, end);
 	if (d->first)
 		end = bitset_next_not(d->first, i + 1, bitset_test(d->first, i), end);
+	if (d->counted)
+		end = bitset_next_not(d->counted, i + 1, bitset_test(d->counted, i), end);
 	return d->idle ? bitset_next_not(c->placer->idle, i + 1, fit_is_idle(c, i), end) : end;
 }
 

@@ -82,6 +82,7 @@ struct requirements {
 	const struct bitset *cand;      /* nodes that match in name, features, partition */
 	const struct bitset *unmet;     /* nodes whose Extra is not as it wants now (extra.c), or NULL */
 	bool full_time;                 /* reservations must leave it all its time, whatever --time-min says */
+	const struct bitset *counted;   /* nodes that cost it nothing under a limit on nodes, or NULL */
 	const struct resv *own;         /* the reservation it would run in, or NULL */
 	const struct bitset *closed;    /* reserved for others (window.c), or NULL */
 	struct bitset **blocked_cores;           /* cores of other nodes that are, per node; or NULL */

@@ -119,6 +119,7 @@ static struct bitset *scratch_dup(struct core *c, const struct bitset *b)
 	return d;
 }
 
+/* A job may wait for a node that was deleted: dynamic ones come back under their names. */
 static enum err nodes_named(struct core *c, const char *expr, struct bitset **out,
 			    const char *const **names_out, uint32_t *count_out,
 			    struct err_text *why)
@@ -131,7 +132,7 @@ static enum err nodes_named(struct core *c, const char *expr, struct bitset **ou
 	if (e)
 		return E_INVALID_NODE_NAME;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct node *n = node_find(c, names[i]);
+		const struct node *n = node_find_ever(c, names[i]);
 
 		if (!n)
 			return err_set(why, E_INVALID_NODE_NAME, "node '%s' does not exist",
@@ -139,10 +140,8 @@ static enum err nodes_named(struct core *c, const char *expr, struct bitset **ou
 		bitset_set(set, n->index);
 	}
 	*out = set;
-	if (names_out)
-		*names_out = (const char *const *)names;
-	if (count_out)
-		*count_out = count;
+	*names_out = (const char *const *)names;
+	*count_out = count;
 	return E_OK;
 }
 
@@ -159,8 +158,8 @@ static void fill_gaps(struct bitset *b)
 static enum err request_must(struct core *c, struct requirements *r, struct err_text *why)
 {
 	const struct job *j = r->job;
-	const char *const *names;
-	uint32_t count;
+	const char *const *names = NULL;
+	uint32_t count = 0;
 	enum err e;
 
 	if (!job_str(j, JS_REQ_NODES))
@@ -182,7 +181,7 @@ static enum err request_must(struct core *c, struct requirements *r, struct err_
 	if ((j->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && r->tasks) {
 		r->must_tasks = arena_zalloc(&c->placer->mem, c->node_count * sizeof(uint16_t));
 		for (uint32_t i = 0; i < count && i < r->tasks; i++)
-			r->must_tasks[node_find(c, names[i])->index]++;
+			r->must_tasks[node_find_ever(c, names[i])->index]++;
 	}
 	return E_OK;
 }
@@ -221,8 +220,9 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 	if (r->among)
 		bitset_and(cand, r->among);
 	if (job_str(j, JS_EXC_NODES)) {
-		e = nodes_named(c, job_str(j, JS_EXC_NODES), &exc, NULL, NULL, why);
-		if (e)
+		exc = scratch_set(c);
+		e = nodes_parse(c, job_str(j, JS_EXC_NODES), exc, j->id ? NULL : why);
+		if (e && !j->id)        /* once it is accepted, a node that has gone is avoided anyway */
 			return e;
 		if (r->must && bitset_overlap(exc, r->must))
 			return err_set(why, E_INVALID_NODE_NAME, "%s",
@@ -585,6 +585,7 @@ enum err request_build(struct core *c, const struct job *j, const struct part *p
 	if (r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE && !r->tpcore)
 		r->tpcore = 1;
 	r->max_cpus_node = p->max_cpus_per_node == NO_VAL ? INFINITE : p->max_cpus_per_node;
+	r->counted = assoc_nodes_counted(c, j, p, &c->placer->mem);
 	r->contiguous = j->rare->contiguous == 1;
 	request_network(c, r);
 	r->lln = (p->flags & PART_FLAG_LLN) || (r->cr_type & CONF_SELECT_LLN);

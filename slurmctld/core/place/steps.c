@@ -672,6 +672,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 {
 	enum err e = E_OK;
 	bool all = !q->overcommit && !q->external && q->cpus == q->alloc->total_cpus;
+	bool by_core = requirements_set16(q->msg->ntasks_per_core);
 
 	out->mem_mb = mem_zalloc((out->node_count + 1) * sizeof(uint64_t));
 	out->cores = bitset_new(q->alloc->cores->bits);
@@ -691,11 +692,11 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		/* --cpus-per-gpu: tasks are bound to as many as each has on every node */
 		if (q->gpu_cpus && !q->cpt && out->tasks[i] && (!i || cpus / out->tasks[i] < out->cpus_per_task))
 			out->cpus_per_task = (uint16_t)(cpus / out->tasks[i]);
-		if (q->whole || all)
+		if (q->whole || (all && !(by_core && cpus > s->cpus)))
 			cpus = s->cpus;
 		if (q->overcommit && cpus > s->cpus)
 			cpus = s->cpus;
-		out->mem_mb[i] = step_mem(q, out, k, cpus);
+		out->mem_mb[i] = step_mem(q, out, k, q->whole ? threads_asked(q, k, cpus) : cpus);
 		cpus = with_idle_threads(q, k, cpus);
 		e = step_cores_pick(q, k, cpus, out, i);
 		out->cpu_count += q->external ? 0 : cpus_charged(q, k, cpus);

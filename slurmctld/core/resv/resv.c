@@ -266,7 +266,7 @@ static const struct bitset *all_of(const struct core *c, const struct resv *r,
 		return NULL;
 	bitset_clear_all(scratch);
 	for (uint32_t i = 0; i < c->node_count; i++)
-		if (c->node[i] && (c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+		if (c->node[i] && !c->node[i]->keep)
 			bitset_set(scratch, i);
 	return scratch;
 }

@@ -361,7 +361,7 @@ static void all_nodes(struct change *k, struct bitset *set)
 	}
 	r->flags = (r->flags & ~RESV_PART_NODES) | RESV_ALL_NODES;
 	for (uint32_t i = 0; i < k->c->node_count; i++)
-		if (k->c->node[i] && (k->c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+		if (k->c->node[i] && !k->c->node[i]->keep)
 			bitset_set(set, i);
 }
 

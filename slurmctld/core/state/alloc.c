@@ -91,7 +91,7 @@ const struct job_share *job_batch_share(const struct core *c, const struct job *
 
 uint32_t job_batch_node(const struct core *c, const struct job *j)
 {
-	const struct node *n = job_str(j, JS_BATCH_HOST) ? node_find(c, job_str(j, JS_BATCH_HOST)) : NULL;
+	const struct node *n = job_str(j, JS_BATCH_HOST) ? node_find_ever(c, job_str(j, JS_BATCH_HOST)) : NULL;
 
 	return n ? n->index : job_batch_share(c, j)->node;
 }

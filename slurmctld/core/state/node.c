@@ -234,6 +234,13 @@ void node_hash_build(struct core *c)
 
 struct node *node_find(const struct core *c, const char *name)
 {
+	struct node *n = node_find_ever(c, name);
+
+	return n && !n->keep ? n : NULL;
+}
+
+struct node *node_find_ever(const struct core *c, const char *name)
+{
 	uint32_t h;
 
 	if (!name || !c->node_hash_size)
@@ -258,7 +265,9 @@ enum err nodes_parse(const struct core *c, const char *text, struct bitset *set,
 	enum err rc = E_OK;
 
 	if (text && strcasecmp(text, "ALL") == 0) {
-		bitset_set_all(set);
+		for (uint32_t i = 0; i < c->node_count; i++)
+			if (!c->node[i]->keep)
+				bitset_set(set, i);
 		return E_OK;
 	}
 	if (hostlist_expand(text, &mem, &names, &count, why) != E_OK) {

@@ -25,7 +25,7 @@ static void nodeset_members(const struct core *c, const struct conf_nodeset *s, 
 	if (s->nodes)
 		nodes_parse(c, s->nodes, out, NULL);
 	for (uint32_t i = 0; s->feature && i < c->node_count; i++)
-		if (words_have(c->node[i]->features, s->feature))
+		if (!c->node[i]->keep && words_have(c->node[i]->features, s->feature))
 			bitset_set(out, i);
 }
 
@@ -76,8 +76,10 @@ enum err node_names_expand(const struct core *c, const char *text, struct arena 
 
 	if (text && strcasecmp(text, "ALL") == 0) {
 		*names = arena_alloc(mem, c->node_count * sizeof(**names) + 1);
-		for (*count = 0; *count < c->node_count; ++*count)
-			(*names)[*count] = arena_strdup(mem, c->node[*count]->name);
+		*count = 0;
+		for (uint32_t i = 0; i < c->node_count; i++)
+			if (!c->node[i]->keep)
+				(*names)[(*count)++] = arena_strdup(mem, c->node[i]->name);
 		if (sets)
 			strbuf_add(sets, "ALL");
 		return E_OK;

@@ -13,7 +13,7 @@ static uint32_t index_of(const void *ctx, const char *name)
 {
 	const struct node *n = node_find(ctx, name);
 
-	return n && !n->keep ? n->index : TOPO_NONE;    /* not one that is gone */
+	return n ? n->index : TOPO_NONE;
 }
 
 void topo_free_all(struct core *c)

@@ -395,7 +395,7 @@ static void node_answer(struct world *w, const char *node, uint16_t sent, uint32
 {
 	struct return_code_msg m = { .return_code = rc };
 	struct core_event ev = {
-		.kind = EV_NODE_RESULT, .node = node_find(w->c, node)->index, .sent_type = sent,
+		.kind = EV_NODE_RESULT, .node = node_find_ever(w->c, node)->index, .sent_type = sent,
 		.job_id = job_id, .step_id = NO_VAL, .result = result, .reply = result ? NULL : &m,
 		.reply_type = result ? 0 : RESPONSE_SLURM_RC,
 	};
@@ -405,7 +405,7 @@ static void node_answer(struct world *w, const char *node, uint16_t sent, uint32
 
 __attribute__((unused)) static uint32_t base(const struct world *w, const char *node)
 {
-	return node_find(w->c, node)->state & NODE_STATE_BASE;
+	return node_find_ever(w->c, node)->state & NODE_STATE_BASE;
 }
 
 __attribute__((unused)) static uint32_t state_of(const struct world *w, uint32_t job_id)
