@@ -6,6 +6,7 @@ tasks get the CPUs and GPUs that the job has there, also when slurmctld has star
 import os
 import re
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slmove  # noqa: E402
@@ -60,6 +61,7 @@ def each_its_own(c):
     c.kill("slurmctld")
     c.start_ctld()
     wait_for(lambda: "UP" in run("scontrol ping").out, 30)
+    time.sleep(5 * STOCK)       # there a step that comes before the nodes have registered waits for minutes
     same(tasks_of(job), HAS, "after a restart")
     same(shown(job), SHOWN, "and so it is shown")
     return job
