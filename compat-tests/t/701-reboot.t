@@ -120,6 +120,7 @@ def killed():
     for p in stepds:
         os.kill(p, signal.SIGKILL)
     ok(len(sleeps()) == 3 and wait_for(lambda: not c.pid("c1"), 10), "slurmd and slurmstepd are killed: tasks go on")
+    epilog = subprocess.Popen(["sleep", "300"], env={"SLURM_JOB_ID": j, "SLURMD_NODENAME": "c1", "SLURM_SCRIPT_CONTEXT": "epilog_slurmd"})
     c.start_node("c1")
     if STOCK:
         register_late(c)
@@ -127,6 +128,8 @@ def killed():
     ok(wait_for(lambda: job(k, c).get("Restarts") == "1", 90), "or is in the queue again", job(k, c))
     if OUR_NODE:                # stock leaves them: the job that runs again finds itself there
         ok(wait_for(lambda: not sleeps(), 20), "and the tasks have ended", sleeps())
+    same(epilog.poll(), None, "an Epilog with the same job and node, as of another cluster on this machine, is no task")
+    epilog.kill()
     run(f"scancel {k}", c=c)
     for p in sleeps():
         os.kill(int(p), signal.SIGKILL)

@@ -46,6 +46,7 @@ static const uint64_t sums[] = {
 	0xe98817706cf7650d,
 	0xd37449993e7fbe53,
 	0xf9ce2465330a3b66,
+	0xc00f0a3ec4c55fa2,
 };
 
 static const struct { const struct wire_desc *row; enum wire_version since; } rows[] = {

@@ -40,7 +40,10 @@ static bool orphan_belongs(const char *env, size_t len, const char *node, uint32
 	const char *job = env_value(env, len, "SLURM_JOB_ID");
 	const char *step = env_value(env, len, "SLURM_STEP_ID");
 	const char *where = env_value(env, len, "SLURMD_NODENAME");
+	const char *script = env_value(env, len, "SLURM_SCRIPT_CONTEXT");
 
+	if (streq(script, "prolog_slurmd") || streq(script, "epilog_slurmd"))   /* its node would be drained */
+		return false;
 	if (!job || !where || !streq(where, node) || strtoul(job, NULL, 10) != job_id)
 		return false;
 	/* "-5" is the batch step's, in some releases; in others it has none */
