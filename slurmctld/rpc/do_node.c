@@ -7,6 +7,8 @@
 #include "auth/rpc.h"
 #include "conf/hostlist.h"
 #include "slurmctld/agent/agent.h"
+#include "slurmctld/core/state/records.h"
+#include "slurmctld/journal/commit.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/site/dynamic.h"
 #include "slurmctld/net/rpc.h"
@@ -18,16 +20,15 @@
 #define DYNAMIC_FUTURE 1        /* slurmd -F */
 #define DYNAMIC_NORM 2          /* slurmd -Z */
 
+/* Behind the rows of the nodes: another controller must know what we have acknowledged. */
 static void answer(struct ctld *c, struct request *r, enum err e, const struct err_text *why)
 {
-	if (!e) {
-		rpc_answer_rc(c, r, E_OK);
-		return;
-	}
-	log_info("%s: %s", wire_type_name(r->frame.header.type), why->text);
-	rpc_count(c, r);
-	conn_reply_rc_msg(c, r->conn, e, why->text);
-	request_free(r);
+	struct effects eff = { 0 };
+
+	if (e)
+		log_info("%s: %s", wire_type_name(r->frame.header.type), why->text);
+	effect_reply_rc_msg(&eff, &(struct core_event){ .conn = r->conn }, e, e ? why->text : NULL);
+	commit_answer(c, r, &eff);
 }
 
 void rpc_do_create_node(struct ctld *c, struct request *r)

@@ -544,7 +544,7 @@ void sched_job_removed(struct core *c, struct job *j)
 
 	backfill_dirty(c->sched);
 	sched_forecast_left(c, j);
-	if (j->alloc && (!job_is_finished(j) || job_is_completing(j))) {
+	if (j->alloc && !j->removed && (!job_is_finished(j) || job_is_completing(j))) {
 		e = entry_get(j);
 		if (e->where != Q_RUNNING) {
 			entry_out(c, e);
