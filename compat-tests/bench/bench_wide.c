@@ -57,7 +57,7 @@ static void fill(void)
 	tick(&W, 10);
 }
 
-/* Of half of all nodes. */
+/* Submit a job for half of all nodes. */
 static uint32_t job_of(const char *row)
 {
 	struct job_desc_msg *d = desc(&W, true);
@@ -86,7 +86,7 @@ static uint32_t job_of(const char *row)
 	return submit(&W, d);
 }
 
-/* Of all CPUs of the job.  True: it has begun. */
+/* Ask for a step on all CPUs of the job.  Returns whether the step has begun. */
 static bool step_of(const char *row, const struct job *j)
 {
 	struct job_step_create_request_msg *m = step_desc(&W, j->id);

@@ -16,7 +16,7 @@ OPTIONS = {
 -w g{1-3}\n-w g{1-3}\n-w g1,g3\n-x g{1-3}\n-C intel\n-C '[amd|intel]'\n-C '[amd*1&intel*1]'\n-C 'amd*1'\n--prefer=amd\n--contiguous
 --spread-job\n--spread-job\n--use-min-nodes\n--exclusive=user\n-N1,3\n-n3 -m arbitrary -w g1,g3,g3"""),
     "wide": rows("-N3 -n{3-20}\n-N3 -n{3-6} -c{2-3}\n-N3 --exclusive\n-N3 --ntasks-per-node={1-4}\n-N3 -n{4-9} -x a1")}
-# Of a step, each with this chance
+# Options of a step, each with this chance
 OF_STEP = {"-n{1-8}": .6, "-N{1-3} -N1-{2-3}": .4, "-c{1-3}": .25, "--exact --exclusive --overlap -O": .4,
            "--ntasks-per-node={1-3} --ntasks-per-core=1 --threads-per-core=1": .2, "--mem={1-9}00 --mem-per-cpu={1-6}00": .15,
            "-mcyclic -mblock -mplane={2-3} -mblock,pack -mblock,nopack": .3, "-w{own} -w{own},{own} -x{own} -r{0-2} -Camd -Cintel": .5}

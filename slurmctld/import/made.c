@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "slurmctld/import/made.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "slurmctld/copy/store.h"
@@ -21,11 +22,14 @@ static bool is_word(const char *text)
 	return text && *text && !strpbrk(text, " \t\r\n\"#\\");
 }
 
-/* Without "(S:0-1)", which a node adds to its gres. */
+/* Append " key=text", without the "(S:0-1)" that a node adds to its gres. */
 static void word_add(struct strbuf *b, const char *key, const char *text)
 {
-	if (!is_word(text))
+	if (!is_word(text)) {
+		if (text && *text)
+			printf("stays behind: %s=%s of a dynamic node, which is not one word\n", key, text);
 		return;
+	}
 	strbuf_printf(b, " %s=", key);
 	while (*text) {
 		size_t len = strcspn(text, "(");

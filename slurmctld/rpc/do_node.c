@@ -20,7 +20,7 @@
 #define DYNAMIC_FUTURE 1        /* slurmd -F */
 #define DYNAMIC_NORM 2          /* slurmd -Z */
 
-/* Behind the rows of the nodes: another controller must know what we have acknowledged. */
+/* Answer once the rows of the nodes are durable: another controller must know what we have acknowledged. */
 static void answer(struct ctld *c, struct request *r, enum err e, const struct err_text *why)
 {
 	struct effects eff = { 0 };

@@ -202,6 +202,8 @@ struct conf *dynamic_conf_more(struct conf *conf, const char *lines)
 	struct conf *more = lines ? lines_load(conf->path, "", &why) : NULL;
 	char *old, *all;
 
+	if (lines && !more)
+		log_error("nodes made at run time are left out: %s", why.text);
 	if (!more)
 		return conf_ref(conf);
 	old = lines_read(conf);
@@ -349,16 +351,17 @@ static enum err dynamic_node_valid(const struct ctld *c, const struct conf_node 
 	return e ? err_set(why, e, "%s (%s)", err_str((int)e), n->name) : E_OK;
 }
 
-/* What cannot be taken up is not kept. */
+/* Write the new lines and reconfigure; if that fails, put the old lines back. */
 static enum err lines_replace(struct ctld *c, const char *old, const char *lines, struct err_text *why)
 {
 	enum err e = lines_write(c->conf, lines, why);
+	struct err_text undo = { "" };
 
 	if (e)
 		return e;
 	e = c->above->reconfigure(c, true, why);
-	if (e)
-		(void)lines_write(c->conf, old, NULL);
+	if (e && lines_write(c->conf, old, &undo))
+		log_error("a refused change of nodes stays in the file: %s", undo.text);
 	return e;
 }
 
@@ -380,7 +383,7 @@ static enum err lines_append(struct ctld *c, const char *more, struct err_text *
 	return e;
 }
 
-/* As in stock the nodes before the first that cannot be added are there, and the
+/* The nodes before the first that cannot be added are there, and the
  * answer is an error all the same. */
 enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char *addr,
 		     struct err_text *why)

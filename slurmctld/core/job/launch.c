@@ -111,7 +111,7 @@ void alloc_response_fill(struct core *c, struct effects *out, const struct job *
 	if (j->alloc) {
 		m->node_cnt = j->alloc->node_count;
 		m->node_list = effects_job_nodes(c, out, j);
-		m->alias_list = remote_aliases(c, out, j, false);
+		m->alias_list = remote_aliases(c, out, j);
 		m->num_cpu_groups = cpu_groups(out, j, &m->cpus_per_node, &m->cpu_count_reps);
 		m->cpus_per_node_count = m->cpu_count_reps_count = m->num_cpu_groups;
 	}
@@ -242,7 +242,7 @@ static void batch_resources(struct core *c, struct job *j, struct effects *out,
 	m->num_cpu_groups = cpu_groups(out, j, &m->cpus_per_node, &m->cpu_count_reps);
 	m->cpus_per_node_count = m->cpu_count_reps_count = m->num_cpu_groups;
 	m->nodes = effects_job_nodes(c, out, j);
-	m->alias_list = remote_aliases(c, out, j, false);
+	m->alias_list = remote_aliases(c, out, j);
 	cred_fill_job(c, out, j, cr);
 	cr->step_id.step_id = STEP_BATCH;
 	cr->step_hostlist = text(out, j, JS_BATCH_HOST);

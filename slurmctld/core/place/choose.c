@@ -406,7 +406,7 @@ static void choose_spread(struct attempt *a)
 	}
 }
 
-/* Of the lowest weight the first that can do alone, or the last. */
+/* Take one node that holds the whole job: the first of the lowest weight, or with `last` the last. */
 static void choose_one(struct attempt *a, bool last)
 {
 	const struct bitset *looked = a->c->placer->looked;

@@ -14,7 +14,7 @@ static int falling_cmp(const void *x, const void *y)
 	return (*a < *b) - (*a > *b);
 }
 
-/* Have so many nodes as the job may have that much together?  v: what each node has; it is put in another order. */
+/* Do the max_nodes largest amounts in v add up to `want`?  v has an amount for each node, and is reordered. */
 static bool largest_have(const struct attempt *a, uint64_t *v, uint64_t want)
 {
 	uint32_t n = 0;
@@ -71,7 +71,8 @@ static uint32_t by_size(const struct attempt *a, const struct bitset *from, cons
 	return n;
 }
 
-/* The same of the first switch or block whose largest nodes are enough in sum; UINT32_MAX: there is none. */
+/* Fill v, as by_size() does, from the first switch or block whose largest nodes are enough together.
+ * Returns the number of nodes, or UINT32_MAX when no switch or block has enough. */
 static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, bool by_gpus, struct weighed *v)
 {
 	const struct topo *t = a->r->topo;

@@ -141,7 +141,7 @@ static bool node_up(const struct node *n)
 	return (n->state & NODE_STATE_BASE) != NODE_STATE_DOWN;
 }
 
-/* Of so many CPUs of the job's node k those that --threads-per-core leaves. */
+/* How many of these CPUs on the job's node k the step can use under --threads-per-core. */
 static uint32_t threads_asked(const struct step_req *q, uint32_t k, uint32_t cpus)
 {
 	uint32_t use = requirements_set16(q->msg->threads_per_core), per = use ? step_core_cpus(q, k) : 0;

@@ -127,7 +127,7 @@ void node_settle(struct core *c, struct node *n);
 /* Set or clear (NULL) the reason with who and when. */
 void node_reason(struct core *c, struct node *n, const char *reason, uint32_t uid, int64_t when);
 struct node *node_find(const struct core *c, const char *name);
-/* Also one that has been deleted, or has left slurm.conf, since the start. */
+/* Like node_find(), but also finds a node that was deleted, or left slurm.conf, since the start. */
 struct node *node_find_ever(const struct core *c, const char *name);
 /* May new work start here now (state only)? */
 bool node_usable(const struct node *n);

@@ -402,9 +402,10 @@ void remote_fill(const struct core *c, struct effects *out, const struct job *j,
 		 struct resource_allocation_response_msg *m);
 /* Do others find a node of this state without our help? */
 bool remote_node_known(const struct conf *conf, uint32_t state);
-/* "name:[address]:hostname,..." for the job's nodes that they do not find, as far as these are up; or NULL. */
-const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j, bool all_components);
-/* The same in a credential, with the addresses and ports of all its nodes. */
+/* The value of SLURM_NODE_ALIASES: "name:[address]:hostname,..." for the job's cloud and dynamic nodes that are up.
+ * NULL when there are none, or too many for a variable. */
+const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j);
+/* Put that list, of any length, into a credential, with the addresses and ports of all the job's nodes. */
 struct cred;
 void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr);
 /* "10.0.0.1" in network order. */

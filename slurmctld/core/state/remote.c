@@ -12,6 +12,7 @@
 #include "wire/proto/assoc.h"
 #include "wire/proto/cred.h"
 
+#define ALIASES_MAX 100000      /* Linux starts no program that has a variable of 128 kB */
 #define FAMILY_IPV4 2
 #define CLUSTER_FLAG_MULTSD 0x80u
 #define SELECT_CONS_TRES 109
@@ -63,7 +64,7 @@ bool remote_node_known(const struct conf *conf, uint32_t state)
 	return !(state & NODE_STATE_CLOUD) || conf_sub_set(conf, CONF_SUB(slurmctldparameters, cloud_dns));
 }
 
-const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j, bool all_components)
+static const char *aliases_text(const struct core *c, struct effects *out, const struct job *j, bool all_components)
 {
 	const struct job *leader = all_components ? het_leader(c, j) : NULL;
 	struct strbuf b = { 0 };
@@ -83,11 +84,18 @@ const char *remote_aliases(const struct core *c, struct effects *out, const stru
 	return text;
 }
 
+const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j)
+{
+	const char *text = aliases_text(c, out, j, false);
+
+	return text && strlen(text) <= ALIASES_MAX ? text : NULL;
+}
+
 void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr)
 {
 	struct wire_addr *a;
 
-	cr->job_alias_list = remote_aliases(c, out, j, true);   /* one MPI world may span the components */
+	cr->job_alias_list = aliases_text(c, out, j, true);     /* one MPI world may span the components */
 	if (!cr->job_alias_list)
 		return;
 	a = job_addrs(c, out, j);

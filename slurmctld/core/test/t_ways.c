@@ -18,16 +18,16 @@ static const char *const way_name[WAYS] = {
 };
 
 static struct conf_topo_unit units[] = {
-	{ .name = TEXT("low"), .nodes = TEXT("n[1-3]") }, { .name = TEXT("high"), .nodes = TEXT("n[4-6]") },
-	{ .name = TEXT("top"), .children = TEXT("low,high") },
+	{ .name = WRITABLE("low"), .nodes = WRITABLE("n[1-3]") }, { .name = WRITABLE("high"), .nodes = WRITABLE("n[4-6]") },
+	{ .name = WRITABLE("top"), .children = WRITABLE("low,high") },
 };
 static uint32_t block_sizes[] = { 3, 6 };
 static struct conf_topo networks[] = {
-	{ .name = TEXT("flat"), .kind = CONF_TOPO_FLAT },
-	{ .name = TEXT("tree"), .kind = CONF_TOPO_TREE, .unit = units, .unit_count = 3 },
-	{ .name = TEXT("trees"), .kind = CONF_TOPO_TREE, .unit = units, .unit_count = 2 },
-	{ .name = TEXT("block"), .kind = CONF_TOPO_BLOCK, .unit = units, .unit_count = 2, .size = block_sizes, .size_count = 2 },
-	{ .name = TEXT("ring"), .kind = CONF_TOPO_RING, .unit = units, .unit_count = 2 },
+	{ .name = WRITABLE("flat"), .kind = CONF_TOPO_FLAT },
+	{ .name = WRITABLE("tree"), .kind = CONF_TOPO_TREE, .unit = units, .unit_count = 3 },
+	{ .name = WRITABLE("trees"), .kind = CONF_TOPO_TREE, .unit = units, .unit_count = 2 },
+	{ .name = WRITABLE("block"), .kind = CONF_TOPO_BLOCK, .unit = units, .unit_count = 2, .size = block_sizes, .size_count = 2 },
+	{ .name = WRITABLE("ring"), .kind = CONF_TOPO_RING, .unit = units, .unit_count = 2 },
 };
 static uint32_t tried[WAYS], lost[WAYS];
 
@@ -58,7 +58,7 @@ static void way_set(struct job *j, enum way way, uint32_t set)
 {
 	struct part *p = W.c->part[0];
 
-	p->topology = way <= RING ? TEXT(way_name[way]) : way == SWITCH ? TEXT("tree") : NULL;
+	p->topology = way <= RING ? WRITABLE(way_name[way]) : way == SWITCH ? WRITABLE("tree") : NULL;
 	p->flags = (p->flags & ~PART_FLAG_LLN) | (way == LLN ? PART_FLAG_LLN : 0);
 	if (!job_is_pending(j))
 		return;

@@ -5,6 +5,7 @@
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/test/devices.h"
 #include "slurmctld/core/test/network.h"
+#include "wire/proto/alloc.h"
 
 #define NODES 2000
 #define LIGHT 600               /* the first nodes have a lower weight */
@@ -51,7 +52,7 @@ static const struct bitset *start(struct job_desc_msg *d)
 	return j && j->alloc ? j->alloc->nodes : NULL;
 }
 
-/* Of the nodes from..to the smallest run that is enough, else the largest.  Returns how many are still wanted. */
+/* Take the smallest run among the nodes from..to that is enough, else the largest.  Returns how many are still wanted. */
 static uint32_t by_runs(uint32_t from, uint32_t to, uint32_t want, struct bitset *taken)
 {
 	for (uint32_t best = 1, at = 0; want && best; ) {
@@ -184,6 +185,26 @@ static void networks(void)
 	ok(sum == 1000 && !broken, "each segment in one block");
 }
 
+/* The credential has the addresses of any number of dynamic nodes; the environment has them while they fit. */
+static void aliases(uint32_t nodes, bool fit)
+{
+	const struct batch_job_launch_msg *m = NULL;
+
+	begin("CR_Core", 1);
+	for (uint32_t i = 0; i < NODES; i++) {
+		W.c->node[i]->state |= NODE_STATE_DYNAMIC_NORM;
+		free(W.c->node[i]->hostname);
+		W.c->node[i]->hostname = mem_printf("host%0120u", i);
+	}
+	start(of_nodes(nodes, nodes));
+	for (uint32_t i = 0; i < W.out.count; i++)
+		if (W.out.v[i].kind == EFF_NODES && W.out.v[i].type == REQUEST_BATCH_JOB_LAUNCH)
+			m = W.out.v[i].body;
+	ok(m && m->cred.cred.job_alias_list && streq(m->alias_list, fit ? m->cred.cred.job_alias_list : NULL),
+	   "SLURM_NODE_ALIASES of %u dynamic nodes", nodes);
+	world_end(&W);
+}
+
 int main(void)
 {
 	for (uint32_t want = 3; want < 1200; want += 61)
@@ -191,5 +212,7 @@ int main(void)
 	least_loaded();
 	networks();
 	gpus();
+	aliases(10, true);
+	aliases(1200, false);
 	return tap_done();
 }
