@@ -151,3 +151,13 @@ void arrival_end(struct arrival *a)
 	free(a->buf);
 	*a = (struct arrival){ 0 };
 }
+
+bool arrival_is_http(const uint8_t b[4])
+{
+	static const char *const word[] = { "GET ", "HEAD", "POST", "PUT ", "OPTI", "DELE" };
+
+	for (size_t i = 0; i < sizeof word / sizeof *word; i++)
+		if (!memcmp(b, word[i], 4))
+			return true;
+	return false;
+}

@@ -54,5 +54,7 @@ enum arrived arrival_read(struct arrival *a, int fd, bool exact);
 uint8_t *arrival_take(struct arrival *a);
 /* Nothing comes any more; what has come is freed.  Harmless when repeated. */
 void arrival_end(struct arrival *a);
+/* The first bytes of a connection are those of an HTTP request. */
+bool arrival_is_http(const uint8_t bytes[4]);
 
 #endif

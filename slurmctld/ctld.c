@@ -13,6 +13,7 @@
 #include "auth/sack.h"
 #include "conf/auth.h"
 #include "conf/suboptions.h"
+#include "daemon/arrival.h"
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmctld/agent/agent.h"
@@ -232,7 +233,7 @@ static void after_mail(void *arg)
 static bool take_other(struct ctld *c, int fd, const struct wire_addr *peer, const uint8_t *first,
 		       size_t len)
 {
-	if (len >= 4 && http_begins(first)) {
+	if (len >= 4 && arrival_is_http(first)) {
 		fd = conf_sub_set(c->conf, CONF_SUB(communicationparameters, disable_http)) ? -1 : dup(fd);
 		if (fd >= 0)
 			http_take(c, fd, peer);

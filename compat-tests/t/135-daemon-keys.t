@@ -51,6 +51,23 @@ def http():
     same(run(ask, c=c).out, "", "disable_http: not any more")
 
 
+def node_probes():
+    if STOCK and VER < (25, 11):
+        return
+    c = one_node(new_cluster(start=False))
+
+    def status(path, header="Accept: */*"):
+        ask = rf"exec 3<>/dev/tcp/127.0.0.1/6818; printf 'GET {path} HTTP/1.1\r\n' >&3; sleep .1; printf 'Host: c1\r\n{header}\r\n\r\n' >&3; head -1 <&3"
+        return run(["bash", "-c", ask], c=c).out[9:12]
+    for path, want in {"/livez": "204", "/healthz": "204", "/readyz": "204", "/readyz?verbose": "200", "/": "200", "/livez/more": "404"}.items():
+        same(status(path), want, f"slurmd answers {path}")
+    if OURS:
+        same(status("/livez", "X: " + "x" * 9000), "", "but no request beyond 8 KB")
+    c.write_conf(CommunicationParameters="disable_http")
+    check("scontrol reconfigure", out="", c=c)
+    ok(wait_for(lambda: not status("/livez").isdigit()), "nor any with disable_http")
+
+
 def syslog_of(c):
     """The cluster's daemons get a /dev of their own; returns the growing list of what they send to /dev/log."""
     own, real, lines = c.path("dev-own"), c.path("dev-real"), []
@@ -103,4 +120,4 @@ def memory():
         run(f"scancel {j}", c=c)
 
 
-main(addresses, http, syslog, restart, memory)
+main(addresses, http, node_probes, syslog, restart, memory)

@@ -351,16 +351,6 @@ void http_configure(struct ctld *c)
 		close(fd);
 }
 
-bool http_begins(const uint8_t b[4])
-{
-	static const char *const word[] = { "GET ", "HEAD", "POST", "PUT ", "OPTI", "DELE" };
-
-	for (size_t i = 0; i < sizeof word / sizeof *word; i++)
-		if (!memcmp(b, word[i], 4))
-			return true;
-	return false;
-}
-
 void http_take(struct ctld *c, int fd, const struct wire_addr *peer)
 {
 	struct http *h = http_get(c);

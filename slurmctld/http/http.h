@@ -56,8 +56,6 @@ void http_answered(struct http_call *k);
 
 /* Open http_port if the configuration asks for it; after a reconfigure too. */
 void http_configure(struct ctld *c);
-/* The first bytes of a connection are those of an HTTP request. */
-bool http_begins(const uint8_t bytes[4]);
 /* Takes the socket, of which nothing has been read yet. */
 void http_take(struct ctld *c, int fd, const struct wire_addr *peer);
 /* Main thread: find out who asks and answer, or have a worker answer. */

@@ -13,6 +13,7 @@
 
 #include "conf/suboptions.h"
 #include "daemon/arrival.h"
+#include "slurmd/net/probe.h"
 #include "slurmd/net/req.h"
 #include "wire/base/log.h"
 
@@ -24,6 +25,7 @@ struct conn {
 	struct watch watch;
 	struct wire_addr peer;
 	struct arrival arrival;
+	struct strbuf probe;            /* an HTTP request so far */
 	struct wire_out out;
 	size_t out_off;
 	time_t deadline;                /* for the whole request to arrive */
@@ -44,6 +46,7 @@ static void conn_free(struct conn *c)
 	watch_stop(&c->watch);
 	close(c->watch.fd);
 	wire_out_fini(&c->out);
+	strbuf_fini(&c->probe);
 	free(c);
 	if (d->conn_count-- == CONN_MAX)
 		listener_go_on(&d->listener);
@@ -68,12 +71,39 @@ static void conn_wait(struct conn *c, short what)
 	watch_wait(&c->watch, what, c->d->site->conf->messagetimeout * INT64_C(1000000));
 }
 
+static bool conn_is_probe(const struct conn *c)
+{
+	uint8_t first[4];
+
+	return c->probe.len || (!c->arrival.have && !c->arrival.size &&
+				recv(c->watch.fd, first, sizeof first, MSG_DONTWAIT | MSG_PEEK) == sizeof first && arrival_is_http(first) &&
+				!conf_sub_set(c->d->site->conf, CONF_SUB(communicationparameters, disable_http)));
+}
+
+static void conn_probe(struct conn *c)
+{
+	struct wire_out answer = { 0 };
+
+	if (time(NULL) > c->deadline || !probe_read(c->watch.fd, &c->probe)) {
+		conn_free(c);
+	} else if (probe_answer(c->probe.s, !c->d->stopping, &answer)) {
+		watch_stop(&c->watch);
+		conn_write(c, &answer);
+	} else {
+		conn_wait(c, LOOP_READ);
+	}
+}
+
 static void on_readable(void *arg, short what)
 {
 	struct conn *c = arg;
-	enum arrived got = what & LOOP_TIMEOUT ? ARRIVED_END
-					       : arrival_read(&c->arrival, c->watch.fd, false);
+	enum arrived got;
 
+	if (!(what & LOOP_TIMEOUT) && conn_is_probe(c)) {
+		conn_probe(c);
+		return;
+	}
+	got = what & LOOP_TIMEOUT ? ARRIVED_END : arrival_read(&c->arrival, c->watch.fd, false);
 	if (got == ARRIVED_WHOLE) {
 		frame_done(c);
 		return;
