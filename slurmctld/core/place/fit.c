@@ -343,8 +343,7 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 	s->keep_apart = false;
 	if (e && s->kept_apart)
 		e = fit_shared(c, r, view, mem, out);
-	/* Each partition counts its own sharers.  Where jobs give way to each other, that decides instead. */
-	s->across_parts = e && s->met_other_part && r->share && r->rows > 1 && !c->conf->preemptmode && !c->conf->preempttype;
+	s->across_parts = e && s->met_other_part && share_crosses_parts(c, r);
 	if (s->across_parts)
 		e = fit_shared(c, r, view, mem, out);
 	s->across_parts = false;

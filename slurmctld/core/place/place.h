@@ -324,6 +324,8 @@ bool share_only_user(struct core *c, const struct node *n, uint32_t uid);
 bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n);
 /* Does this job keep the request from its nodes, for its user or label? */
 bool share_job_shuts(struct core *c, const struct requirements *r, const struct job *k);
+/* May the request have cores of other partitions' sharing jobs?  Each partition counts its own sharers, unless jobs give way to each other. */
+bool share_crosses_parts(const struct core *c, const struct requirements *r);
 
 /* alone.c: the network in whose blocks a job of this partition wants to be alone, or NULL. */
 const struct topo *alone_in(const struct core *c, const struct job *j, const struct part *p);

@@ -81,6 +81,11 @@ static uint32_t link_from(const struct placer *s, uint32_t i)
 #define links_foreach(i, s, n) \
 	for (uint32_t i = link_from(s, (s)->link_head[(n)->index]); i; i = link_from(s, (s)->link[i].next))
 
+bool share_crosses_parts(const struct core *c, const struct requirements *r)
+{
+	return r->share && r->rows > 1 && !c->conf->preemptmode && !c->conf->preempttype;
+}
+
 static void add_job(struct placer *s, const struct requirements *r, const struct job *j,
 		    const struct job_share *sh)
 {

@@ -78,9 +78,26 @@ static const struct bitset *nodes_asked(struct core *c, const struct requirement
 	return set;
 }
 
+/* Each partition counts its own sharers, so a sharing job takes no cores from those of other partitions.  Returns the nodes
+ * with promises whose cores the request could take; NULL: it could take those of any promise. */
+static const struct bitset *cores_contested(struct core *c, const struct plan *pl, const struct requirements *r, int64_t before)
+{
+	struct bitset *set;
+
+	if (!share_crosses_parts(c, r) || r->whole_user || r->alone || c->conf->mcsplugin)
+		return NULL;
+	set = arena_zalloc(&c->placer->mem, bitset_sizeof(c->node_count));
+	bitset_init(set, c->node_count);
+	for (const struct promise *m = pl->promises; m; m = m->next)
+		for (uint32_t i = 0; m->start < before && (!m->shares_in || m->shares_in == r->part->index + 1) && i < m->node_count; i++)
+			bitset_set(set, m->node[i].node);
+	return set;
+}
+
 void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, int64_t limit)
 {
 	struct profile *p = &pl->prof;
+	const struct bitset *contested = cores_contested(c, pl, r, c->now + limit);
 	const struct bitset *set = nodes_asked(c, r, fit_open_nodes(c, r));
 
 	profile_loads(c, p, set, c->now, c->now + limit, PL_PROMISES | gres_flag(r));
@@ -94,6 +111,8 @@ void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, i
 		/* Joining others on their cores would keep these in use beyond those others' ends. */
 		if (r->share && c->node[i]->sharing_jobs && profile_is_promised(p, i, c->now + limit))
 			l->cpus = c->node[i]->cpus;
+		if (contested && !bitset_test(contested, i))
+			l->cpus = 0;
 	}
 	c->placer->extra = p->load;
 }

@@ -544,6 +544,8 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 	bool whole = rest || wants_whole_promise(c, j, pl);
 
 	p->job_id = j->id;
+	if (!whole && job_mixes(j, pl->part) && (pl->part->max_share & ~SHARED_FORCE) > 1)
+		p->shares_in = pl->part->index + 1;
 	p->key = *key;
 	p->start = start;
 	p->end = end;

@@ -47,6 +47,7 @@ struct profile {
 struct promise {
 	struct promise *next;
 	uint32_t job_id;
+	uint32_t shares_in;             /* 1 + index of the partition in which the job will share its cores; 0: it will not */
 	struct sched_key key;
 	int64_t start, end;
 	uint32_t node_count;

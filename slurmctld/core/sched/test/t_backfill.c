@@ -397,10 +397,29 @@ static void sharers(void)
 	world_free();
 }
 
+static void sharers_of_two_partitions(void)
+{
+	struct job *waits, *beside, *large;
+
+	world_new(WORLD_HEAD "NodeName=n1 CPUs=1 RealMemory=1000\nPartitionName=DEFAULT Nodes=n1 DefMemPerCPU=100 OverSubscribe=FORCE:2\n"
+		  "PartitionName=p Default=YES\nPartitionName=other\n", NULL);
+	world_submit("-t 60");
+	world_submit("-t 60");
+	waits = world_submit("--mem=600 -t 60");
+	world_pass();
+	beside = world_submit("-p other -t 120");
+	large = world_submit("-p other --mem=500 -t 120");
+	pass_later();
+	ok(!waits->alloc && beside->alloc, "a job shares a core that is promised to a sharer of another partition");
+	ok(!large->alloc, "but takes no memory that is promised");
+	world_free();
+}
+
 int main(void)
 {
 	simple();
 	sharers();
+	sharers_of_two_partitions();
 	shorter();
 	beside();
 	far_away();
