@@ -290,6 +290,7 @@ struct conf {
 	uint32_t power_action_count;
 	bool have_cgroup_conf, have_gres_conf, have_mpi_conf;
 	const char *gres_autodetect;    /* AutoDetect= of gres.conf for all nodes, or NULL */
+	bool gpu_lines;                 /* gres.conf names GPUs of the first node; a dynamic node's own conf has no other */
 	/* resolved values: */
 	uint64_t def_mem_mb, max_mem_mb;        /* CONF_MEM_PER_CPU bit; 0 unset */
 	uint32_t conf_flags;            /* wire CONF_FLAG_* bits, see names.h */

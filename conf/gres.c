@@ -560,6 +560,8 @@ void gres_build(struct parse *p)
 		    source_parse(p, r, &sources[count]))
 			by_name |= sources[count++].r->name != NULL;
 	}
+	for (uint32_t i = 0; i < count && c->node_count; i++)
+		c->gpu_lines |= source_is_of(&sources[i], c->nodes[0].name, "gpu");
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct conf_node *n = &c->nodes[i];
 

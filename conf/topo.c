@@ -408,6 +408,7 @@ struct topo *topo_new(const struct conf_topo *c, const struct topo_names *names,
 	b.t = mem_zalloc(sizeof(*b.t));
 	b.t->name = mem_strdup(c->name);
 	b.t->kind = c->kind;
+	b.t->by_name = c->step_rank;
 	b.t->bits = names->bits;
 	b.placed = bitset_new(names->bits);
 	b.twice = bitset_new(names->bits);

@@ -89,6 +89,7 @@ struct topo_shape {
 struct topo {
 	char *name;
 	enum conf_topo_kind kind;
+	bool by_name;           /* alpha_step_rank: tasks follow the names of their nodes */
 	uint32_t bits;          /* of all sets of nodes */
 	struct topo_unit *unit;
 	uint32_t unit_count;    /* switches, rings, toruses, or blocks and their sums after them */

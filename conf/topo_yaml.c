@@ -200,6 +200,15 @@ static bool flat_pair(struct yread *r, const char *key, yaml_node_t *n, void *ar
 
 /* ---- a topology -------------------------------------------------------- */
 
+#define ONE_KIND "a topology is only one of flat, tree, block, ring and torus3d"
+
+static void kind_set(struct yread *r, const yaml_node_t *n, struct conf_topo *t, enum conf_topo_kind kind)
+{
+	if (t->kind != CONF_TOPO_FLAT)
+		yread_fail(r, n, ONE_KIND, NULL);
+	t->kind = kind;
+}
+
 static bool topo_pair(struct yread *r, const char *key, yaml_node_t *n, void *arg)
 {
 	struct conf_topo *t = arg;
@@ -211,13 +220,12 @@ static bool topo_pair(struct yread *r, const char *key, yaml_node_t *n, void *ar
 	} else if (streq(key, "tree") || streq(key, "ring") || streq(key, "torus3d")) {
 		if (yread_is_empty(n))
 			return true;            /* the same as not given */
-		t->kind = *key == 'r' ? CONF_TOPO_RING : key[1] == 'r' ? CONF_TOPO_TREE :
-			CONF_TOPO_TORUS;
+		kind_set(r, n, t, *key == 'r' ? CONF_TOPO_RING : key[1] == 'r' ? CONF_TOPO_TREE : CONF_TOPO_TORUS);
 		yread_map(r, n, list_pair, t);
 	} else if (streq(key, "block")) {
 		if (yread_is_empty(n))
 			return true;
-		t->kind = CONF_TOPO_BLOCK;
+		kind_set(r, n, t, CONF_TOPO_BLOCK);
 		yread_map(r, n, blocks_pair, t);
 	} else if (streq(key, "flat")) {
 		if (n->type == YAML_MAPPING_NODE) {
@@ -245,6 +253,8 @@ static void topo_item(struct yread *r, yaml_node_t *n, void *arg)
 	t->yaml = true;
 	t->file = r->path;
 	yread_map(r, n, topo_pair, t);
+	if (t->kind != CONF_TOPO_FLAT && (t->flat_given || t->step_rank))
+		yread_fail(r, n, ONE_KIND, NULL);
 	if (!t->name || !*t->name || strpbrk(t->name, ",:"))
 		yread_fail(r, n, "a topology needs a name without ',' and ':'", NULL);
 	for (uint32_t i = 0; i < all->count; i++)

@@ -10,37 +10,23 @@
 #include "slurmd/site/gpus.h"
 #include "slurmd/site/gres.h"
 #include "wire/base/log.h"
-#include "wire/base/strbuf.h"
 
 /* "gpu:nvidia_a100:2,gpu:nvidia_t4:1", as Gres= would say what is here; on the heap. */
 static char *gpus_text(const struct options *o, const char **how)
 {
 	const char *path = conf_path(o->conf_path), *slash = strrchr(path, '/');
 	struct arena mem = { 0 };
-	struct strbuf b = { 0 };
 	struct conf_gres *v;
+	char *text;
 	uint32_t n;
 	char *dir = mem_strndup(path, slash ? (size_t)(slash - path) : 0);
 
 	log_set_levels(LVL_QUIET, LVL_QUIET);
 	(void)gpus_find(site_stepd_path(&mem, o), *dir ? dir : ".", "full", &mem, &v, &n, how);
-	for (uint32_t i = 0; i < n; i++) {
-		uint32_t same = 0, before = 0;
-
-		for (uint32_t k = 0; k < n; k++) {
-			bool alike = streq(v[i].type, v[k].type);
-
-			same += alike;
-			before += alike && k < i;
-		}
-		if (before)
-			continue;
-		strbuf_sep(&b, ",");
-		strbuf_printf(&b, "gpu:%s%s%u", v[i].type ? v[i].type : "", v[i].type ? ":" : "", same);
-	}
+	text = gpus_as_gres(v, n);
 	arena_fini(&mem);
 	free(dir);
-	return strbuf_take(&b);
+	return text;
 }
 
 static int hardware_print(const struct options *o)

@@ -372,6 +372,13 @@ class Cluster:
                     f.writelines(lines)
         self.save()
 
+    def write_beside_conf(self, name, text):
+        """A file beside the slurm.conf of every release."""
+        for release in os.listdir(self.path("etc")):
+            if os.path.exists(self.path("etc", release, "slurm.conf")):
+                with open(self.path("etc", release, name), "w") as f:
+                    f.write(text)
+
     def add_conf(self, release, **keys):
         """Keys that only this release knows: in its slurm.conf alone, until it is written again."""
         with open(self.path("etc", release, "slurm.conf"), "a") as f:

@@ -4,6 +4,7 @@
 import os
 import socket
 import struct
+import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
@@ -33,6 +34,22 @@ def start(extra="", nodes=("c1", "c2"), **conf):
 
 def files():
     return [p for d, _, names in os.walk(C.path("own")) for p in names + [d] if re.search(r"/\d+/|/\.\d+", d)]
+
+
+def plugins():
+    if not OUR_NODE:
+        return skip("contain_spank", "the plugin is built for another release")
+    start(nodes=(), SlurmdParameters="config_overrides,contain_spank")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", shared("words.so", C), f"{TOP}/compat-tests/lib/spank_words.c"], check=True)
+    with open(C.path("etc", "ours", "plugstack.conf"), "w") as f:
+        f.write(f"required {shared('words.so', C)} /tmp/{TAG}\n")
+    C.start_node("c1")
+    wait_end(sbatch("-p normal -w c1 -o hooks", wrap=f"sleep 1; cat /tmp/{TAG}", c=C), 30, C)
+    C.stop()
+    outside = slurp(f"/tmp/{TAG}")
+    os.unlink(f"/tmp/{TAG}")
+    like(slurp(shared("hooks", C)), r"task_post_fork .* step=-4 ", "contain_spank: the extern step's hook sees the job's /tmp")
+    ok("task_post_fork" not in outside and re.search(r"exit .* step=-4 ", outside), "and its daemon is back in the node's afterwards", outside)
 
 
 def own():
@@ -142,4 +159,4 @@ def refused():
 if not OUR_NODE and slcluster.root_of(REL) != "/":
     print("1..0 # SKIP Slurm's own cannot do it from within the tree of another Debian")
     sys.exit(0)
-main(own, scripts, refused)
+main(own, scripts, refused, plugins)

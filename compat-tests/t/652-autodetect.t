@@ -72,6 +72,20 @@ if STOCK and DAEMONS == "22.05":
 else:
     dynamic()
 
+
+def dynamic_found():
+    os.makedirs(c.path("spool", "d2"))
+    release = c.meta["nodes"]["c1"]
+    c.spawn("d2", release, "b", "d2", [c.program(release, "slurmd"), "-D", "-N", "d2", "-Z", "--conf", "CPUs=4 RealMemory=900 Port=6838"])
+    wait_for(lambda: "State=IDLE" in node("d2"), 30)
+    like(node("d2"), r"gpu:nvidia_a100-pcie-40gb:2", "a dynamic node has the GPUs that are found, though --conf names none")
+    wait_end(sbatch("-p dyn -w d2 -n1 --gres=gpu:nvidia_t4:1 -o found", wrap=SHOW, c=c), 30, c)
+    same(slurp(shared("found", c), 5).splitlines()[:1], ["CUDA_VISIBLE_DEVICES=2"], "jobs get them", node("d2"))
+
+
+if DAEMONS in ("ours", "26.05"):
+    dynamic_found()
+
 # ---- by UUID
 def uuids():
     c.kill("c1")

@@ -4,10 +4,11 @@
 # own
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sltest  # noqa: E402
-from sltest import ADDR, NODES, VER, main, new_cluster, ok, run, same, shared, skip, wait_for  # noqa: E402
+from sltest import ADDR, NODES, VER, main, new_cluster, ok, run, same, sbatch, shared, skip, slurp, state, wait_end, wait_for, wait_state  # noqa: E402
 
 # The ranks meet at a barrier of PMI, which takes a connection between their nodes.
 MEET = """\
@@ -18,9 +19,10 @@ echo "$SLURMD_NODENAME ${said%% *}"
 ask cmd=finalize
 """
 MANAGER = {"SlurmctldParameters": "enable_stepmgr,cloud_reg_addrs", "PrologFlags": "Contain"}
+POWER = {"SuspendProgram": "/bin/true", "ResumeProgram": "/bin/true", "SuspendTime": "3600"}
 
 
-def cluster(lines, **conf):
+def cluster(lines, files=None, **conf):
     if sltest._shared:
         sltest._shared.stop()
     c = sltest._shared = new_cluster(
@@ -30,6 +32,8 @@ def cluster(lines, **conf):
               "SlurmctldParameters": "cloud_reg_addrs", **conf})
     with open(shared("meet"), "w") as f:
         f.write(MEET)
+    for name, text in (files or {}).items():
+        c.write_beside_conf(name, text)
     return c.start(nodes=["q2"])
 
 
@@ -58,7 +62,7 @@ def dynamic(**conf):
 
 def cloud(**conf):
     nodes = ["c1", "c3"]
-    c = cluster("NodeName=c1,c3 State=CLOUD\n", SuspendProgram="/bin/true", ResumeProgram="/bin/true", SuspendTime="3600", **conf)
+    c = cluster("NodeName=c1,c3 State=CLOUD\n", **POWER, **conf)
     for node in nodes:
         c.start_node(node, "-b")
     found(c, nodes)
@@ -71,4 +75,47 @@ def managed():
     cloud(**MANAGER)
 
 
-main(dynamic, cloud, managed)
+def managed_once_awake():
+    if VER < (24, 5):
+        return skip("a step manager", "since 24.05")
+    c = cluster("NodeName=c1 State=CLOUD\n", **POWER, **MANAGER)
+    j = sbatch("-w c1 -o woken", wrap="echo $SLURM_STEPMGR")
+    wakes(c, "c1")
+    wait_end(j, 60)
+    same(slurp(shared("woken")), "c1\n", "a job has its step manager on a node that was never up before")
+
+
+def wakes(c, node):
+    ok(wait_for(lambda: "POWERING_UP" in run(f"scontrol show node {node}").out, 60), f"{node} is woken")
+    time.sleep(2)       # its boot is to be later than the order
+    c.start_node(node, "-b")
+
+
+def modes():
+    if VER < (24, 5):
+        return skip("modes of cloud nodes", "since 24.05")
+    c = cluster("NodeName=c1 State=CLOUD Feature=x\n", {"helpers.conf": "NodeName=c1 Feature=x Helper=/bin/true\n"}, **POWER,
+                NodeFeaturesPlugins="node_features/helpers", SuspendTimeout="2")
+    j = sbatch("-w c1 -o none", wrap="true")
+    wakes(c, "c1")
+    wait_end(j, 60)
+    j = sbatch("-w c1 -C x -o none", wrap="true")
+    time.sleep(3)
+    same(state(j), "PENDING", "a cloud node that is up is not rebooted for a feature")
+    run("scontrol update nodename=c1 state=power_down")
+    c.kill("c1")
+    same(wait_state(j, "CONFIGURING", 90), "CONFIGURING", "it is made anew once it is down")
+
+
+def by_name():
+    if VER < (26, 5):
+        return skip("alpha_step_rank", "since 26.05")
+    c = cluster("", {"topology.yaml": "- {topology: t, cluster_default: true, flat: {alpha_step_rank: true}}\n"})
+    for node in ("c3", "c1"):
+        c.start_node(node, "-Z", "--conf", f"CPUs=1 RealMemory=500 NodeAddr={ADDR[NODES[node][0]]}")
+        c.wait_idle(nodes=[node])
+    said = run("srun -N3 -l printenv SLURMD_NODENAME")
+    same(sorted(said.out.splitlines()), ["0: c1", "1: c3", "2: q2"], "alpha_step_rank: tasks go by name, not by who came first", said)
+
+
+main(dynamic, cloud, managed, managed_once_awake, modes, by_name)

@@ -208,6 +208,9 @@ static void test_yaml(void)
 	conf_problems_fini(&ps);
 	conf_unref(c);
 	ok(refused(BASE, "topology.yaml", "- topology: [", "line"), "not YAML");
+	ok(refused(BASE, "topology.yaml", "- {topology: a, flat: true, block: {blocks: [{block: b}]}}", "only one of"), "flat blocks");
+	ok(refused(BASE, "topology.yaml", "- {topology: a, block: {blocks: [{block: b}]}, tree: {switches: [{switch: s}]}}", "only one of"),
+	   "blocks and switches");
 	ok(refused(BASE, "topology.yaml", "", "a list is expected of topologies"), "nothing");
 	ok(refused(BASE, "topology.yaml", "- topology: a\n  colour: b\n", "line 2: unknown key colour"),
 	   "a key");

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "wire/base/log.h"
+#include "wire/base/strbuf.h"
 
 #define FIELDS 7
 #define TEXT_MAX (GPUS_MAX * 1024)
@@ -196,4 +197,25 @@ bool gpus_find(const char *stepd_path, const char *conf_dir, const char *how, st
 	*v = r.v;
 	*count = r.count;
 	return looked;
+}
+
+char *gpus_as_gres(const struct conf_gres *v, uint32_t n)
+{
+	struct strbuf b = { 0 };
+
+	for (uint32_t i = 0; i < n; i++) {
+		uint32_t same = 0, before = 0;
+
+		for (uint32_t k = 0; k < n; k++) {
+			bool alike = streq(v[i].type, v[k].type);
+
+			same += alike;
+			before += alike && k < i;
+		}
+		if (before)
+			continue;
+		strbuf_sep(&b, ",");
+		strbuf_printf(&b, "gpu:%s%s%u", v[i].type ? v[i].type : "", v[i].type ? ":" : "", same);
+	}
+	return strbuf_take(&b);
 }

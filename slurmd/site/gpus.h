@@ -24,6 +24,8 @@
  * could look, and the configuration stays as it is. */
 bool gpus_find(const char *stepd_path, const char *conf_dir, const char *how, struct arena *mem,
 	       struct conf_gres **v, uint32_t *count, const char **used);
+/* The value of Gres= for these GPUs, "" for none; on the heap. */
+char *gpus_as_gres(const struct conf_gres *v, uint32_t n);
 
 /* slurmstepd gpus HOW: look, and write the lines.  A line that begins with '#' is for the
  * log; the last one is GPUS_END, or GPUS_NONE when there is no driver or library to ask. */

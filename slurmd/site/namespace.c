@@ -364,6 +364,29 @@ enum err namespace_map_users(const struct namespaces *n, const struct namespace_
 	return site_script_run(n, j, &map, why);
 }
 
+bool namespace_call(bool (*f)(void))
+{
+	int back, root, cwd;
+	bool there, good;
+
+	if (!held)
+		return f();
+	/* setns() puts the root and the working directory at the root of the namespace */
+	back = open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC);
+	root = open("/", O_PATH | O_CLOEXEC);
+	cwd = open(".", O_PATH | O_CLOEXEC);
+	there = back >= 0 && root >= 0 && cwd >= 0 && !unshare(CLONE_FS) && !setns(held, CLONE_NEWNS);
+	if (!there)
+		log_error("the job's mount namespace cannot be entered: %m");
+	good = there && f();
+	if (there && (setns(back, CLONE_NEWNS) || fchdir(root) || chroot(".") || fchdir(cwd)))
+		abort();
+	close(back);
+	close(root);
+	close(cwd);
+	return good;
+}
+
 int namespace_held(void)
 {
 	return held;

@@ -48,6 +48,8 @@ enum err namespace_enter(const struct namespaces *n, const struct namespace_job 
 enum err namespace_map_users(const struct namespaces *n, const struct namespace_job *j, pid_t pid, struct err_text *why);
 /* The one that this process has made; 0: none. */
 int namespace_held(void);
+/* Call f with this thread inside of the one that this process has made, if any.  False: f has failed, or the way there. */
+bool namespace_call(bool (*f)(void));
 /* Run CloneNSEpilog: it ends. */
 void namespace_end(const struct namespaces *n, const struct namespace_job *j);
 

@@ -93,19 +93,59 @@ static const char *dynamic_text(struct site *s, const struct options *o)
 }
 
 /* That line, parsed like one of slurm.conf: gres.conf speaks of this node, too. */
-static void dynamic_line(struct site *s, const struct options *o)
+static void dynamic_line(struct site *s, const char *line)
 {
 	struct conf_problems problems = { 0 };
 	const char *types = s->conf->grestypes;
 	char *text;
 
-	s->dynamic_conf = dynamic_text(s, o);
+	conf_unref(s->dynamic);
+	s->dynamic = NULL;
+	s->node = NULL;
+	s->dynamic_conf = line;
 	text = mem_printf("ClusterName=x\nSlurmctldHost=x\nSlurmdPort=%u\n%s%s%s%s\n",
 			  s->conf->slurmdport, types ? "GresTypes=" : "", types ? types : "",
 			  types ? "\n" : "", s->dynamic_conf);
 	if (conf_load_instead(s->conf_path, text, &s->dynamic, &problems) == E_OK)
 		s->node = conf_node_find(s->dynamic, s->name);
 	log_problems(&problems);
+	free(text);
+}
+
+static bool node_has_gpus(const struct conf_node *n)
+{
+	for (uint32_t i = 0; n && i < n->gres_count; i++)
+		if (strcasecmp(n->gres_list[i].name, "gpu") == 0)
+			return true;
+	return false;
+}
+
+static const char *autodetect_of(const struct conf *c, const struct conf_node *n)
+{
+	return n->gres_autodetect ? n->gres_autodetect : c->gres_autodetect;
+}
+
+/* A dynamic node has the GPUs that are found, unless --conf or gres.conf speaks of its GPUs. */
+static void dynamic_gpus(struct site *s)
+{
+	const char *line = s->dynamic_conf, *gres = strcasestr(line, " Gres="), *how;
+	struct conf_gres *found;
+	uint32_t n;
+	size_t at;
+	char *text;
+
+	if (!s->node || !words_have_nocase(s->conf->grestypes, "gpu") || s->dynamic->gpu_lines || node_has_gpus(s->node) ||
+	    (gres && strcasestr(gres, "gpu:0")))
+		return;
+	how = arena_strdup(&s->mem, autodetect_of(s->dynamic, s->node));
+	if (streq(how, "off") || !gpus_find(s->stepd_path, s->conf->dir, how ? how : "full", &s->mem, &found, &n, &how) || !n)
+		return;
+	text = gpus_as_gres(found, n);
+	at = gres ? (size_t)(gres - line) + 1 + strcspn(gres + 1, " \t") : strlen(line);
+	at -= gres && line[at - 1] == '"';
+	dynamic_line(s, arena_printf(&s->mem, "%.*s%s%s%s", (int)at, line, gres ? "," : " Gres=", text, line + at));
+	if (s->node)
+		s->dynamic->gres_autodetect = how;
 	free(text);
 }
 
@@ -126,8 +166,10 @@ static bool node_choose(struct site *s, const struct options *o)
 			s->node = conf_node_find_host(s->conf, "localhost");
 		s->name = s->node ? s->node->name : shortened;
 	}
-	if (o->dynamic == 2 && !s->node)
-		dynamic_line(s, o);
+	if (o->dynamic == 2 && !s->node) {
+		dynamic_line(s, dynamic_text(s, o));
+		dynamic_gpus(s);
+	}
 	if (s->node || o->dynamic)
 		return true;
 	if (o->node_name)
@@ -284,16 +326,11 @@ static void gpus_note(struct site *s)
 	struct conf_problems problems = { 0 };
 	struct arena mem = { 0 };
 	struct conf_gres *found;
-	bool wanted = false;
-	const char *how;
 	uint32_t n;
 
-	for (uint32_t i = 0; s->node && i < s->node->gres_count; i++)
-		wanted |= strcasecmp(s->node->gres_list[i].name, "gpu") == 0;
-	if (!wanted)
+	if (!node_has_gpus(s->node))
 		return;
-	how = s->node->gres_autodetect ? s->node->gres_autodetect : c->gres_autodetect;
-	if (gpus_find(s->stepd_path, c->dir, how, &mem, &found, &n, NULL))
+	if (gpus_find(s->stepd_path, c->dir, autodetect_of(c, s->node), &mem, &found, &n, NULL))
 		conf_gres_found(c, &c->nodes[s->node - c->nodes], found, n, &problems);
 	for (uint32_t i = 0; i < s->node->gres_count; i++)
 		if (s->node->gres_list[i].flags & CONF_GRES_UUID && !s->node->gres_list[i].id)
@@ -313,6 +350,7 @@ enum err site_load(const struct options *o, const struct hw *hw, const char *con
 
 	atomic_init(&s->refs, 1);
 	s->hw = *hw;
+	s->stepd_path = site_stepd_path(&s->mem, o);
 	if (conf_cache) {
 		s->conf_cache = arena_strdup(&s->mem, conf_cache);
 		s->conf_path = arena_printf(&s->mem, "%s/slurm.conf", conf_cache);
@@ -346,7 +384,6 @@ enum err site_load(const struct options *o, const struct hw *hw, const char *con
 	s->log_path = site_expand(&s->mem, o->log_path ? o->log_path : s->conf->slurmdlogfile,
 				  s->name, s->hostname);
 	spec_cores_note(s);
-	s->stepd_path = site_stepd_path(&s->mem, o);
 	gpus_note(s);
 	s->tmp_disk_mb = hw_tmp_disk_mb(s->tmp_fs);
 	topo_note(s);

@@ -93,6 +93,7 @@ static void prolog_configured(struct core *c, struct job *j, struct effects *out
 		effect_log(out, 3, "Configuration for JobId=%u is complete, after %lld seconds",
 			   j->id, (long long)took);
 	job_move(c, j, j->state & ~(uint32_t)(JOB_CONFIGURING | JOB_POWER_UP_NODE));
+	manager_choose(c, j, out);
 	job_launch(c, j, out);
 	depend_wake(c, j, out);
 }

@@ -76,6 +76,8 @@ void manager_choose(struct core *c, struct job *j, struct effects *out)
 	(void)wire_version_find(j->start_protocol, &client);
 	if (!(j->bitflags & STEPMGR_ENABLED) || nodes_can(c, j, client, &cannot))
 		return;
+	if (cannot && !cannot->version_known && cannot->state & NODE_POWER_AWAY)
+		return;         /* decided when the job's nodes have woken and told their releases */
 	effect_log(out, 3, "JobId=%u: its steps stay with slurmctld, node %s cannot take part in a step manager for a client of release %s",
 		   j->id, cannot ? cannot->name : "?", wire_version_name(client));
 	j->bitflags &= ~STEPMGR_ENABLED;
@@ -83,7 +85,7 @@ void manager_choose(struct core *c, struct job *j, struct effects *out)
 
 bool job_is_managed(const struct core *c, const struct job *j)
 {
-	return !c->stepmgr && j->bitflags & STEPMGR_ENABLED && j->alloc &&
+	return !c->stepmgr && j->bitflags & STEPMGR_ENABLED && j->alloc && !(j->state & JOB_POWER_UP_NODE) &&
 	       (job_is_running(j) || job_base(j) == JOB_SUSPENDED || job_is_completing(j));
 }
 

@@ -117,6 +117,12 @@ static bool user_may_reboot(const struct conf_modes *m, uint32_t uid)
 	return !m->user;
 }
 
+/* A cloud node gets its modes when it is made, so it has to be powered down before it can have others. */
+static bool node_can_switch(const struct node *n)
+{
+	return !(n->state & NODE_STATE_CLOUD) || n->state & NODE_STATE_POWERED_DOWN;
+}
+
 /* own: jobs there that do not count. */
 static bool node_is_unused(const struct node *n, uint32_t own)
 {
@@ -131,6 +137,7 @@ const struct bitset *modes_nodes(struct core *c, const struct requirements *r, u
 	bitset_foreach(i, r->alt[choice]) {
 		bool unused = view == FIT_NOW ? node_is_unused(c->node[i], 0) : view == FIT_EMPTY || !c->placer->load[i].jobs;
 
+		unused &= view == FIT_EMPTY || node_can_switch(c->node[i]);
 		if ((reboots && unused) || node_has(c, c->node[i], r->choice[choice], false))
 			bitset_set(set, i);
 		c->placer->work++;
@@ -146,7 +153,7 @@ static uint32_t reboots_for(const struct core *c, const struct job *j, const cha
 	bitset_foreach(i, j->alloc->nodes) {
 		if (node_has(c, c->node[i], names, false))
 			continue;
-		if (!node_has(c, c->node[i], names, true) || !node_is_unused(c->node[i], 1))
+		if (!node_has(c, c->node[i], names, true) || !node_is_unused(c->node[i], 1) || !node_can_switch(c->node[i]))
 			return UINT32_MAX;
 		count++;
 	}

@@ -8,6 +8,7 @@
 #include "conf/topo.h"
 #include "slurmctld/core/place/step_i.h"
 #include "slurmctld/core/place/steps.h"
+#include "wire/base/hostlist.h"
 
 #define UNIT_SHIFT 16           /* of a rank: above the unit, below the place in it */
 
@@ -36,6 +37,29 @@ static uint32_t ring_place(const struct topo_unit *u, const struct bitset *own, 
 	return (at + u->cells - gap) % u->cells;
 }
 
+struct named_share {
+	const char *name;
+	uint32_t share;
+};
+
+static int named_share_cmp(const void *a, const void *b)
+{
+	return hostlist_name_cmp(((const struct named_share *)a)->name, ((const struct named_share *)b)->name);
+}
+
+static uint32_t *ranks_by_name(const struct core *c, const struct job_alloc *a, struct arena *mem)
+{
+	struct named_share *v = arena_alloc(mem, a->node_count * sizeof(*v));
+	uint32_t *rank = arena_alloc(mem, a->node_count * sizeof(*rank));
+
+	for (uint32_t k = 0; k < a->node_count; k++)
+		v[k] = (struct named_share){ c->node[a->share[k].node]->conf->name, k };
+	qsort(v, a->node_count, sizeof(*v), named_share_cmp);
+	for (uint32_t k = 0; k < a->node_count; k++)
+		rank[v[k].share] = k;
+	return rank;
+}
+
 uint32_t *job_node_ranks(const struct core *c, const struct job *j, struct arena *mem)
 {
 	const struct job_alloc *a = j->alloc;
@@ -43,8 +67,10 @@ uint32_t *job_node_ranks(const struct core *c, const struct job *j, struct arena
 	uint32_t *rank, last = 0;
 
 	if (a->node_count < 2 || c->conf->selecttypeparameters & CONF_SELECT_NO_DIST_TOPO ||
-	    (t ? t->kind == CONF_TOPO_FLAT : !c->node_ranks))
+	    (t ? t->kind == CONF_TOPO_FLAT && !t->by_name : !c->node_ranks))
 		return NULL;
+	if (t && t->by_name)
+		return ranks_by_name(c, a, mem);
 	rank = arena_zalloc(mem, a->node_count * sizeof(*rank));
 	for (uint32_t k = 0; k < a->node_count; k++) {
 		uint32_t node = a->share[k].node, u = t ? unit_of(t, node, last) : TOPO_NONE;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "auth/cred.h"
+#include "conf/suboptions.h"
 #include "slurmd/spank/plugstack.h"
 #include "wire/base/log.h"
 #include "wire/proto/alloc.h"
@@ -216,13 +217,19 @@ bool plugins_task_privileged(struct step *s, struct task *t)
 	return plugstack_call(HOOK_TASK_INIT_PRIVILEGED, &view.job, &p);
 }
 
+static bool extern_forked(void)
+{
+	return plugstack_call(HOOK_TASK_POST_FORK, &view.job, NULL);
+}
+
 bool plugins_tasks_forked(struct step *s)
 {
+	bool contain = conf_sub_set(s->conf, CONF_SUB(slurmdparameters, contain_spank));
 	struct plugstack_task p;
 
 	if (!plugstack_has(HOOK_TASK_POST_FORK))
 		return true;
-	if (s->kind == KIND_EXTERN && !plugstack_call(HOOK_TASK_POST_FORK, &view.job, NULL)) {
+	if (s->kind == KIND_EXTERN && !(contain ? namespace_call(extern_forked) : extern_forked())) {
 		log_error("spank extern task post-fork failed");
 		return false;
 	}
