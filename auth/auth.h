@@ -36,7 +36,7 @@ struct auth_options {
 	const char *cluster;    /* ClusterName, put into tokens */
 	uid_t slurm_uid, slurmd_uid;    /* whose the key should be; who reads launch credentials */
 	bool disable_sack;      /* AuthInfo=disable_sack: see auth/sack.h */
-	bool use_client_ids;    /* AuthInfo=use_client_ids: not served, see auth_new */
+	bool use_client_ids;    /* AuthInfo=use_client_ids: tokens of clients describe their users */
 
 	/* AuthAltTypes and AuthAltParameters (NULL: none), StateSaveLocation */
 	const char *alt_types, *alt_params, *state_dir;
@@ -51,6 +51,7 @@ struct auth_identity {
 	char host[65];          /* its name, when the credential says that; else "" */
 	time_t encoded, decoded;/* by the encoder's and by our clock; 0 unknown */
 	int ttl_sec;
+	bool vouched;           /* the credential has described its user: wire/base/vouched.h */
 	uint8_t hash_type;      /* 1 none, 2 K12, 4 SHA3; what a reply must use */
 	uint32_t plugin;        /* AUTH_PLUGIN_*, likewise */
 };

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "auth/id_claim.h"
 #include "auth/jws.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
@@ -24,6 +25,7 @@ struct jwt {
 	char *path, *public_path;       /* of these two; one of them may be NULL */
 	rsa_check *rsa;
 	char *claim;            /* userclaimfield= */
+	bool client_ids, client_ids_only;       /* use_jwt_client_ids, ..._only */
 	uid_t slurm_uid;
 };
 
@@ -85,6 +87,22 @@ static const char *claim_user(const struct jwt *k, struct json_object *o)
 	return name;
 }
 
+/* A token that describes its user in full speaks for that user alone. */
+static bool client_id_take(struct json_object *claims, const char *wanted, struct auth_identity *id)
+{
+	struct arena mem = { 0 };
+	struct identity user;
+
+	id->vouched = id_claim_read(claims, &user, &mem) && user.pw_dir && *user.pw_dir == '/' && user.pw_shell && *user.pw_shell == '/' &&
+		(!wanted || streq(wanted, user.pw_name)) && id_claim_vouch(&user);
+	if (id->vouched) {
+		id->uid = user.uid;
+		id->gid = user.gid;
+	}
+	arena_fini(&mem);
+	return id->vouched;
+}
+
 /* Whom do the claims name?  Root and SlurmUser may speak for others. */
 static enum auth_fate claims_check(const struct jwt *k, struct json_object *o, const char *wanted,
 				   struct auth_identity *id, struct err_text *why,
@@ -107,6 +125,12 @@ static enum auth_fate claims_check(const struct jwt *k, struct json_object *o, c
 			err_set(why, E_FAIL, "clock: the token of '%s' does not say when it ends",
 				name ? name : "?");
 		return FATE_EXPIRED;
+	}
+	if (k->client_ids && client_id_take(o, wanted, id))
+		return FATE_GOOD;
+	if (k->client_ids_only) {
+		err_set(why, E_FAIL, "format: use_jwt_client_ids_only, and the token does not describe its user (uid, gid, id)");
+		return FATE_MALFORMED;
 	}
 	if (!name) {
 		STOCK("jwt_get_grant failure");
@@ -281,9 +305,8 @@ static enum err jwt_open(struct auth *a, const struct auth_options *o, struct er
 	k->slurm_uid = o->slurm_uid;
 	k->claim = jwt_parameter(more, "userclaimfield=");
 	k->path = jwt_parameter(more, "jwt_key=");
-	if (strstr(more, "use_jwt_client_ids"))
-		log_error("AuthAltParameters=use_jwt_client_ids is not served: users must be "
-			  "known on this host");
+	k->client_ids = strstr(more, "use_jwt_client_ids");
+	k->client_ids_only = strstr(more, "use_jwt_client_ids_only");
 	k->public_path = jwt_parameter(more, "jwks=");
 	k->rsa = o->rsa;
 	if (k->public_path && !k->rsa)

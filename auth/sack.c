@@ -2,7 +2,8 @@
  *
  * Serving the socket.  One thread polls a bounded number of connections; each
  * is one request and has a few seconds.  Making or checking a token is some
- * microseconds of arithmetic, so nobody waits for anybody. */
+ * microseconds of arithmetic, so nobody waits for anybody, except for the user
+ * database with use_client_ids. */
 #include "auth/sack.h"
 #include "auth/slurm.h"
 #include "auth/slurm_ask.h"
@@ -85,7 +86,7 @@ static void token_create(struct sack *s, struct client *c, struct wire_in *in)
 	(void)pthread_mutex_lock(&s->lock);
 	text = slurm_token_make(s->auth->slurm, &(struct slurm_claims){
 		.context = "sack", .uid = who.uid, .gid = who.gid, .only_uid = only,
-		.payload = p, .payload_len = n });
+		.payload = p, .payload_len = n, .id = slurm_client_id(s->auth->slurm, who.uid, who.gid) });
 	(void)pthread_mutex_unlock(&s->lock);
 	wire_put_str(&o, text);
 	free(text);

@@ -36,7 +36,7 @@ static struct user users[USERS];
 
 static struct user user_look_up(uid_t uid, gid_t gid)
 {
-	struct user u = { .uid = uid, .gid = gid, .when = time(NULL), .pw = people_user(uid) };
+	struct user u = { .uid = uid, .gid = gid, .when = time(NULL), .pw = people_user_of_host(uid) };
 
 	if (u.pw)
 		u.gids = people_groups_of(u.pw->pw_name, gid, &u.gid_count);
@@ -94,7 +94,7 @@ static const char *group_name(gid_t gid, struct arena *mem)
 /* For nss_slurm on the nodes, which has nowhere else to ask. */
 static void groups_fill(struct identity *id, struct arena *mem)
 {
-	if (!tell_groups || id->gr_names_count)
+	if (id->gr_names_count)
 		return;
 	id->gr_names = arena_alloc(mem, id->gids_count * sizeof *id->gr_names + 1);
 	for (uint32_t i = 0; i < id->gids_count; i++)
@@ -102,10 +102,20 @@ static void groups_fill(struct identity *id, struct arena *mem)
 	id->gr_names_count = id->gids_count;
 }
 
+void signing_identity(uid_t uid, gid_t gid, struct identity *out, struct arena *mem)
+{
+	user_get(uid, gid, out, mem);
+	groups_fill(out, mem);
+}
+
 /* Completes the identity of a credential.  u is given all that is known of the user, whatever the
  * credential may tell. */
 static void identity_fill(struct identity *id, struct identity *u, struct arena *mem)
 {
+	if (id->pw_name && id->gids_count) {
+		*u = *id;
+		return;
+	}
 	user_get(id->uid, id->gid, u, mem);
 	if (!tell_identity)
 		return;
@@ -137,7 +147,8 @@ static enum err signing_sign(struct auth *a, struct cred_signed *c, enum wire_ve
 		     struct identity *u, struct arena *mem, struct err_text *why)
 {
 	identity_fill(&c->cred.id, u, mem);
-	groups_fill(&c->cred.id, mem);
+	if (tell_groups)
+		groups_fill(&c->cred.id, mem);
 	sharing_split(&c->cred, v);
 	return cred_sign(a, c, v, mem, why);
 }

@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "auth/id_claim.h"
+
 static void slurm_add(struct json_object *o, const char *key, struct json_object *v)
 {
 	if (v)
@@ -215,6 +217,19 @@ static enum err slurm_make(struct auth *a, uid_t only_uid, const void *p, size_t
 	return E_OK;
 }
 
+static enum auth_fate client_id_take(const struct slurm_token *t, struct auth_identity *id, struct err_text *why)
+{
+	struct arena mem = { 0 };
+	struct identity user;
+
+	id->vouched = id_claim_read(t->json, &user, &mem) && id_claim_vouch(&user);
+	arena_fini(&mem);
+	if (id->vouched)
+		return FATE_GOOD;
+	err_set(why, E_FAIL, "format: the token's claim 'id' does not describe a user");
+	return FATE_MALFORMED;
+}
+
 static enum auth_fate read_text(struct auth *a, const char *text, size_t max_len,
 				void **payload, size_t *len, struct auth_identity *id,
 				struct err_text *why, struct err_text *stock_lines)
@@ -234,6 +249,8 @@ static enum auth_fate read_text(struct auth *a, const char *text, size_t max_len
 		err_set(why, E_FAIL, "format: a token for '%s' does not say who sent a message",
 			t.context);
 	}
+	if (fate == FATE_GOOD && k->client_ids && json_object_object_get(t.json, "id"))
+		fate = client_id_take(&t, id, why);
 	id->encoded = (time_t)t.made;
 	id->decoded = time(NULL);
 	id->ttl_sec = t.expires - t.made > INT32_MAX || t.expires < t.made ? 0 :
@@ -271,6 +288,7 @@ static enum err slurm_open(struct auth *a, const struct auth_options *o, struct 
 	a->slurm = k;
 	(void)pthread_rwlock_init(&k->lock, NULL);
 	k->holder = o->key_holder;
+	k->client_ids = o->use_client_ids;
 	k->dir = mem_strdup(o->key_dir);
 	k->cluster = mem_strdup(o->cluster);
 	k->slurm_uid = o->slurm_uid;

@@ -18,7 +18,7 @@ struct slurm_node_alias_addrs;
 #define SLURM_TTL_SEC 60        /* of a token, unless AuthInfo says otherwise */
 
 struct slurm_keys {
-	bool holder;
+	bool holder, client_ids;
 	pthread_rwlock_t lock;  /* of keys: they may be read anew */
 	struct jws_keys keys;   /* of a holder */
 	char *dir, *cluster;
@@ -69,6 +69,8 @@ enum err slurm_ask_token(const char *cluster, uid_t only_uid, const void *p, siz
 enum err slurm_ask_verify(const char *cluster, const char *text, struct err_text *why);
 
 /* slurm_cred.c */
+/* The claim "id" for a client's token; NULL without use_client_ids, and for a user whom this host does not know. */
+struct json_object *slurm_client_id(const struct slurm_keys *k, uid_t uid, gid_t gid);
 enum err slurm_launch_sign(struct auth *a, struct cred_signed *c, enum wire_version v,
 			   struct arena *mem, struct err_text *why);
 enum err slurm_launch_open(struct auth *a, struct cred_signed *c, enum wire_version v,

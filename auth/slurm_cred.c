@@ -8,6 +8,8 @@
 #include <json-c/json.h>
 #include <stdlib.h>
 
+#include "auth/id_claim.h"
+#include "auth/signing.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/sluid.h"
 #include "wire/proto/base.h"
@@ -87,6 +89,20 @@ static struct json_object *identity_json(const struct identity *id)
 	}
 	slurm_cred_add(o, "name", text_or_null(id->pw_name));
 	slurm_cred_add(o, "shell", text_or_null(id->pw_shell));
+	return o;
+}
+
+struct json_object *slurm_client_id(const struct slurm_keys *k, uid_t uid, gid_t gid)
+{
+	struct arena mem = { 0 };
+	struct json_object *o;
+	struct identity id;
+
+	if (!k->client_ids)
+		return NULL;
+	signing_identity(uid, gid, &id, &mem);
+	o = identity_json(&id);
+	arena_fini(&mem);
 	return o;
 }
 
@@ -213,34 +229,11 @@ static uint32_t list_length(struct json_object *o)
 	return json_object_is_type(o, json_type_array) ? (uint32_t)json_object_array_length(o) : 0;
 }
 
-/* Who the user is, as far as a transfer needs it. */
-static void identity_read(struct json_object *o, struct identity *id, struct arena *mem)
-{
-	struct json_object *list;
-
-	id->pw_name = text_in(o, "name", mem);
-	if (json_object_object_get_ex(o, "gids", &list)) {
-		id->gids_count = list_length(list);
-		id->gids = arena_zalloc(mem, id->gids_count * sizeof *id->gids + 1);
-		for (uint32_t k = 0; k < id->gids_count; k++)
-			id->gids[k] = (uint32_t)json_object_get_int64(
-				json_object_array_get_idx(list, k));
-	} else if (json_object_object_get_ex(o, "groups", &list) &&
-		   json_object_is_type(list, json_type_object)) {
-		id->gids = arena_zalloc(mem, (size_t)json_object_object_length(list) *
-					     sizeof *id->gids + 1);
-		json_object_object_foreach(list, name, gid) {
-			(void)name;
-			id->gids[id->gids_count++] = (uint32_t)json_object_get_int64(gid);
-		}
-	}
-}
-
 enum err slurm_sbcast_open(struct auth *a, struct sbcast_cred_signed *c, struct arena *mem,
 			   struct err_text *why)
 {
 	struct slurm_token t;
-	struct json_object *o, *id;
+	struct json_object *o;
 	struct sbcast_cred *s = &c->cred;
 	enum err e = open_context(a, c->signature, "sbcast", &t, why);
 
@@ -256,11 +249,8 @@ enum err slurm_sbcast_open(struct auth *a, struct sbcast_cred_signed *c, struct 
 		s->step_id.sluid = sluid_parse(text_in(o, "sluid", mem));
 		s->het_job_id = number(o, "het_job_id");
 		s->nodes = text_in(o, "nodes", mem);
-		s->id.uid = t.uid;
-		s->id.gid = t.gid;
-		if (json_object_object_get_ex(t.json, "id", &id) &&
-		    json_object_is_type(id, json_type_object))
-			identity_read(id, &s->id, mem);
+		if (!id_claim_read(t.json, &s->id, mem))
+			s->id = (struct identity){ .uid = t.uid, .gid = t.gid };
 	}
 	slurm_token_fini(&t);
 	return e;

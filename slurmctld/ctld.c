@@ -44,6 +44,7 @@
 #include "daemon/version.h"
 #include "slurmctld/show/view.h"
 #include "wire/base/log.h"
+#include "wire/base/vouched.h"
 
 #define WORKERS 3
 #define END_WAIT_SEC 8          /* a container engine waits 10 */
@@ -259,8 +260,14 @@ static bool ctld_answers(const struct ctld *c, uint32_t *leader, struct err_text
 	return c->active;
 }
 
+static bool ctld_introduce(struct ctld *c, const struct caller *who, void (*done)(void *arg), void *arg)
+{
+	return c->active && c->dbd && dbd_introduce(c->dbd, who, done, arg);
+}
+
 static const struct ctld_above above = {
 	.admit = rpc_admit,
+	.introduce = ctld_introduce,
 	.serve = rpc_handle,
 	.serve_persistent = rpc_persistent,
 	.take_other = take_other,
@@ -319,6 +326,9 @@ static enum err start_core(struct ctld *c, bool waited, struct err_text *why)
 		e = journal_load(c->journal, c->core, c->opt.ignore_errors, why);
 	if (e)
 		return e;
+	for (const struct job *j = c->core->job_first; j; j = j->next)
+		if (job_str(j, JS_IDENTITY))
+			vouched_note(j->uid, j->gid, job_str(j, JS_IDENTITY));
 	c->core->cleared = c->opt.clean;
 	c->core->took_over = c->index > 0;
 	c->core->control_index = c->index;

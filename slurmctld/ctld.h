@@ -59,6 +59,8 @@ struct commit;
 struct ctld_above {
 	/* Any thread: find r->rpc; an error when the caller may not ask that. */
 	enum err (*admit)(struct request *r);
+	/* True: the caller's rights are not known yet, and done(arg) is called when they are, or soon. */
+	bool (*introduce)(struct ctld *c, const struct caller *who, void (*done)(void *arg), void *arg);
 	/* A decoded request, which is taken. */
 	void (*serve)(struct ctld *c, struct request *r);
 	/* A message on a connection that stays; bytes are taken. */

@@ -701,11 +701,26 @@ static bool is_nameless(const struct core *c, const struct caller *who)
 	return false;
 }
 
+bool dbd_introduce(struct dbd *d, const struct caller *who, void (*done)(void *arg), void *arg)
+{
+	const struct core *core = d->ctld->core;
+	bool met = core->accounts && who->user[0] && !account_user(core, who->uid) && is_nameless(core, who);
+
+	pthread_mutex_lock(&d->lock);
+	met &= d->met_count < MEET_MOST;
+	if (met)
+		d->met[d->met_count++] = (struct met){ mem_strdup(who->user), who->uid };
+	pthread_mutex_unlock(&d->lock);
+	if (met)
+		change_await(d, MEET_USEC, done, arg);
+	return met;
+}
+
 bool dbd_meets(struct dbd *d, const struct caller *who, const char *account,
 	       void (*done)(void *arg), void *arg)
 {
 	const struct core *core = d->ctld->core;
-	bool wait, met;
+	bool wait;
 
 	if (!(core->conf->accountingstorageenforce & ENFORCE_ASSOCS))
 		return false;
@@ -717,12 +732,10 @@ bool dbd_meets(struct dbd *d, const struct caller *who, const char *account,
 	}
 	if (!who->user[0] || assoc_of_user(core, who->uid, account, NULL))
 		return false;
-	met = !account_user(core, who->uid) && is_nameless(core, who);
+	if (dbd_introduce(d, who, done, arg))
+		return true;
 	pthread_mutex_lock(&d->lock);
-	met &= d->met_count < MEET_MOST;
-	wait = met || d->accounts_gen != d->accounts_read_gen;
-	if (met)
-		d->met[d->met_count++] = (struct met){ mem_strdup(who->user), who->uid };
+	wait = d->accounts_gen != d->accounts_read_gen;
 	pthread_mutex_unlock(&d->lock);
 	if (wait)
 		change_await(d, MEET_USEC, done, arg);

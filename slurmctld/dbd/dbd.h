@@ -21,6 +21,8 @@ void dbd_follow_conf(struct dbd *d);
 /* The service says that its accounts changed: done(arg) is called when we know them, or soon.  wckeys:
  * there are some more and nothing else, as when it hears of a job that has a new one. */
 void dbd_changed(struct dbd *d, bool wckeys, void (*done)(void *arg), void *arg);
+/* True: the accounts have the caller's name without a uid.  done(arg) is called when they have both, or soon. */
+bool dbd_introduce(struct dbd *d, const struct caller *who, void (*done)(void *arg), void *arg);
 /* Somebody submits, under that account (NULL: his default).  True: the accounts, or his uid, are
  * not known as they are now, and done(arg) is called when they are, or soon. */
 bool dbd_meets(struct dbd *d, const struct caller *who, const char *account,

@@ -11,6 +11,7 @@
 #include "slurmctld/core/state/stock_job.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/import/export_i.h"
+#include "wire/identity.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
 #include "wire/proto/job.h"
@@ -435,6 +436,8 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 
 	wire_init(&job_record_desc, m);
 	job_to_record(j, m, mem);
+	m->has_id = job_str(j, JS_IDENTITY) != NULL;
+	m->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), mem);
 	if (job_is_pending(j) && job_str(j, JS_QOS_LIST))
 		m->details.qos_req = job_str(j, JS_QOS_LIST);
 	m->db_index = j->run->db_index ? j->run->db_index : j->sluid;

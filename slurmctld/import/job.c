@@ -9,9 +9,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/stock_job.h"
 #include "slurmctld/import/import_i.h"
+#include "wire/identity.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
@@ -521,12 +523,24 @@ static bool holdings_take(struct import *im, struct job *j, const struct job_rec
 	return good;
 }
 
+/* Slurm also keeps what its own host has said of a user; we ask the host again instead. */
+static void identity_take(const struct conf *conf, struct job *j, const struct job_record *m)
+{
+	bool of_client = conf_sub_set(conf, CONF_SUB(authinfo, use_client_ids)) ||
+		conf_sub_set(conf, CONF_SUB(authaltparameters, use_jwt_client_ids)) ||
+		conf_sub_set(conf, CONF_SUB(authaltparameters, use_jwt_client_ids_only));
+	char *text = m->has_id && of_client ? identity_text(&m->id) : NULL;
+
+	job_str_set(j, JS_IDENTITY, text);
+	free(text);
+}
+
 static bool waiting_fits(struct import *im, const struct job *j, struct err_text *why)
 {
 	if (!j->part)
 		err_set(why, E_FAIL, "its partition %s is not in slurm.conf",
 			job_str(j, JS_PARTITION) ? job_str(j, JS_PARTITION) : "(none)");
-	else if (!getpwuid(j->uid))
+	else if (!job_str(j, JS_IDENTITY) && !getpwuid(j->uid))
 		err_set(why, E_FAIL, "its user %u is not known on this host", j->uid);
 	else if (j->batch && !het_is_part(j))
 		(void)script_is_there(im->dir, j->array_job_id ? j->array_job_id : j->id, why);
@@ -559,6 +573,7 @@ bool import_job(struct import *im, const struct job_record *m)
 	struct err_text why = { "" };
 
 	job_from_record(j, m, im->saved);
+	identity_take(c->conf, j, m);
 	if (!j->sluid)
 		j->sluid = job_next_sluid(c);
 	job_run(j)->launched = job_is_running(j) && !(j->state & JOB_CONFIGURING) && j->reason != WAIT_PROLOG;

@@ -22,6 +22,8 @@
 #include "slurmctld/net/user_names.h"
 #include "wire/addr.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
+#include "wire/base/vouched.h"
 #include "wire/proto/job.h"
 
 const char *request_addr_text(const struct wire_addr *a)
@@ -198,16 +200,53 @@ static void request_submitter(struct request *r)
 	r->caller.labels = labels_of(owner, &r->mem);
 }
 
+/* A token from a node that does not know the user cannot describe him.  If this host does not know him either, the
+ * latest description counts. */
+static void request_identity(struct request *r)
+{
+	char *text = vouched_description(r->caller.uid);
+	struct passwd *known = text && !r->id.vouched ? people_user_of_host(r->caller.uid) : NULL;
+
+	if (text && !known) {
+		r->caller.identity = arena_strdup(&r->mem, text);
+		text[strcspn(text, "\n")] = '\0';
+		if (strlen(text) < sizeof r->caller.user)
+			strcpy(r->caller.user, text);
+	}
+	free(known);
+	free(text);
+}
+
 static void request_run(struct work *w)
 {
 	struct request *r = (struct request *)w;
 
 	request_decide(r);
 	r->caller.version = r->version;
-	if (!r->authentic || r->rc || r->close)
+	if (!r->authentic || r->close)
 		return;
-	request_host(r);
-	request_submitter(r);
+	if (!r->rc) {
+		request_host(r);
+		request_submitter(r);
+	}
+	if (!r->caller.root_or_slurm)
+		request_identity(r);
+}
+
+/* The accounts know the sender's uid now, so his rights are decided again. */
+static void request_introduced(void *arg)
+{
+	struct request *r = arg;
+
+	if (r->ctld->ending || r->ctld->lost) {
+		conn_close(r->ctld, r->conn);
+		request_free(r);
+		return;
+	}
+	r->introduced = true;
+	r->authentic = false;
+	r->rc = E_OK;
+	pool_submit(r->ctld->workers, &r->work);
 }
 
 /* Daemons are not kept waiting. */
@@ -236,6 +275,8 @@ static void request_do_done(struct work *w)
 		request_free(r);
 		return;
 	}
+	if (r->authentic && r->id.vouched && !r->introduced && c->above->introduce(c, &r->caller, request_introduced, r))
+		return;
 	conn_identify(c, r);
 	if (!r->asked.again && request_too_many(r)) {
 		conn_reply_rc(c, r->conn, E_CTLD_COMMUNICATIONS_BACKOFF);

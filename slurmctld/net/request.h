@@ -36,6 +36,7 @@ struct request {
 	bool close;                     /* no answer, as stock */
 	enum err rc;                    /* a refusal */
 	bool authentic;
+	bool introduced;                /* it has waited once for the accounts to learn its sender's uid */
 	enum wire_version version;      /* to answer in */
 	struct repeat asked;
 	/* by JobSubmitPlugins (filter/filter.h): */

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "wire/base/mem.h"
+#include "wire/base/vouched.h"
 
 #define ROOM_FIRST 2048
 #define ROOM_MOST (256u << 20)  /* a service that asks for more is broken */
@@ -53,14 +54,26 @@ static void *ask(enum question q, uint32_t id, const char *name)
 	return NULL;
 }
 
-struct passwd *people_user(uid_t uid)
+struct passwd *people_user_of_host(uid_t uid)
 {
 	return ask(USER_BY_ID, uid, NULL);
 }
 
+struct passwd *people_user(uid_t uid)
+{
+	struct passwd *pw = people_user_of_host(uid);
+
+	return pw ? pw : vouched_user(uid, NULL);
+}
+
 struct passwd *people_user_named(const char *name)
 {
-	return name && *name ? ask(USER_BY_NAME, 0, name) : NULL;
+	struct passwd *pw;
+
+	if (!name || !*name)
+		return NULL;
+	pw = ask(USER_BY_NAME, 0, name);
+	return pw ? pw : vouched_user(0, name);
 }
 
 struct group *people_group(gid_t gid)

@@ -9,6 +9,8 @@
 #include <pwd.h>
 #include <stdint.h>
 
+struct passwd *people_user_of_host(uid_t uid);
+/* These also find the users of vouched.h. */
 struct passwd *people_user(uid_t uid);
 struct passwd *people_user_named(const char *name);
 struct group *people_group(gid_t gid);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/job/jobs.h"
+#include "wire/identity.h"
 #include "wire/proto/cred.h"
 
 uint32_t cpu_groups(struct effects *out, const struct job *j, uint16_t **value, uint32_t **reps)
@@ -304,8 +305,7 @@ void cred_fill_job(struct core *c, struct effects *out, const struct job *j, str
 {
 	wire_init(&cred_desc, cr);
 	step_id_fill(j, NO_VAL, &cr->step_id);
-	cr->id.uid = j->uid;
-	cr->id.gid = j->gid;
+	cr->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), &out->mem);
 	cr->job_core_spec = j->rare->core_spec;
 	cr->job_account = text(out, j, JS_ACCOUNT);
 	cr->job_comment = text(out, j, JS_COMMENT);

@@ -7,6 +7,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
+#include "wire/identity.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
@@ -266,8 +267,7 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 	cr->expiration = j->run->end_time;
 	step_id_fill(j, id->step_id, &cr->step_id);
 	cr->het_job_id = j->rare->het_job_id;
-	cr->id.uid = j->uid;
-	cr->id.gid = j->gid;
+	cr->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), &out->mem);
 	cr->nodes = r->node_list;
 }
 

@@ -43,6 +43,7 @@ struct caller {
 	bool vetted;                    /* its rights were looked at before JobSubmitPlugins */
 	char host[256];                 /* name the credential's address resolves to, or "" */
 	char user[64];                  /* name of who submits a job, "" unknown */
+	const char *identity;           /* the same user as a credential has described him (wire/identity.h); NULL: not */
 	const char *labels;             /* MCSPlugin: "a|b", those that the caller may have, or the
 					 * owner of the job that is submitted or changed; NULL none */
 };

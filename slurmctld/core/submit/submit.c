@@ -703,6 +703,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	if (t.uid == ev->caller.uid) {
 		j->uid = t.uid;
 		submit_mail_user(c, j, ev);
+		job_str_set(j, JS_IDENTITY, ev->caller.identity);
 	}
 	set_wckey(c, j);
 	submit_parts_set(j, &t);
