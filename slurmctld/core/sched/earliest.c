@@ -46,7 +46,10 @@ void plan_started(struct core *c, struct plan *p)
 int64_t plan_limit_sec(const struct core *c, const struct job *j, const struct part *part)
 {
 	uint32_t m = request_limit_min(c, j, part);
+	int64_t soft = soft_limit_sec(c, j);
 
+	if (soft)
+		return soft;
 	return m == INFINITE ? FAR_SEC : (int64_t)m * 60;
 }
 

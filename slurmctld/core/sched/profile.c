@@ -4,6 +4,7 @@
  * is what is in use now plus the events until then.  Nodes of the same jobs share their list. */
 #include <stdlib.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/sched/foresee.h"
@@ -195,10 +196,27 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 	}
 }
 
+int64_t soft_limit_sec(const struct core *c, const struct job *j)
+{
+	int64_t least = value_or(j->rare->time_min_min, 0);
+
+	return least && conf_sub_set(c->conf, CONF_SUB(schedulerparameters, time_min_as_soft_limit)) ? least * 60 : 0;
+}
+
+/* A job that is past its soft limit is taken to use half of the time that it has left. */
+static int64_t planned_end(const struct core *c, const struct job *j)
+{
+	int64_t soft = soft_limit_sec(c, j), end = j->start_time + j->run->tot_sus_sec + soft;
+
+	if (!soft || end >= j->run->end_time)
+		return j->run->end_time;
+	return end > c->now ? end : (c->now + j->run->end_time) / 2;
+}
+
 static void job_ends(struct core *c, struct profile *p, const struct job *j, int64_t step)
 {
 	const struct bitset *alone = profile_alone_nodes(c, j, j->part, j->alloc->nodes);
-	int64_t end = round_up(p->expected ? foresee_end(c, j) : j->run->end_time, c->now, step);
+	int64_t end = round_up(p->expected ? foresee_end(c, j) : planned_end(c, j), c->now, step);
 	struct repeat last = { 0 };
 	uint64_t sum = 0;
 

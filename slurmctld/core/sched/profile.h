@@ -58,6 +58,9 @@ struct promise {
 	} node[];
 };
 
+/* With time_min_as_soft_limit: the job's --time-min, which plans then take for its length.  Else 0. */
+int64_t soft_limit_sec(const struct core *c, const struct job *j);
+
 /* What runs now.  resolution_sec: ends are rounded up to it. */
 void profile_build(struct core *c, struct profile *p, int64_t resolution_sec);
 /* Jobs have started since, and nothing else has changed: add them.  False: it cannot be

@@ -87,6 +87,23 @@ static void shorter(void)
 	world_free();
 }
 
+static void soft_limits(void)
+{
+	struct job *late, *passes;
+
+	world_new(WORLD_HEAD "SchedulerParameters=time_min_as_soft_limit\nNodeName=n[1-2] CPUs=4 RealMemory=4000\n"
+		  "PartitionName=p Nodes=ALL Default=YES DefMemPerCPU=100\n", NULL);
+	world_submit("-N1 -n4 -t 600 --time-min=60");
+	world_pass();
+	world_submit("-N2 -n8 -t 60");
+	late = world_submit("-n1 -t 120");
+	passes = world_submit("-n1 -t 900 --time-min=30");
+	world_pass();
+	ok(!late->alloc, "a running job is planned to end at its soft limit");
+	ok(passes->alloc && passes->time_limit_min == 900, "a job passes by its soft limit, and keeps its hard one: %u", passes->time_limit_min);
+	world_free();
+}
+
 /* The first in order is promised its start however far away; nobody else needs be. */
 static void far_away(void)
 {
@@ -421,6 +438,7 @@ int main(void)
 	sharers();
 	sharers_of_two_partitions();
 	shorter();
+	soft_limits();
 	beside();
 	far_away();
 	how_many();
