@@ -38,6 +38,15 @@ def listed(want, what):
     ok(wait_for(lambda: (got.append(steps()) or got[-1] == sorted(want)), 20, .2), what, got[-1], sorted(want))
 
 
+def clocks():
+    j = sbatch("-p normal -w c1 -o none", script="srun -n1 sleep 100\n", c=c)
+    wait_for(lambda: f"{j}.0" in run("squeue -s", c=c).out)
+    time.sleep(6)
+    shown = run("squeue -s -h -o %M", c=c).out.split()
+    ok(shown and min(shown) >= "0:06", "the time of steps goes on while nothing happens", shown)
+    cancel_all(c)
+
+
 def kinds(extern):
     def own(j, nodes, *more):
         return [*more, *([f"{j}.extern extern {nodes}"] if extern else [])]
@@ -162,4 +171,4 @@ def plain():
 if "ours" in DAEMONS and DAEMONS != "ours":
     skip("all", "the daemons are of one kind here")
     done()
-main(up, contained, unattended, ports, cancelled, plain)
+main(up, clocks, contained, unattended, ports, cancelled, plain)

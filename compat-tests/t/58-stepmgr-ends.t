@@ -95,6 +95,17 @@ def over(p, j, *steps):
     p.communicate(timeout=40)
 
 
+def launch_fails():
+    if STOCK:
+        return skip("a launch that fails", "stock keeps the step's CPUs until the job ends")
+    p, j = allocation("-w c1,c2 -N2", "fails")
+    c.kill("c2")
+    ok(run(f"srun --jobid={j} -N1 -n1 -w c2 true", c=c, timeout=90).rc, "a step cannot be launched")
+    c.start_node("c2")
+    ok(wait_for(lambda: f"StepId={j}.1 " not in run(f"scontrol show step {j}", c=c).out), "the step manager hears of that")
+    over(p, j)
+
+
 def node_dies():
     p, j = allocation("-N3 -n3 -w c1,c2,c3 --no-kill", "kept")
     a = step(j, "-N3 -n3")
@@ -206,4 +217,4 @@ NODES_KNOW = "22.05" not in DAEMONS
 if not KNOWS or not NODES_KNOW:
     skip("all", "no step manager here")
     done()
-main(up, node_dies, job_dies, manager_dies, shrinks, stepd_dies, limit)
+main(up, launch_fails, node_dies, job_dies, manager_dies, shrinks, stepd_dies, limit)

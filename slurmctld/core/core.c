@@ -611,12 +611,17 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	core_flush(c, out);
 }
 
-void core_outlook(struct core *c, int64_t now_usec)
+void core_see_time(struct core *c, int64_t now_usec)
 {
 	if (now_usec > c->now_usec) {
 		c->now_usec = now_usec;
 		c->now = now_usec / 1000000;
 	}
+}
+
+void core_outlook(struct core *c, int64_t now_usec)
+{
+	core_see_time(c, now_usec);
 	if (!c->shutting_down && !c->stepmgr)
 		sched_outlook(c, &core_sched_ops);
 }

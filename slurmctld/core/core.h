@@ -50,6 +50,8 @@ int64_t core_next_time(const struct core *c);
 /* Somebody is about to look at pending jobs: bring their expected starts up to date.
  * Changes nothing that is kept over a restart. */
 void core_outlook(struct core *c, int64_t now_usec);
+/* Questions are no events, so without this their answers would be of the time of the last event. */
+void core_see_time(struct core *c, int64_t now_usec);
 /* Something changed that may let a job start: EV_SCHED is due. */
 static inline bool core_wants_sched(const struct core *c) { return c->wants_sched; }
 

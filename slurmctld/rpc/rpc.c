@@ -99,6 +99,7 @@ void rpc_handle(struct ctld *c, struct request *r)
 		rpc_answer_rc(c, r, (enum err)EINVAL);
 		return;
 	}
+	core_see_time(c->core, clock_wall_usec());
 	if (!job_id_added(c, r)) {
 		rpc_answer_rc(c, r, E_INVALID_JOB_ID);
 		return;

@@ -106,7 +106,7 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 			return E_BAD_TASK_COUNT;
 		if (dist && !(dist & DIST_UNKNOWN) && !dist_known(dist))
 			return E_BAD_DIST;
-		if (!tres_bind_valid(m->tres_bind) || !cpus_are_counted(m->tres_per_task))
+		if (!tres_bind_valid(m->tres_bind) || !per_task_is_counted(m->tres_per_task))
 			return E_INVALID_TRES;
 		if (requirements_set16(q->job->rare->threads_per_core) &&
 		    requirements_set16(m->threads_per_core) > q->job->rare->threads_per_core)

@@ -76,15 +76,16 @@ bool tres_bind_valid(const char *text)
 	return true;
 }
 
-bool cpus_are_counted(const char *per_task)
+bool per_task_is_counted(const char *per_task)
 {
 	for (const char *p = per_task; p && *p; p += strcspn(p, ","), p += *p == ',') {
-		size_t n;
+		size_t name = strcspn(p, ":=,"), n;
 
-		if (strncmp(p, "cpu", 3) != 0 || (p[3] != ':' && p[3] != '='))
+		if ((p[name] != ':' && p[name] != '=') || (strncmp(p, "license/", 8) != 0 && (name != 3 || strncmp(p, "cpu", 3) != 0)))
 			continue;
-		n = strspn(p + 4, "0123456789");
-		if (!n || (p[4 + n] && p[4 + n] != ','))
+		p += name + 1;
+		n = strspn(p, "0123456789");
+		if (!n || (p[n] && p[n] != ','))
 			return false;
 	}
 	return true;

@@ -488,6 +488,19 @@ static bool step_rpc_worse(uint32_t a, uint32_t b)
 	return b == NO_VAL || a > b;
 }
 
+/* srun tells the controller of a launch that has failed, also when a step manager holds the step's CPUs. */
+static void complete_pass_on(struct core *c, const struct job *j, const struct step_complete_msg *m, struct effects *out)
+{
+	struct step_complete_msg *told = effects_body(out, REQUEST_STEP_COMPLETE);
+
+	step_id_fill(j, m->step_id.step_id, &told->step_id);
+	told->range_first = m->range_first;
+	told->range_last = m->range_last;
+	told->step_rc = m->step_rc;
+	told->send_to_stepmgr = true;
+	(void)manager_pass(c, j, REQUEST_STEP_COMPLETE, told, out);
+}
+
 void rpc_step_complete(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct step_complete_msg *m = ev->body;
@@ -505,6 +518,8 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	/* The daemon's own steps are known to the accounting service only. */
 	if (!s && m->step_id.step_id == STEP_EXTERN)
 		record_extern_end(c, j, m);
+	if (!s && m->step_id.step_id < STEP_MAX_NORMAL && job_is_managed(c, j))
+		complete_pass_on(c, j, m, out);
 	if (!s || s->order) {
 		effect_reply_rc(out, ev, m->step_id.step_id >= STEP_MAX_NORMAL ? E_OK :
 				E_ALREADY_DONE);
