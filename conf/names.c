@@ -133,7 +133,7 @@ TABLE(store, .inside = true);
 static const struct conf_name health_names[] = {
 	{"ANY", 0xff, 0}, {"ALLOC", 2, 0}, {"CYCLE", BIT(8), 0},
 	{"IDLE", 1, 0}, {"MIXED", 4, 0}, {"NONDRAINED_IDLE", 8, 0},
-	{"START_ONLY", BIT(9), 0}, {"REBOOT_ONLY", CONF_HEALTH_REBOOT_ONLY, 0},
+	{"START_ONLY", CONF_HEALTH_START_ONLY, 0}, {"REBOOT_ONLY", CONF_HEALTH_REBOOT_ONLY, 0},
 };
 TABLE(health, .base = 0);
 

@@ -122,6 +122,7 @@ bool conf_names_parse(const struct conf_names *t, const char *list,
 #define PRIVATE_USERS 0x0010
 #define PRIVATE_RESV  0x0040
 
-#define CONF_HEALTH_REBOOT_ONLY 0x0400u /* of HealthCheckNodeState */
+#define CONF_HEALTH_START_ONLY 0x0200u  /* of HealthCheckNodeState */
+#define CONF_HEALTH_REBOOT_ONLY 0x0400u
 
 #endif

@@ -47,6 +47,10 @@ void process_limits_raise(void)
 		setrlimit(RLIMIT_CORE, &r);
 	}
 	signal(SIGPIPE, SIG_IGN);
+	/* Slurm's daemons live on after these; administrators send SIGPROF for a line in the log */
+	signal(SIGPROF, SIG_IGN);
+	signal(SIGALRM, SIG_IGN);
+	signal(SIGXCPU, SIG_IGN);
 	/* between two lives of the loop, which has handlers for these */
 	signal(SIGHUP, SIG_IGN);
 	signal(SIGUSR1, SIG_IGN);

@@ -11,8 +11,8 @@
 
 #include "wire/base/err.h"
 
-/* As many files and as large a core file as allowed; SIGPIPE and the signals
- * that the loop will serve are ignored until it does; umask 022. */
+/* As many files and as large a core file as allowed; harmless signals are ignored, and
+ * those that the loop will serve until it does; umask 022. */
 void process_limits_raise(void);
 /* Run as that user (SlurmUser) from here on.  Fatal when we are neither root
  * nor him. */

@@ -161,7 +161,7 @@ static void on_signal(evutil_socket_t sig, short what, void *arg)
 static void signals_set(struct daemon *d)
 {
 	static const int handled[] = { SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2 };
-	static const int ignored[] = { SIGPIPE, SIGUSR1, SIGTSTP, SIGTTIN, SIGTTOU, SIGALRM };
+	static const int ignored[] = { SIGPIPE, SIGUSR1, SIGTSTP, SIGTTIN, SIGTTOU, SIGALRM, SIGPROF };
 
 	for (size_t k = 0; k < sizeof ignored / sizeof *ignored; k++)
 		(void)signal(ignored[k], SIG_IGN);
@@ -354,8 +354,7 @@ static int daemon_serve(struct daemon *d)
 	systemd_ready(d->loop);
 	rest_begin(d->loop);
 	background_ready();
-	if (s->conf->healthcheckinterval && !(s->conf->healthchecknodestate & CONF_HEALTH_REBOOT_ONLY))
-		health_check_run(d, NULL);
+	health_check_first(d);
 	device_checks_follow(d);
 	energy_follow(d);
 	overuse_follow(d);

@@ -79,6 +79,7 @@ struct daemon {
 	int extra_verbose;              /* set by REQUEST_SET_DEBUG_LEVEL, or -1 */
 	struct pidfile pid;
 	bool stopping, health_running;
+	bool health_first;              /* the check of the start runs: the node neither registers nor takes requests */
 };
 
 /* main.c's only call: everything after the options.  Returns the exit code. */

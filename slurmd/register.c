@@ -272,6 +272,6 @@ void register_send(struct daemon *d, uint32_t status, bool want_tres)
 	r->failures = 0;                /* who asks us is there */
 	if (r->under_way)
 		r->again = true;
-	else
+	else if (!d->health_first)
 		register_start(r);
 }

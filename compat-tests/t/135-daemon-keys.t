@@ -6,12 +6,14 @@
 import functools
 import os
 import re
+import signal
 import socket
 import sys
 import threading
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
+import sldbd  # noqa: E402
 from sltest import *  # noqa: E402,F403
 import slcluster  # noqa: E402
 
@@ -68,6 +70,38 @@ def node_probes():
     ok(wait_for(lambda: not status("/livez").isdigit()), "nor any with disable_http")
 
 
+def first_health_check():
+    for conf in ({"HealthCheckInterval": "300"}, *[{"HealthCheckNodeState": "START_ONLY"}] * (OURS or VER >= (25, 11))):
+        c = new_cluster(start=False, conf={"HealthCheckProgram": "{dir}/shared/check", **conf})
+        with open(shared("check", c), "w") as f:
+            f.write("#!/bin/sh\nsleep 3; echo checked >$0.out\n")
+        os.chmod(shared("check", c), 0o755)
+        one_node(c)
+        check("srun -p normal -w c1 cat check.out", f"{conf}: no job runs before the first health check is over", out="checked\n", c=c)
+
+
+def signals():
+    if STOCK and VER < (25, 5):
+        return
+    c = one_node(new_cluster(start=False))
+    j = sbatch("-p normal -w c1 -o none", wrap="echo $PPID >stepd; until [ -e go ]; do sleep .1; done", c=c)
+    for pid in (int(slurp(shared("stepd", c), 20)), c.pid("c1"), c.pid("slurmctld")):
+        os.kill(pid, signal.SIGPROF)
+    for number in (signal.SIGALRM, signal.SIGXCPU):
+        os.kill(c.pid("slurmctld"), number)
+    open(shared("go", c), "w").close()
+    same((wait_end(j, 20, c), bool(c.pid("c1"))), ("COMPLETED", True), "daemons live on after SIGPROF and its like")
+
+
+def step_records():
+    if STOCK:
+        return
+    c = one_node(new_cluster(start=False, conf={**sldbd.ACCT, "AccountingStorageParameters": "max_step_records=2"}))
+    j = sbatch("-p normal -w c1 -o none", wrap="srun true; srun true; srun true", c=c)
+    wait_for(lambda: "COMPLETED" in run(f"sacct -Xn -j {j} -o state", c=c).out)
+    same(run(f"sacct -nP -j {j} -o jobid", c=c).out.split(), [j, f"{j}.batch", f"{j}.0", f"{j}.1"], "max_step_records")
+
+
 def syslog_of(c):
     """The cluster's daemons get a /dev of their own; returns the growing list of what they send to /dev/log."""
     own, real, lines = c.path("dev-own"), c.path("dev-real"), []
@@ -120,4 +154,4 @@ def memory():
         run(f"scancel {j}", c=c)
 
 
-main(addresses, http, node_probes, syslog, restart, memory)
+main(addresses, http, node_probes, first_health_check, signals, step_records, syslog, restart, memory)

@@ -42,6 +42,8 @@ def found(c, nodes):
     nodes = [*nodes, "q2"]
     met = [f"{node} cmd=barrier_out" for node in nodes]
     wide = f"-N{len(nodes)}"
+    if VER >= (23, 11):
+        same(run("scontrol getaddrs c1,gone").out, f"c1: {ADDR['a']}:6818\n", "addresses are told though one name is no node's")
     said = run(f"srun {wide} printenv SLURMD_NODENAME", timeout=20)
     same(sorted(said.out.split()), nodes, "srun starts tasks there", said)
     said = run(f"srun {wide} --mpi=pmi2 bash {shared('meet')}", timeout=30)

@@ -14,6 +14,7 @@
 #include "slurmctld/net/rpc.h"
 #include "wire/addr.h"
 #include "wire/base/log.h"
+#include "wire/base/strbuf.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
 
@@ -127,31 +128,34 @@ void rpc_do_node_addrs(struct ctld *c, struct request *r)
 	const struct slurm_node_alias_addrs *m = r->body;
 	struct addrs_work *k = mem_zalloc(sizeof *k);
 	char **names = NULL;
-	uint32_t n = 0;
+	uint32_t n = 0, known = 0;
+	struct strbuf list = { 0 };
 	bool ok = m->node_list && !hostlist_expand(m->node_list, &k->mem, &names, &n, NULL);
 
-	ok = ok && n <= c->core->node_count;    /* each is looked up */
 	wire_init(&slurm_node_alias_addrs_desc, &k->m);
 	n = ok ? n : 0;
-	k->host = arena_zalloc(&k->mem, (n + 1) * sizeof *k->host);
-	k->m.node_addrs = arena_zalloc(&k->mem, (n + 1) * sizeof *k->m.node_addrs);
-	for (uint32_t i = 0; ok && i < n; i++) {
-		const struct node *node = node_find(c->core, names[i]);
-
-		ok = node != NULL;
-		if (!ok)
-			break;
-		k->host[i] = arena_strdup(&k->mem, node->addr);
-		k->m.node_addrs[i].port = node->port ? node->port : c->conf->slurmdport;
-	}
-	if (!ok || !n) {
+	/* A node that was deleted meanwhile does not cost the addresses of the others. */
+	for (uint32_t i = 0; i < n; i++)
+		if (node_find(c->core, names[i]))
+			names[known++] = names[i];
+	if (!known || known > c->core->node_count) {    /* each is looked up */
 		rpc_answer_rc(c, r, E_INVALID_NODE_NAME);
 		arena_fini(&k->mem);
 		free(k);
 		return;
 	}
-	k->m.node_cnt = k->m.node_addrs_count = n;
-	k->m.node_list = arena_strdup(&k->mem, m->node_list);
+	k->host = arena_zalloc(&k->mem, known * sizeof *k->host);
+	k->m.node_addrs = arena_zalloc(&k->mem, known * sizeof *k->m.node_addrs);
+	for (uint32_t i = 0; i < known; i++) {
+		const struct node *node = node_find(c->core, names[i]);
+
+		k->host[i] = arena_strdup(&k->mem, node->addr);
+		k->m.node_addrs[i].port = node->port ? node->port : c->conf->slurmdport;
+		strbuf_printf(&list, "%s%s", i ? "," : "", names[i]);
+	}
+	k->m.node_cnt = k->m.node_addrs_count = known;
+	k->m.node_list = arena_strdup(&k->mem, known == n ? m->node_list : list.s);
+	strbuf_fini(&list);
 	k->work.run = addrs_run;
 	k->work.done = addrs_done;
 	k->ctld = c;

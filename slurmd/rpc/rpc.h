@@ -18,6 +18,8 @@ void node_rpc_debug_level(struct req *q);
 void node_rpc_debug_flags(struct req *q);
 /* verdict: the controller's, "yes" or "no"; NULL: it has none. */
 void health_check_run(struct daemon *d, const char *verdict);
+/* At the start of slurmd: the program may drain the node before a job can come. */
+void health_check_first(struct daemon *d);
 void node_rpc_node_health_check(struct req *q);
 void node_rpc_health_check(struct req *q);
 void node_rpc_reboot(struct req *q);

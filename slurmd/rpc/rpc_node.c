@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "conf/names.h"
 #include "conf/suboptions.h"
 #include "slurmd/job/children.h"
 #include "slurmd/job/energy.h"
@@ -110,6 +111,11 @@ static void health_done(void *arg, const struct script_result *r)
 	else if (r->status)
 		log_error("health_check failed: rc:%d output:%s", r->status, r->output);
 	d->health_running = false;
+	if (!d->health_first)
+		return;
+	d->health_first = false;
+	listener_go_on(&d->listener);
+	d->above->show_up(d, 0, true);
 }
 
 void health_check_run(struct daemon *d, const char *verdict)
@@ -126,6 +132,18 @@ void health_check_run(struct daemon *d, const char *verdict)
 	d->health_running = true;
 	script_run(d, s->conf->healthcheckprogram, env, s->conf->healthchecktimeout, health_done, d);
 	arena_fini(&mem);
+}
+
+void health_check_first(struct daemon *d)
+{
+	const struct conf *conf = d->site->conf;
+
+	if (!conf->healthcheckprogram || conf->healthchecknodestate & CONF_HEALTH_REBOOT_ONLY ||
+	    !(conf->healthcheckinterval || conf->healthchecknodestate & CONF_HEALTH_START_ONLY))
+		return;
+	d->health_first = true;
+	listener_pause(&d->listener);
+	health_check_run(d, NULL);
 }
 
 void node_rpc_health_check(struct req *q)

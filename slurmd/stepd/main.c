@@ -38,7 +38,7 @@ static struct step step;
 static void signals_ignore(void)
 {
 	static const int ignored[] = { SIGINT, SIGTERM, SIGTSTP, SIGQUIT, SIGPIPE, SIGUSR1,
-				       SIGUSR2, SIGALRM, SIGHUP };
+				       SIGUSR2, SIGALRM, SIGHUP, SIGPROF };
 	sigset_t none;
 
 	for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++)

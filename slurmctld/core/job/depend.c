@@ -570,7 +570,7 @@ void depend_refresh(struct core *c, struct job *j, struct effects *out)
 		show_again(c, j);
 		if (j->reason != WAIT_DEP_INVALID && j->priority)
 			mail_event(c, j, MAIL_INVALID_DEPEND, out);
-		if (j->priority)
+		if (j->priority || kill_invalid(c, j))
 			job_reason(c, j, WAIT_DEP_INVALID, NULL);
 		if (kill_invalid(c, j))
 			job_end(c, j, JOB_CANCELLED, out);

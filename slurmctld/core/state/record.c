@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "conf/names.h"
+#include "conf/suboptions.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/remark.h"
 #include "slurmctld/core/state/resv.h"
@@ -45,13 +46,21 @@ bool record_wanted(const struct conf *conf)
 #define NO_JOBS 0x20u
 #define NO_STEPS 0x40u
 
-static bool is_wanted(const struct core *c, uint16_t type)
+static bool step_is_wanted(const struct core *c, uint32_t id)
+{
+	return !(c->conf->accountingstorageenforce & NO_STEPS) &&
+		(id >= STEP_MAX_NORMAL || id < conf_sub_number(c->conf, CONF_SUB(accountingstorageparameters, max_step_records)));
+}
+
+static bool is_wanted(const struct core *c, uint16_t type, const void *body)
 {
 	switch (type) {
 	case DBD_JOB_START: case DBD_JOB_COMPLETE: case DBD_JOB_SUSPEND:
 		return !(c->conf->accountingstorageenforce & NO_JOBS);
-	case DBD_STEP_START: case DBD_STEP_COMPLETE:
-		return !(c->conf->accountingstorageenforce & NO_STEPS);
+	case DBD_STEP_START:
+		return step_is_wanted(c, ((const struct dbd_step_start *)body)->step_id.step_id);
+	case DBD_STEP_COMPLETE:
+		return step_is_wanted(c, ((const struct dbd_step_complete *)body)->step_id.step_id);
 	default:
 		return true;
 	}
@@ -70,7 +79,7 @@ static void record_add(struct core *c, uint8_t *bytes, size_t len)
 
 void record_put(struct core *c, uint16_t type, const void *body)
 {
-	if (!is_wanted(c, type))
+	if (!is_wanted(c, type, body))
 		return;
 	c->pack.len = 0;
 	wire_put(&c->pack, wire_version_number(WIRE_VERSION_KEPT), 2);
