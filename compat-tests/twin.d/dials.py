@@ -71,3 +71,8 @@ PriorityFlags=SMALL_RELATIVE_TO_TIME|PriorityFlags=NO_NORMAL_ALL|PriorityFlags=M
          "PartitionName=main": "TRESBillingWeights=CPU=1.5,Mem=0.25G,License/lic=3| QOS=high||| DefaultTime=NONE|| OverSubscribe=EXCLUSIVE|||",
          "PartitionName=gpu": "TRESBillingWeights=CPU=0.5,GRES/gpu=8,Node=2| PriorityJobFactor=0|PriorityTier=3|",
          MODIFY + "qos normal set": "Priority=3|Priority=40|", MODIFY + "user alice set": "Priority=6|"}
+
+# -- defaults and bounds of memory and CPUs, for jobs with GPUs and without -----------------------------------------------
+RATION = "MaxMemPerCPU=1500|MaxMemPerNode=9000|| DefMemPerGPU=1200||| DefCpuPerGPU=3|||"
+OF_GPU_PARTITION = RATION + " MaxCPUsPerNode=10|MaxCPUsPerSocket=4|||| OverSubscribe=EXCLUSIVE|ExclusiveUser=YES|||| MaxNodes=1|MinNodes=2|||||"
+RATIONS = {KEYS: RATION + " EnforcePartLimits=ALL|EnforcePartLimits=ANY|", "PartitionName=gpu": OF_GPU_PARTITION, "PartitionName=short": RATION}

@@ -85,6 +85,8 @@ KEEPS = "ours counts what a job has on a node until that is clean; stock gives i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, PARTS, r"^job \S+_\d+ Reason$", "Licenses|JobArrayTaskLimit", "None",
+          "a task runs, and stock shows why the rest of its array waits in another partition", "RUNNING"),
     Known(ANY, r"^in .* -c\d", "^command err$", r".*Invalid generic resource \(gres\) specification.*", ".*More processors requested than permitted.*",
           "a node of the job has too few CPUs for a task: stock blames the gres"),
     Known(ANY, "--signal=TERM@", r"^job \S+ said$", ".*DUE TO TIME LIMIT.*", ".*DUE to SIGNAL Terminated.*",
@@ -782,6 +784,8 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
+          "its memory goes by its GPUs, and its partition has no other default: stock takes it for a whole node's, and never starts it"),
     Apart(ANY, r"(?=.*\*1)(?=.* -N\d-\d)", "NumNodes", r"\d", r"\d", "beside counted features stock takes the least of a range of nodes, ours the most, as elsewhere"),
     Apart(ANY, "conf SelectType=select/linear", "JOB_GRES", r"(gpu:\w+:\d,?)*", r"(gpu:\w+:\d,?)+", "here a job has the GPUs of its whole nodes"),
     Apart(ANY, r"(?=.*--gpus=\w+:\d,)(?=.*--exclusive)", "AllocTRES", r".*mem=8000M.*", r".*mem=4000M.*",

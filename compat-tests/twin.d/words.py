@@ -257,6 +257,7 @@ AREAS = {
     "policy": area("sbatch=64 end=12 move=18 order=3 limit=3", "inpart=1 inqos=.7 forlong=.6 ofsize=.7", 0)._replace(panels=dials.POLICY),
     "bookings": area("sbatch=64 end=16 rebook=20", "inpart=1 booked=.55 forlong=.6 ofsize=.7 license=.1", 0)._replace(panels=dials.BOOKINGS),
     "ranks": area("sbatch=70 end=10 move=12 order=8", "cpu=.8 mem=.4 time=.4 who=.4 license=.15", .3)._replace(panels=dials.RANKS),
+    "rations": area("sbatch=50 end=40 step=7 update=3", "cpu=.35 mem=.4 gpumore=.5", .85)._replace(panels=dials.RATIONS),
     "networks": area("sbatch=50 end=32 step=18", "cpu=.5 network=.4 mem=.1", .55)._replace(sites=1, lines=ways.NETWORKS),
     "ways": area("sbatch=55 end=45", "way=1 tasks=.4 nodes=.3 each=.2 withgpu=.15", 1),
     "devices": area("sbatch=52 end=34 step=14", "cpu=.4 gpumore=.3", .8)._replace(sites=1, lines=ways.DEVICES),

@@ -147,12 +147,25 @@ static void ask_of_job(const struct core *c, const struct part *p, const struct 
 	};
 }
 
+static bool memory_goes_by_gpus(const struct core *c, const struct job *j)
+{
+	char buf[40];
+
+	return !(j->bitflags & JOB_MEM_SET) && job_per_gpu(c, j, true, buf);
+}
+
+/* A job whose memory goes by its GPUs has 0 in its record, which does not mean a whole node's.  As in Slurm it has no limit. */
 bool mem_limit_job(const struct core *c, const struct part *p, const struct job *j)
 {
+	struct job there;
 	struct ask a;
 
 	ask_of_job(c, p, j, &a);
-	return memlimit_within(c, p, &a);
+	if (memlimit_within(c, p, &a))
+		return true;
+	there = *j;
+	there.part = c->part[p->index];
+	return memory_goes_by_gpus(c, &there);
 }
 
 /* "cpu=2" of TresPerTask. */
@@ -166,13 +179,6 @@ static void tell_cpus(struct job *j, uint32_t cpt)
 	snprintf(text, sizeof(text), "%.*scpu=%u%s", (int)(at - old), old, cpt,
 		 at + 4 + strspn(at + 4, "0123456789"));
 	job_str_set(j, JS_TRES_PER_TASK, text);
-}
-
-static bool memory_goes_by_gpus(const struct core *c, const struct job *j)
-{
-	char buf[40];
-
-	return !(j->bitflags & JOB_MEM_SET) && job_per_gpu(c, j, true, buf);
 }
 
 /* What the limit of that partition makes of the job.  False: it stays as it is. */
