@@ -71,7 +71,7 @@ def node_probes():
 
 
 def first_health_check():
-    for conf in ({"HealthCheckInterval": "300"}, *[{"HealthCheckNodeState": "START_ONLY"}] * (OURS or VER >= (25, 11))):
+    for conf in ({"HealthCheckInterval": "300"}, *[{"HealthCheckNodeState": "START_ONLY"}] * (VER >= (25, 11))):
         c = new_cluster(start=False, conf={"HealthCheckProgram": "{dir}/shared/check", **conf})
         with open(shared("check", c), "w") as f:
             f.write("#!/bin/sh\nsleep 3; echo checked >$0.out\n")
