@@ -24,7 +24,7 @@ bool probe_read(int fd, struct strbuf *head)
 	if (n < 0)
 		return errno == EAGAIN || errno == EINTR;
 	strbuf_printf(head, "%.*s", (int)n, in);
-	return n && head->len <= PROBE_HEAD_MAX;
+	return n && !memchr(in, 0, (size_t)n) && head->len <= PROBE_HEAD_MAX;
 }
 
 static struct probe_reply probe_reply_to(const char *path, const char *query, bool ready)

@@ -13,7 +13,7 @@
 
 #define PROBE_HEAD_MAX 8192
 
-/* Add to head what has come on the non-blocking fd.  False: the peer is gone, or the head is too long. */
+/* Add to head what has come on the non-blocking fd.  False: the peer is gone, or the head is too long or has a NUL. */
 bool probe_read(int fd, struct strbuf *head);
 /* False, and nothing in out: the head is not whole yet. */
 bool probe_answer(const char *head, bool ready, struct wire_out *out);
