@@ -44,6 +44,8 @@ enum err cred_net_open(struct auth *a, const char *text, enum wire_version v, ui
  * revoked jobs.  Single-threaded. */
 struct cred_cache;
 struct cred_cache *cred_cache_new(int expire_sec);      /* cred_expire=, 120 by default */
+/* Another cred_expire.  Credentials that have expired by now stay so, for their use may be forgotten. */
+void cred_cache_keep_for(struct cred_cache *k, int expire_sec, int64_t now);
 void cred_cache_free(struct cred_cache *k);
 /* E_OK once per credential; E_D_CREDENTIAL_REPLAYED, _REVOKED, _EXPIRED. */
 enum err cred_cache_admit(struct cred_cache *k, const struct cred *c, int64_t now);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #define BUCKETS 256
+#define DEFAULT_SEC 120
 
 enum entry_kind { ENTRY_SEEN, ENTRY_REVOKED, ENTRY_SBCAST };
 
@@ -25,13 +26,14 @@ struct cred_cache {
 	struct entry *bucket[BUCKETS];
 	int expire_sec;
 	int64_t purged;
+	int64_t oldest;         /* credentials from before had expired when the window was widened */
 };
 
 struct cred_cache *cred_cache_new(int expire_sec)
 {
 	struct cred_cache *k = mem_zalloc(sizeof *k);
 
-	k->expire_sec = expire_sec > 0 ? expire_sec : 120;
+	k->expire_sec = expire_sec > 0 ? expire_sec : DEFAULT_SEC;
 	return k;
 }
 
@@ -55,6 +57,18 @@ static int64_t cred_cache_later(int64_t t, int sec)
 	int64_t sum;
 
 	return __builtin_add_overflow(t, sec, &sum) ? t : sum;
+}
+
+void cred_cache_keep_for(struct cred_cache *k, int expire_sec, int64_t now)
+{
+	expire_sec = expire_sec > 0 ? expire_sec : DEFAULT_SEC;
+	if (expire_sec > k->expire_sec && now - k->expire_sec > k->oldest)
+		k->oldest = now - k->expire_sec;
+	k->expire_sec = expire_sec;
+	for (int b = 0; b < BUCKETS; b++)
+		for (struct entry *e = k->bucket[b]; e; e = e->next)
+			if (e->kind != ENTRY_SBCAST)
+				e->drop_after = cred_cache_later(e->when, expire_sec);
 }
 
 /* At most once a second. */
@@ -121,7 +135,7 @@ enum err cred_cache_admit(struct cred_cache *k, const struct cred *c, int64_t no
 	struct entry *e;
 
 	cred_cache_purge(k, now);
-	if (now > cred_cache_later(c->ctime, k->expire_sec))
+	if (now > cred_cache_later(c->ctime, k->expire_sec) || c->ctime < k->oldest)
 		return E_D_CREDENTIAL_EXPIRED;
 	if (cred_cache_revoked(k, c->step_id.job_id, c->ctime))
 		return E_D_CREDENTIAL_REVOKED;

@@ -9,6 +9,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "wire/addr.h"
+
 /* The place of a sort, or the one that has been idle longest. */
 static struct refusal_sort *sort_find(struct refusal_limit *l, uint64_t key)
 {
@@ -141,4 +143,13 @@ void auth_refusal_log(const struct wire_frame *f, const char *peer, enum err e,
 			  err_str(E_PROTOCOL_INCOMPLETE_PACKET));
 	}
 	refusal_write(left_out, "Refused %s: %s peer=%s", type, reason, peer);
+}
+
+void auth_audit_log(const struct wire_frame *f, uid_t uid, const struct wire_addr *peer)
+{
+	char text[WIRE_ADDR_TEXT];
+
+	wire_addr_text(peer, text);
+	log_info("AUDIT_RPCS: [%s] msg_type=%s uid=%u client=[%s] protocol=%u", text, wire_type_name(f->header.type), (unsigned)uid, text,
+		 f->version_number);
 }

@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #define REFUSAL_BURST 20u       /* lines in a row, then one a second */
 #define REFUSAL_SORTS 64u       /* remembered at a time */
@@ -30,5 +31,10 @@ bool refusal_take(struct refusal_limit *l, uint64_t key, int64_t now, uint32_t *
  * host has had its share of lines of this sort (a word) and type. */
 __attribute__((format(printf, 4, 5)))
 void refusal_say(const char *peer, uint16_t type, const char *sort, const char *fmt, ...);
+
+struct wire_addr;
+struct wire_frame;
+/* DebugFlags=AuditRPCs: the line for a request whose credential is good. */
+void auth_audit_log(const struct wire_frame *f, uid_t uid, const struct wire_addr *peer);
 
 #endif

@@ -14,7 +14,7 @@
 
 static const struct conf_name debug_names[] = {
 	{"Accrue", BIT(50), 0}, {"Agent", BIT(52), 0},
-	{"AuditRPCs", BIT(25), 0}, {"AuditTLS", BIT(15), 0},
+	{"AuditRPCs", CONF_DEBUG_AUDIT_RPCS, 0}, {"AuditTLS", BIT(15), 0},
 	{"Backfill", BIT(12), 0}, {"BackfillMap", BIT(27), 0},
 	{"BurstBuffer", BIT(40), 0}, {"cgroup", BIT(55), 0},
 	{"CPU_Bind", BIT(3), 0}, {"CpuFrequency", BIT(41), 0},

@@ -65,6 +65,7 @@ enum conf_flag {
 };
 
 #define CONF_DEBUG_NO_CONF_HASH (UINT64_C(1) << 5)
+#define CONF_DEBUG_AUDIT_RPCS (UINT64_C(1) << 25)
 
 /* Bits of selecttypeparameters and conf_part.cr_type. */
 enum conf_select {

@@ -395,6 +395,10 @@ static void nodes_mark(struct parse *p, const struct record *r,
 						     set->feature);
 			if (set->nodes)
 				nodes_mark(p, r, set->nodes, in, NULL);
+		} else if (strncmp(names[i], "feature{", 8) == 0 && streq(strchr(names[i], '}'), "}")) {
+			*strchr(names[i], '}') = '\0';
+			for (uint32_t k = 0; k < c->node_count; k++)
+				in[k] |= has_feature(c->nodes[k].features, names[i] + 8);
 		} else if (strcasecmp(names[i], "ALL") == 0) {
 			memset(in, true, c->node_count * sizeof(*in));
 			set_used(used, "ALL");

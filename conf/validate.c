@@ -218,6 +218,8 @@ static void spellings_move(struct parse *p)
 		PROBLEM(p, sbcastparameters, false,
 			"SbcastParameters is now BcastParameters");
 	}
+	if (!GIVEN(p, mailprog) && access(c->mailprog, F_OK) && !access("/usr/bin/mail", F_OK))
+		c->mailprog = arena_strdup(&c->mem, "/usr/bin/mail");
 	if (!GIVEN(p, acctgatherinterconnecttype))
 		c->acctgatherinterconnecttype = c->acctgatherinfinibandtype;
 	c->acctgatherinterconnecttype =

@@ -15,7 +15,7 @@
 
 #define LOOK_EVERY_MS 20
 #define WAIT_MS 5000            /* one that was just killed may not be quite gone */
-#define END_MS 30000            /* one that was asked to end finishes its work */
+#define END_MS 80000            /* one that was asked to end finishes its work */
 
 static bool pidfile_lock(int fd, pid_t *holder)
 {

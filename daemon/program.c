@@ -6,7 +6,10 @@
 #include <signal.h>
 #include <spawn.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
+
+#include "daemon/clock.h"
 
 int program_start(const char *path, char *const env[], pid_t *pid)
 {
@@ -26,4 +29,10 @@ int program_start(const char *path, char *const env[], pid_t *pid)
 	e = posix_spawn(pid, path, NULL, &attr, argv, env ? env : environ);
 	posix_spawnattr_destroy(&attr);
 	return e;
+}
+
+void program_await(pid_t pid, int64_t until_usec)
+{
+	while (pid > 0 && !waitpid(pid, NULL, WNOHANG) && clock_mono_usec() < until_usec)
+		usleep(1000);
 }

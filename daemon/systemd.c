@@ -48,10 +48,15 @@ void systemd_reload_ends(void)
 	systemd_tell("READY=1");
 }
 
-void systemd_stopping(void)
+void systemd_loop_ends(void)
 {
 	if (dog_usec > 0)
 		watch_stop(&dog);
 	dog_usec = 0;
+}
+
+void systemd_stopping(void)
+{
+	systemd_loop_ends();
 	systemd_tell("STOPPING=1");
 }

@@ -17,5 +17,7 @@ void systemd_reload_begins(void);
 void systemd_reload_ends(void);
 /* The loop ends. */
 void systemd_stopping(void);
+/* For a daemon that goes on with another loop: systemd kills one that has said that it stops. */
+void systemd_loop_ends(void);
 
 #endif

@@ -96,6 +96,51 @@ static void tell_problems(const struct conf_problems *p, struct err_text *why)
 	}
 }
 
+static struct auth *auth_of(const struct conf *conf, bool *sack, struct err_text *why)
+{
+	struct auth_options o = { .key_holder = true, .rsa = rsa_signature_good };
+	struct arena mem = { 0 };
+	struct auth *a;
+
+	conf_auth_options(conf, &o, &mem);
+	conf_auth_alternatives(conf, &o);
+	a = auth_new(&o, why);
+	*sack = a && streq(auth_name(a), "slurm") && !o.disable_sack;
+	arena_fini(&mem);
+	return a;
+}
+
+/* Threads use what the start has opened.  For other settings of authentication a controller that is alone begins
+ * again in its process, if it can tell that they work. */
+static void start_follow(struct ctld *c, const struct conf *now)
+{
+	const struct conf *was = c->conf_at_start;
+	const char *names[16];
+	uint32_t fixed = conf_restart_keys(was, now, names, sizeof names / sizeof *names);
+	struct err_text why = { "" };
+	struct auth *trial;
+	bool sack;
+
+	for (uint32_t i = 0; i < fixed && i < sizeof names / sizeof *names; i++)
+		log_error("%s changed: restart slurmctld to take it up", names[i]);
+	if (streq(was->authinfo, now->authinfo) && streq(was->authalttypes, now->authalttypes) &&
+	    streq(was->authaltparameters, now->authaltparameters))
+		return;
+	if (fixed || !c->up || c->lead || c->standby || now->control_count > 1 || lead_wanted(now)) {
+		log_error("AuthInfo, AuthAltTypes or AuthAltParameters changed: restart slurmctld to take it up");
+		return;
+	}
+	trial = auth_of(now, &sack, &why);
+	if (!trial || auth_self_test(trial, &why)) {
+		log_error("authentication stays as it was: %s", why.text);
+	} else if (!c->ending) {
+		log_info("beginning again, with the new settings of authentication");
+		c->again = true;
+		ctld_end(c);
+	}
+	auth_free(trial);
+}
+
 enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 {
 	struct conf_problems problems = { 0 };
@@ -117,10 +162,9 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	if (filter != c->filter)
 		filter_free(c->filter);
 	c->filter = filter;
-	if (conf->slurm_uid != c->slurm_uid) {
-		log_error("SlurmUser changed: restart slurmctld to take it up");
-		conf->slurm_uid = c->slurm_uid;
-	}
+	conf->slurm_uid = c->slurm_uid;
+	if (!quiet)
+		start_follow(c, conf);
 	config_files_free(c->files);
 	c->files = config_files_read(conf);
 	ev.conf = conf;
@@ -154,6 +198,7 @@ static void on_signal(void *arg, short what)
 
 	(void)what;
 	log_info("Terminate signal (SIGINT or SIGTERM) received");
+	c->signalled = true;
 	ctld_end(c);
 }
 
@@ -401,32 +446,14 @@ static void start_auth_global(struct ctld *c)
 	arena_fini(&mem);
 }
 
-/* Who asks us is known; clients of this host without the key ask here. */
-static void serve_tokens(struct ctld *c, const struct auth_options *o)
-{
-	struct err_text why = { "" };
-
-	if (!streq(auth_name(c->auth), "slurm"))
-		return;
-	if (o->use_client_ids)
-		log_error("AuthInfo=use_client_ids is not served: users must be known on this "
-			  "host");
-	if (!o->disable_sack &&
-	    sack_start(c->auth, "/run/slurmctld", c->conf->slurm_uid, &c->sack, &why))
-		log_fatal("%s", why.text);
-}
-
 static void start_auth(struct ctld *c)
 {
-	struct auth_options o = { .key_holder = true, .rsa = rsa_signature_good };
-	struct arena mem = { 0 };
 	struct err_text why = { "" };
+	bool sack;
 	enum err e;
 
-	conf_auth_options(c->conf, &o, &mem);
-	conf_auth_alternatives(c->conf, &o);
 	conf_auth_signing(c->conf);
-	c->auth = auth_new(&o, &why);
+	c->auth = auth_of(c->conf, &sack, &why);
 	if (!c->auth)
 		log_fatal("%s", why.text);
 	e = auth_self_test(c->auth, &why);
@@ -434,8 +461,9 @@ static void start_auth(struct ctld *c)
 		log_fatal("%s", why.text);
 	if (e)
 		log_error("auth/%s does not work yet: %s", auth_name(c->auth), why.text);
-	serve_tokens(c, &o);
-	arena_fini(&mem);
+	/* clients of this host without the key ask here */
+	if (sack && sack_start(c->auth, "/run/slurmctld", c->conf->slurm_uid, &c->sack, &why))
+		log_fatal("%s", why.text);
 }
 
 /* Without these nobody could talk to us, and would not know why. */
@@ -470,6 +498,7 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 
 	c->above = &above;
 	c->conf = conf_ref(conf);
+	c->conf_at_start = conf_ref(conf);
 	c->opt = *opt;
 	c->index = index;
 	c->slurm_uid = conf->slurm_uid;
@@ -534,7 +563,11 @@ void ctld_run(struct ctld *c, void (*ready)(void *), void *arg)
 	ctld_flush(c);
 	loop_run(c->loop);
 	rest_end();
-	systemd_stopping();
+	c->again &= !c->signalled;
+	if (c->again)
+		systemd_loop_ends();
+	else
+		systemd_stopping();
 	log_info("slurmctld ends");
 }
 
@@ -586,5 +619,6 @@ void ctld_free(struct ctld *c)
 	auth_free(c->auth);
 	loop_free(c->loop);
 	conf_unref(c->conf);
+	conf_unref(c->conf_at_start);
 	free(c);
 }

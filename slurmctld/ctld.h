@@ -106,7 +106,9 @@ struct ctld {
 	struct lead *lead;              /* likewise */
 	uint32_t index;                 /* in the list of SlurmctldHost */
 	bool active;                    /* we have control: core and journal are there */
-	bool again;                     /* after the end, wait in standby */
+	bool again;                     /* after the end, begin anew in this process */
+	bool signalled;                 /* SIGTERM or SIGINT has come, which goes before again */
+	struct conf *conf_at_start;
 	bool lost;                      /* the lease: nothing may be written any more */
 	struct dbd *dbd;                /* NULL: no accounting */
 	struct dbd_home *dbd_home;      /* NULL: the accounting service is elsewhere */

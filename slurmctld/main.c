@@ -13,6 +13,7 @@
 #include "daemon/background.h"
 #include "daemon/pidfile.h"
 #include "daemon/process.h"
+#include "daemon/program.h"
 #include "slurmctld/check.h"
 #include "slurmctld/ctld.h"
 #include "slurmctld/import/import.h"
@@ -311,8 +312,8 @@ int main(int argc, char **argv)
 		ctld_free(c);
 		a.opt.clean = false;
 	} while (again);
-	if (!index)
-		standby_run_prog(conf, false);
+	if (!index)             /* systemd kills what we leave behind */
+		program_await(standby_run_prog(conf, false), clock_mono_usec() + 60 * INT64_C(1000000));
 	pidfile_drop(&pid);
 	conf_unref(conf);
 	return 0;

@@ -3,7 +3,7 @@
  * Start, signals, reconfiguration and end of slurmd.
  *
  * Keeps: running steps are never touched by a start or an end of slurmd
- * (except with -c); SIGTERM ends it at once, whatever its workers wait for. */
+ * (except with -c); SIGTERM ends it whatever its workers wait for, and at once unless a Prolog or Epilog runs. */
 #include "slurmd/daemon.h"
 
 #include <errno.h>
@@ -46,6 +46,7 @@
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
 
+#define LEAVE_SEC 60            /* less than systemd gives a service to stop */
 #define WORKERS 3
 
 void daemon_log_setup(struct daemon *d)
@@ -67,10 +68,38 @@ void daemon_log_setup(struct daemon *d)
 	log_use_syslog(c->slurmdsyslogdebug, d->site->log_path || d->opt.foreground ? LVL_QUIET : level);
 }
 
+/* Once a second.  After the last script has ended, one more is for what follows from its result. */
+static void on_leaving(void *arg, short what)
+{
+	struct daemon *d = arg;
+
+	(void)what;
+	if (!d->preps && d->leave_in_sec > 1)
+		d->leave_in_sec = 1;
+	if (d->leave_in_sec--) {
+		watch_wait(&d->leave_timer, 0, 1000000);
+		return;
+	}
+	if (d->preps)
+		log_error("%u prologs and epilogs are left running", d->preps);
+	loop_break(d->loop);
+}
+
+/* A script that we leave would die at its next output, and nobody would hear how it has ended. */
 void daemon_stop(struct daemon *d)
 {
+	bool waits = d->preps && !d->stopping;
+
 	d->stopping = true;
-	loop_break(d->loop);
+	if (!waits) {
+		loop_break(d->loop);
+		return;
+	}
+	log_info("waiting up to %d seconds for %u prologs and epilogs; another signal ends that", LEAVE_SEC, d->preps);
+	listener_stop(&d->listener);
+	d->leave_in_sec = LEAVE_SEC;
+	watch_init(&d->leave_timer, d->loop, -1, on_leaving, d);
+	on_leaving(d, 0);
 }
 
 /* What this machine lets us do for jobs. */
@@ -129,6 +158,7 @@ void daemon_reconfigure(struct daemon *d)
 	if (d->sack)
 		sack_auth_set(d->sack, next->auth);
 	site_unref(old);
+	cred_cache_keep_for(d->creds, conf_cred_expire_sec(next->conf), time(NULL));
 	daemon_log_setup(d);
 	machine_tell(d);
 	device_checks_follow(d);
@@ -325,6 +355,10 @@ static int daemon_serve(struct daemon *d)
 	struct err_text why = { "" };
 	const char *spool_bad;
 
+	if (access(s->stepd_path, X_OK)) {      /* before a slurmd that works is ended for us */
+		log_error("Unable to find slurmstepd file at %s: %m", s->stepd_path);
+		return 1;
+	}
 	if (!auth_start(d))
 		return 1;
 	if (spool_make(s->spool_dir))
@@ -350,7 +384,8 @@ static int daemon_serve(struct daemon *d)
 		log_error("%s: %s", s->spool_dir, spool_bad);
 		ctld_drain(d, spool_bad);
 	}
-	(void)plugins_slurmd_begin(s);
+	if (plugins_slurmd_begin(s))
+		ctld_drain(d, "a required plugin of plugstack.conf has failed");
 	systemd_ready(d->loop);
 	rest_begin(d->loop);
 	background_ready();

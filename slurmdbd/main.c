@@ -192,6 +192,8 @@ static void service_wait(struct service *s, struct auth *auth, int signals)
 		}
 		log_reopen();
 		log_info("Reconfigure signal received: log file opened again");
+		if (i.ssi_signo == SIGHUP)
+			(void)service_reread(s);
 		if (i.ssi_signo == SIGHUP && auth_reload(auth, &why))
 			log_error("the keys stay as they were: %s", why.text);
 	}
@@ -220,6 +222,7 @@ int main(int argc, char **argv)
 	}
 	if (settings_read(&set, a.conf, &why))
 		log_fatal("%s", why.text);
+	set.verbose = a.verbose;
 	set.debug_level += a.verbose;
 	process_limits_raise();
 	process_own_log(set.log_file, set.slurm_uid);

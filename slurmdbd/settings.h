@@ -44,6 +44,7 @@ struct settings {
 	     message_timeout, purge_event, purge_job, purge_resv, purge_step, purge_suspend,
 	     purge_txn, purge_usage, purge_jobscript, purge_jobenv;
 	/* what follows from them */
+	uint32_t verbose;               /* what -v has added to debug_level */
 	uint32_t hide;                  /* PRIVATE_* */
 	const char *controller;         /* where clients find the one that we are inside of; NULL: none */
 	uid_t slurm_uid;
@@ -56,6 +57,8 @@ struct settings {
 void settings_init(struct settings *s);
 /* Read path.  Every mistake is logged; the first ends it (E_FAIL, why). */
 enum err settings_read(struct settings *s, const char *path, struct err_text *why);
+/* Read the same file again, and put that in force; after an error, which is logged, nothing has changed.  Any thread. */
+enum err settings_reread(const struct settings *_Atomic *in_force);
 /* "2hours", "30days", "12month", "6": E_FAIL when it is no age. */
 enum err settings_purge_parse(const char *text, uint32_t *age);
 void settings_fini(struct settings *s);

@@ -122,6 +122,13 @@ static void test_cache(void)
 	ok(cred_cache_admit(k, &c, 5120) == E_OK, "just not too old");
 	c.step_id.step_id = 1;
 	ok(cred_cache_admit(k, &c, 6000) == E_D_CREDENTIAL_EXPIRED, "forgotten, but too old");
+	cred_cache_keep_for(k, 2000, 6000);
+	ok(cred_cache_admit(k, &c, 6000) == E_D_CREDENTIAL_EXPIRED, "also in a window that is wider now");
+	c.ctime = 5990;
+	ok(cred_cache_admit(k, &c, 7000) == E_OK, "which counts for one that had not expired");
+	cred_cache_keep_for(k, 4000, 7000);
+	ok(cred_cache_admit(k, &c, 9000) == E_D_CREDENTIAL_REPLAYED, "its use is remembered as long");
+	cred_cache_keep_for(k, 120, 9000);
 	cred_cache_revoke(k, 7, 6010, 6010);
 	c.ctime = 6010;
 	ok(cred_cache_admit(k, &c, 6011) == E_D_CREDENTIAL_REVOKED, "revoked");

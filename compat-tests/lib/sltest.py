@@ -273,6 +273,15 @@ def shared(name="", c=None):
     return (c or cluster()).path("shared", name)
 
 
+def site_program(name, text, c=None):
+    """Write a shell script to the shared directory, in which it runs; returns its path."""
+    path = shared(name, c)
+    with open(path, "w") as f:
+        f.write(f"#!/bin/sh\nPATH=/usr/bin:/bin\ncd {shared('', c)}\n{text}\n")
+    os.chmod(path, 0o755)
+    return path
+
+
 def slurp(path, timeout=0):
     """What a file holds; waits for it to be there and not empty."""
     if timeout:

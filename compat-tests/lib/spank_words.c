@@ -72,6 +72,8 @@ int slurm_spank_init(spank_t sp, int ac, char *av[])
 {
 	char dir[1024];
 
+	if (spank_context() == S_CTX_SLURMD && ac > 1 && !strcmp(av[1], "slurmd"))
+		return -1;
 	if (spank_context() != S_CTX_SLURMD && spank_option_register(sp, &option))
 		slurm_error("no option");
 	snprintf(dir, sizeof dir, "%s.d", av[0]);       /* for the job's output */

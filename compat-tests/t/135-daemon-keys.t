@@ -65,6 +65,7 @@ def node_probes():
         same(status(path), want, f"slurmd answers {path}")
     if OURS:
         same(status("/livez", "X: " + "x" * 9000), "", "but no request beyond 8 KB")
+        same(status("/livez", "X: " + r"\0" * 9000), "", "be it of NUL bytes")
     c.write_conf(CommunicationParameters="disable_http")
     check("scontrol reconfigure", out="", c=c)
     ok(wait_for(lambda: not status("/livez").isdigit()), "nor any with disable_http")

@@ -53,17 +53,25 @@ if OURS:        # and Slurm since 23.02
     same(eat(100).out, "300\n", "memory that is not counted is not constrained")
 
 
-def forbidden(plugin):
-    """A node whose control groups may only be read, as in a container."""
+READ_ONLY = "for m in /sys/fs/cgroup /sys/fs/cgroup/*; do mount -o remount,bind,ro $m; done 2>/dev/null"
+VERSION = "cgroup/v2" if os.path.exists("/sys/fs/cgroup/cgroup.controllers") else "cgroup/v1"
+
+
+def configured(plugin):
     d = new_cluster(start=False, conf={"TaskPlugin": "task/affinity,task/cgroup", "ProctrackType": "proctrack/cgroup"})
     path = d.path("etc", "ours", "cgroup.conf")
     text = slurp(path).replace("autodetect", plugin)
     with open(path, "w") as f:
         f.write(text)
+    return d
+
+
+def forbidden(plugin):
+    """A node whose control groups may only be read, as in a container."""
+    d = configured(plugin)
     d.start(nodes=[], wait=0)
     os.makedirs(d.path("spool", "c1"))
-    d.spawn("c1", "ours", "a", "c1", ["sh", "-c", "for m in /sys/fs/cgroup /sys/fs/cgroup/*; do mount -o remount,bind,ro $m; done 2>/dev/null; "
-                                      f"exec {d.program('ours', 'slurmd')} -D -N c1"])
+    d.spawn("c1", "ours", "a", "c1", ["sh", "-c", f"{READ_ONLY}; exec {d.program('ours', 'slurmd')} -D -N c1"])
     return d
 
 
@@ -77,7 +85,13 @@ if "ours" in DAEMONS.split(",")[-1]:
     like(log, "error: control groups: .*jobs are not kept to their memory.*their cores", "slurmd says at its start what is missing", log[-1500:])
     same(len(re.findall("Read-only", re.sub("control groups: .*", "", log))), 0, "and no step says it again", log[-1500:])
     d.stop()
-    d = forbidden("cgroup/v2" if os.path.exists("/sys/fs/cgroup/cgroup.controllers") else "cgroup/v1")
+    d = forbidden(VERSION)
     same(wait_nodes({"c1": "drained"}, 30, d), True, "with CgroupPlugin=cgroup/v1 or v2 it is drained")
     like(run("sinfo -h -R -o %E", c=d).out, "Read-only file system", "with the reason")
+    d.stop()
+    d = configured(VERSION)
+    d.start(nodes=["c1"])
+    subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "sh", "-c", READ_ONLY])
+    r = run("srun -p normal -w c1 echo runs", c=d, user="alice", timeout=60)
+    ok(r.rc and not r.out, "and a step whose groups cannot be made later does not run without them", r)
 done()

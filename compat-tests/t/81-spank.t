@@ -185,6 +185,10 @@ def stops():
     fresh()
     C.kill("c2")
     ok(wait_for(lambda: [x for x in seen(4) if x[0] == "slurmd_exit"]), "slurmd_exit", slurp(log()))
+    if OURS:
+        stack(plugin("required", "slurmd"))
+        C.start_node("c2")
+        same(wait_nodes({"c2": "drained"}, c=C), True, "a required plugin that fails in slurmd keeps jobs from the node")
 
 
 if REL != "22.05":

@@ -164,12 +164,12 @@ static void test_gather(void)
 
 static void test_restart(void)
 {
-	struct conf *a = test_conf("KillWait=3\nSelectType=select/linear\n");
+	struct conf *a = test_conf("KillWait=3\nSelectType=select/linear\nAuthType=auth/none\n");
 	struct conf *b = test_conf("KillWait=4\nSlurmctldPort=99\n");
 	const char *names[4];
 
 	ok(a && b && conf_restart_keys(a, b, names, 4) == 2 &&
-	   streq(names[0], "SelectType") && streq(names[1], "SlurmctldPort") &&
+	   streq(names[0], "AuthType") && streq(names[1], "SlurmctldPort") &&
 	   conf_restart_keys(a, a, names, 4) == 0, "keys that need a restart");
 	conf_unref(a);
 	conf_unref(b);

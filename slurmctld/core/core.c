@@ -235,6 +235,8 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	sched_nodes_changed(c);
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;
+		if (!j->batch && job_is_running(j))
+			j->time_last_active = now;      /* answers to pings are not in the journal */
 		if (job_is_pending(j) && !job_is_completing(j)) {
 			j->listed = true;
 			sched_job_added(c, j);

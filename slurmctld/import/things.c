@@ -53,7 +53,7 @@ static void node_take(struct core *c, const struct node_record *r)
 	n->reason_time = r->reason_time;
 	n->resume_after = r->resume_after;
 	n->reboot_time = r->boot_req_time;
-	n->power_time = r->power_save_req_time;
+	n->power_time = n->state & NODE_STATE_POWERING_UP ? r->boot_req_time : r->power_save_req_time;
 	n->last_busy = r->last_busy;
 	n->version_known = wire_version_find(r->protocol_version, &n->version);
 }

@@ -14,6 +14,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/net/roles.h"
 #include "auth/refusal.h"
+#include "conf/names.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/ctld.h"
 #include "slurmctld/net/labels.h"
@@ -278,6 +279,8 @@ static void request_do_done(struct work *w)
 	if (r->authentic && r->id.vouched && !r->introduced && c->above->introduce(c, &r->caller, request_introduced, r))
 		return;
 	conn_identify(c, r);
+	if (r->authentic && c->debug_flags & CONF_DEBUG_AUDIT_RPCS)
+		auth_audit_log(&r->frame, r->id.uid, &r->caller.peer);
 	if (!r->asked.again && request_too_many(r)) {
 		conn_reply_rc(c, r->conn, E_CTLD_COMMUNICATIONS_BACKOFF);
 		request_free(r);

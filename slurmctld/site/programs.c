@@ -19,11 +19,14 @@
 #include "daemon/descriptors.h"
 #include "daemon/pool.h"
 #include "daemon/process.h"
+#include "daemon/program.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
 
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
+/* At our end, for records of JobCompLoc and for programs whose file (SLURM_RESUME_FILE) goes with us. */
+#define END_WAIT_USEC 10000000
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct program {
@@ -437,6 +440,8 @@ struct programs *programs_new(struct ctld *c)
 
 void programs_free(struct programs *p)
 {
+	int64_t until = clock_mono_usec() + (p && p->ctld->lost ? 0 : END_WAIT_USEC);
+
 	if (!p)
 		return;
 	while (p->first) {
@@ -446,13 +451,20 @@ void programs_free(struct programs *p)
 		watch_stop(&k->timer);
 		if (k->kind == RUN_PROLOG || k->kind == RUN_EPILOG)
 			kill(-k->pid, SIGKILL);
+		if (k->file_fd >= 0 || k->kind == RUN_RECORD)
+			program_await(k->pid, until);
 		program_free(k);
 	}
 	for (struct lane *l = p->lane; l < p->lane + LANES; l++)
 		while (l->first) {
 			struct program *k = l->first;
 
-			log_error("JobId=%u: no %s, slurmctld ends", k->job_id, l->is->what);
+			if (k->kind == RUN_RECORD && clock_mono_usec() < until)
+				programs_run(&k->work);
+			if (k->pid)
+				program_await(k->pid, until);
+			else
+				log_error("JobId=%u: no %s, slurmctld ends", k->job_id, l->is->what);
 			l->first = k->next;
 			program_free(k);
 		}

@@ -71,7 +71,7 @@ uint32_t standby_index(const struct conf *conf)
 	return (uint32_t)i;
 }
 
-void standby_run_prog(const struct conf *conf, bool on)
+pid_t standby_run_prog(const struct conf *conf, bool on)
 {
 	const char *path = on ? conf->slurmctldprimaryonprog : conf->slurmctldprimaryoffprog;
 	const char *type = on ? "SlurmctldPrimaryOnProg" : "SlurmctldPrimaryOffProg";
@@ -79,16 +79,17 @@ void standby_run_prog(const struct conf *conf, bool on)
 	int e;
 
 	if (!path || !*path)
-		return;
+		return 0;
 	if (access(path, X_OK) < 0) {
 		log_error("Invalid %s: %s: %m", type, path);
-		return;
+		return 0;
 	}
 	e = program_start(path, NULL, &pid);
 	if (e)
 		log_error("%s: %s: %s", type, path, strerror(e));
 	else
 		log_info("%s started: %s pid=%d", type, path, (int)pid);
+	return e ? 0 : pid;
 }
 
 /* ---- taking control ---------------------------------------------------- */

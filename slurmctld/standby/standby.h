@@ -23,6 +23,6 @@ void standby_handle(struct ctld *c, struct request *r);
 void standby_give_up(struct ctld *c, struct request *r);
 
 /* SlurmctldPrimaryOnProg, SlurmctldPrimaryOffProg. */
-void standby_run_prog(const struct conf *conf, bool on);
+pid_t standby_run_prog(const struct conf *conf, bool on);       /* its process; 0: none */
 
 #endif

@@ -444,6 +444,7 @@ static void run_next(struct prep *p)
 		script_run(p->q->d, p->paths[p->next++], p->env, time_limit(p), script_done, p);
 		return;
 	}
+	p->q->d->preps--;
 	p->done(p->arg, p->result ? p->result : p->plugins);
 	req_unref(p->q);
 	arena_fini(&p->mem);
@@ -481,6 +482,7 @@ void prep_run(struct req *q, bool epilog, void (*done)(void *arg, enum err e), v
 {
 	struct prep *p = mem_zalloc(sizeof *p);
 
+	q->d->preps++;
 	p->q = req_ref(q);
 	p->epilog = epilog;
 	p->done = done;

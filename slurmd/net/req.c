@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "auth/refusal.h"
+#include "conf/names.h"
 #include "slurmd/net/ctld.h"
 #include "wire/addr.h"
 #include "wire/base/log.h"
@@ -214,6 +215,8 @@ static void check_run(struct work *w)
 	if (!body_check(q))
 		return;
 	log_debug2("Processing RPC: %s", q->type->name);
+	if (q->site->conf->debugflags & CONF_DEBUG_AUDIT_RPCS)
+		auth_audit_log(&q->frame, q->who.uid, &q->peer);
 	if (!q->frame.header.fwd_cnt && q->rpc->work) {
 		q->rpc->work(q);
 		q->worked = true;

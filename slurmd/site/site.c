@@ -5,6 +5,7 @@
  * controller schedules by must win, unless the machine is smaller. */
 #include "slurmd/site/site.h"
 
+#include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -149,6 +150,17 @@ static void dynamic_gpus(struct site *s)
 	free(text);
 }
 
+/* By the other names that the resolver has for this host; getaddrinfo() does not tell aliases. */
+static const struct conf_node *node_by_alias(const struct conf *conf, const char *host)
+{
+	const struct hostent *h = gethostbyname(host);
+	const struct conf_node *n = h ? conf_node_find_host(conf, h->h_name) : NULL;
+
+	for (size_t i = 0; h && !n && h->h_aliases[i]; i++)
+		n = conf_node_find_host(conf, h->h_aliases[i]);
+	return n;
+}
+
 static bool node_choose(struct site *s, const struct options *o)
 {
 	const char *full, *shortened;
@@ -164,8 +176,12 @@ static bool node_choose(struct site *s, const struct options *o)
 			s->node = conf_node_find_host(s->conf, shortened);
 		if (!s->node && !o->dynamic)
 			s->node = conf_node_find_host(s->conf, "localhost");
+		if (!s->node && !o->dynamic)
+			s->node = node_by_alias(s->conf, full);
 		s->name = s->node ? s->node->name : shortened;
 	}
+	if (!o->dynamic)
+		s->dynamic_conf = o->dynamic_conf;
 	if (o->dynamic == 2 && !s->node) {
 		dynamic_line(s, dynamic_text(s, o));
 		dynamic_gpus(s);

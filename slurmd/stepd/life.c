@@ -767,12 +767,17 @@ static enum err files_open(struct step *s)
 	return plugins != E_OK ? plugins : session != E_OK ? session : e;
 }
 
-static void life_launch(struct step *s)
+static void life_launch(struct step *s, bool confined)
 {
+	const char *plugin = s->conf->cgroup.cgroupplugin;
 	enum err e;
 
 	s->io = io_new(s->base, s->flags & LAUNCH_BUFFERED_IO, io_idle, s);
 	e = files_open(s);
+	if (e == E_OK && !confined && plugin && strstr(plugin, "/v")) {
+		log_error("CgroupPlugin=%s: no control groups for the step on %s, whose log says why", plugin, s->start.node_name);
+		e = E_D_SETUP_ENVIRONMENT_ERROR;
+	}
 	if (e == E_OK) {
 		x11_env(s);
 		gpu_freq_tell(s);
@@ -866,6 +871,7 @@ void life_start(struct step *s)
 {
 	const char *track = s->conf->proctracktype;
 	long sec = sample_sec(s);
+	bool confined;
 
 	/* All types of tracking but linuxproc keep orphans. */
 	if (!track || !strstr(track, "linuxproc") || s->flags & LAUNCH_WAIT_FOR_CHILDREN)
@@ -880,7 +886,7 @@ void life_start(struct step *s)
 	life.sample = evtimer_new(s->base, on_sample, s);
 	s->reporter = report_new(s, life_check);
 	s->start_time = time(NULL);
-	cgroup_open(s);
+	confined = cgroup_open(s);
 	acct_energy_start(s, energy_sec(s));
 	if (s->kind == KIND_EXTERN) {
 		s->state = STATE_RUNNING;
@@ -889,7 +895,7 @@ void life_start(struct step *s)
 		if (plugins_begin(s) != E_OK || !plugins_tasks_forked(s))
 			s->setup_rc = (uint32_t)E_PLUGIN_NAME_INVALID;
 	} else {
-		life_launch(s);
+		life_launch(s, confined);
 	}
 	life.sample_ms = sec * 1000;
 	if (sec > 0 && s->kind != KIND_EXTERN) {

@@ -60,6 +60,8 @@ static void core_limit_raise(void)
 	}
 }
 
+#define TASK_FILES (1 << 20)     /* of tasks whose limit is not propagated; some programs close every possible one */
+
 /* Four descriptors a task; a node may have hundreds. */
 static void file_limit_raise(struct step *s)
 {
@@ -68,6 +70,8 @@ static void file_limit_raise(struct step *s)
 	if (getrlimit(RLIMIT_NOFILE, &r) < 0)
 		return;
 	s->nofile = r;
+	if (r.rlim_cur < TASK_FILES)
+		s->nofile.rlim_cur = r.rlim_max < TASK_FILES ? r.rlim_max : TASK_FILES;
 	r.rlim_cur = r.rlim_max;
 	(void)setrlimit(RLIMIT_NOFILE, &r);
 }

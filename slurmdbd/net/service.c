@@ -364,6 +364,11 @@ static struct db *database_open(const struct settings *set, struct err_text *why
 
 /* ---- start and end ----------------------------------------------------- */
 
+enum err service_reread(struct service *s)
+{
+	return settings_reread(&s->set);
+}
+
 int service_end_fd(struct service *s)
 {
 	return s->asked_fd;

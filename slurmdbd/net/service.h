@@ -42,5 +42,7 @@ void service_take(struct service *s, int fd, const struct wire_addr *peer);
 void service_stop(struct service *s);
 /* Becomes readable when a client has asked for the end (sacctmgr shutdown). */
 int service_end_fd(struct service *s);
+/* settings_reread() for the service. */
+enum err service_reread(struct service *s);
 
 #endif

@@ -35,7 +35,7 @@ struct service_rolls {
 struct session;
 struct service {
 	const struct service_above *above;
-	const struct settings *set;
+	const struct settings *_Atomic set;
 	struct auth *auth;
 	int listen_fd;
 	int end_fd;                     /* eventfd: the service ends */

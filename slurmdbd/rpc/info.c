@@ -286,8 +286,8 @@ enum err service_reconfig(struct request *r)
 {
 	log_info("Reconfigure request received");
 	log_reopen();
-	r->comment = NULL;
-	return E_OK;
+	r->comment = service_reread(r->svc) ? "slurmdbd.conf cannot be used, as the log says: the settings stay" : NULL;
+	return r->comment ? E_FAIL : E_OK;
 }
 
 enum err service_shutdown(struct request *r)

@@ -180,6 +180,22 @@ static void members_walk(struct members *m, gid_t gid)
 	pthread_mutex_unlock(&lock);
 }
 
+/* A large group may be split into several entries of one gid. */
+static void members_of_other_entries(struct members *m, const struct group *named)
+{
+	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+	const struct group *gr;
+
+	pthread_mutex_lock(&lock);
+	setgrent();
+	while ((gr = getgrent()))
+		for (char **name = gr->gr_mem; gr->gr_gid == named->gr_gid && *name; name++)
+			if (!bsearch(name, m->name, m->names, sizeof(*m->name), name_cmp))
+				member_add(m, people_uid(*name));
+	endgrent();
+	pthread_mutex_unlock(&lock);
+}
+
 uint32_t *people_members(const char *group, uint32_t *count)
 {
 	struct group *gr = people_group_named(group);
@@ -194,6 +210,7 @@ uint32_t *people_members(const char *group, uint32_t *count)
 	m.seen = mem_zalloc(m.names + 1);
 	m.uid = mem_alloc(m.room * sizeof(*m.uid));
 	members_walk(&m, gr->gr_gid);
+	members_of_other_entries(&m, gr);
 	for (size_t i = 0; i < m.names; i++)    /* a directory service need not list its users */
 		if (!m.seen[i])
 			member_add(&m, people_uid(m.name[i]));

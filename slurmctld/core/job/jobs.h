@@ -123,6 +123,8 @@ void prep_begin(struct core *c, struct job *j, struct effects *out);
 void prep_reboot(struct core *c, const struct job *j, struct effects *out);
 /* Something that it waited for is there: is all ready now? */
 void prep_check(struct core *c, struct job *j, struct effects *out);
+/* How long a prolog or an epilog of the controller may run; 0: for ever. */
+uint32_t prep_timeout_sec(const struct core *c, bool prolog);
 /* It gives its nodes back: EpilogSlurmctld. */
 void prep_end(struct core *c, struct job *j, struct effects *out);
 /* A program at the controller ended. */

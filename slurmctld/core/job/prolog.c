@@ -16,7 +16,7 @@
 
 /* ---- programs ---------------------------------------------------------- */
 
-static uint32_t timeout_of(const struct core *c, bool prolog)
+uint32_t prep_timeout_sec(const struct core *c, bool prolog)
 {
 	uint16_t own = prolog ? c->conf->prologtimeout : c->conf->epilogtimeout;
 	uint16_t both = c->conf->prologepilogtimeout;
@@ -52,7 +52,7 @@ static uint8_t start_all(struct core *c, struct job *j, enum run_kind kind,
 		e->env_gid = j->gid;
 		e->job_id = j->id;
 		e->run = j->run->prep_run;
-		e->timeout_sec = timeout_of(c, kind == RUN_PROLOG);
+		e->timeout_sec = prep_timeout_sec(c, kind == RUN_PROLOG);
 	}
 	job_dirty(c, j);
 	return (uint8_t)(list->count < UINT8_MAX ? list->count : UINT8_MAX);

@@ -114,7 +114,7 @@ void node_record_fill(struct core *c, struct effects *out, const struct node *n,
 	m->reason_uid = n->reason ? n->reason_uid : NO_VAL;
 	m->reason_time = n->reason_time;
 	m->resume_after = n->resume_after;
-	m->boot_req_time = n->reboot_time;
+	m->boot_req_time = n->state & NODE_STATE_POWERING_UP ? n->power_time : n->reboot_time;
 	m->power_save_req_time = n->power_time;
 	m->last_busy = n->last_busy;
 	m->last_response = n->last_response;

@@ -421,15 +421,32 @@ static bool feature_in(const char *list, const char *f)
 	return false;
 }
 
-static bool future_fits(const struct node *n, const registration *m)
+/* slurmd --conf topology=...: a cloud node says where in the network it has come up. */
+static void note_topology(struct core *c, struct node *n, const registration *m, char *why, size_t size)
+{
+	const char *at = m->dynamic_conf && !m->dynamic_type ? strcasestr(m->dynamic_conf, "topology=") : NULL;
+	char *text;
+
+	if (!at)
+		return;
+	at += strlen("topology=");
+	at += *at == '"';
+	text = mem_strndup(at, strcspn(at, " \t\""));
+	if (!streq(text, n->topology) && node_topology_set(c, n, text))
+		snprintf(why, size, "Failed to set topology '%s'", text);
+	free(text);
+}
+
+/* How well a host suits a node; 0: not at all.  The more of its CPUs the node has, the better. */
+static uint32_t future_fit(const struct node *n, const registration *m)
 {
 	const char *f = m->dynamic_feature;
+	bool enough = n->cpus <= m->cpus && n->sockets <= m->sockets && n->cores_per_socket <= m->cores &&
+		n->threads <= m->threads && n->real_memory_mb <= m->real_memory;
 
-	if (f && *f)
-		return n->features && feature_in(n->features, f);
-	return n->cpus <= m->cpus && n->sockets <= m->sockets &&
-	       n->cores_per_socket <= m->cores && n->threads <= m->threads &&
-	       n->real_memory_mb <= m->real_memory;
+	if (f && *f ? !n->features || !feature_in(n->features, f) : !enough)
+		return 0;
+	return 1u + (enough ? n->cpus : 0u);
 }
 
 /* slurmd -F: the host becomes one of the nodes that wait for one like it. */
@@ -444,8 +461,8 @@ static struct node *future_take(struct core *c, const struct core_event *ev, con
 
 		if (k->state & NODE_STATE_DYNAMIC_FUTURE && streq(k->hostname, m->hostname))
 			return k;
-		if (!n && !k->keep && (k->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
-		    future_fits(k, m))
+		if (!k->keep && (k->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
+		    future_fit(k, m) > (n ? future_fit(n, m) : 0))
 			n = k;
 	}
 	if (!n)
@@ -557,6 +574,8 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	check_jobs(c, n, m, out);
 	node_devices_follow(c, n, out);
 	find_faults(c, n, m, why, sizeof(why));
+	if (!*why && (away || !n->topology))
+		note_topology(c, n, m, why, sizeof(why));
 	if (*why)
 		node_reg_invalid(c, n, why, out);
 	else if (m->status == E_D_PROLOG_FAILED || m->status == E_D_SETUP_ENVIRONMENT_ERROR)

@@ -289,7 +289,7 @@ static const char *resume_json(struct core *c, struct effects *out, const struct
 		strbuf_addc(&b, ',');
 		json_add(&b, "extra", job_str(j, JS_EXTRA));
 		strbuf_printf(&b, ",\"job_id\":%u,\"priority\":%u,", j->id, j->priority);
-		json_add(&b, "features", job_str(j, JS_FEATURES));
+		json_add(&b, "features", job_str(j, j->bitflags & JOB_PREFER_MET ? JS_PREFER : JS_FEATURES));
 		strbuf_addc(&b, ',');
 		json_add(&b, "nodes_alloc", job_str(j, JS_NODES));
 		strbuf_addc(&b, ',');

@@ -130,7 +130,7 @@ void reboot_overdue(struct core *c, struct effects *out)
 bool node_can_reboot(const struct node *n)
 {
 	return !n->run_jobs && !n->comp_jobs &&
-		((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN || !(n->state & NODE_STATE_POWERING_UP));
+		((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN || !(n->state & (NODE_STATE_POWERING_UP | NODE_STATE_NO_RESPOND)));
 }
 
 /* An admin asked for a reboot while jobs ran there. */

@@ -261,6 +261,16 @@ static bool offer_limits(const struct core *c, const struct offers *of,
 	return true;
 }
 
+/* A job with the whole node has all devices of each type that it names, and the memory of them all. */
+static bool whole_has_memory(const struct offers *of, const struct requirements *r, const struct core_view *v, const struct offer *o)
+{
+	uint64_t mb = v->mem_used;
+
+	for (uint32_t i = 0; i < of->count; i++)
+		mb += o->gres[i].units * of->need[i].mem_per;
+	return of->count < 2 || !r->mem_counts || !r->mem_by_gres || mb <= v->mem_total;
+}
+
 static struct offer *offer_empty(struct core *c, const struct offers *of, uint32_t cores, uint32_t sockets)
 {
 	struct arena *mem = &c->placer->mem;
@@ -291,6 +301,8 @@ struct offer *offer_new(struct core *c, const struct offers *of, const struct re
 	for (uint32_t i = 0; i < of->count; i++)
 		if (!offer_limits(c, of, r, n, v, i, o))
 			return NULL;
+	if (r->whole && !whole_has_memory(of, r, v, o))
+		return NULL;
 	o->close = o->close < 255 ? o->close : 255;
 	return o;
 }

@@ -134,16 +134,19 @@ void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, 
 	}
 }
 
-static void resv_script(const struct resv *r, const char *program, struct effects *out)
+static void resv_script(const struct core *c, const struct resv *r, bool prolog, struct effects *out)
 {
-	const char **argv;
+	const char *program = prolog ? c->conf->resvprolog : c->conf->resvepilog, **argv;
+	struct effect *e;
 
 	if (!program || !*program)
 		return;
 	argv = arena_zalloc(&out->mem, 3 * sizeof(*argv));
 	argv[0] = arena_strdup(&out->mem, program);
 	argv[1] = arena_strdup(&out->mem, r->name);
-	effects_add(out, EFF_RUN)->argv = argv;
+	e = effects_add(out, EFF_RUN);
+	e->argv = argv;
+	e->timeout_sec = prep_timeout_sec(c, prolog);
 }
 
 /* The next time; a repetition is a reservation of its own to accounting. */
@@ -176,9 +179,9 @@ static void phase_enter(struct core *c, struct resv *r, enum resv_phase phase, s
 	if (phase == r->phase)
 		return;
 	if (r->phase != PHASE_BEGUN && phase != PHASE_AHEAD)
-		resv_script(r, c->conf->resvprolog, out);
+		resv_script(c, r, true, out);
 	if (r->phase == PHASE_BEGUN || phase == PHASE_OVER)
-		resv_script(r, c->conf->resvepilog, out);
+		resv_script(c, r, false, out);
 	r->phase = phase;
 	waiters_follow(c, r, phase == PHASE_BEGUN);
 	resv_dirty(c, r);

@@ -17,6 +17,7 @@
 #include <stdlib.h>
 
 #include "conf/topo.h"
+#include "slurmctld/core/state/node_functions.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/trigger.h"
 
@@ -143,6 +144,7 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 	assert((new_state & NODE_STATE_BASE) < NODE_STATE_END);
 	assert(node_moves[old & NODE_STATE_BASE] & 1u << (new_state & NODE_STATE_BASE));
 	n->state = new_state;
+	c->reboot_due |= new_state & NODE_STATE_REBOOT_REQUESTED && old & NODE_STATE_NO_RESPOND;
 	actions_expire(n);
 	trigger_node(c, n, old);
 	if (node_lasting(old) != node_lasting(new_state) || node_is_emptied(old) != node_is_emptied(new_state))
@@ -270,7 +272,7 @@ enum err nodes_parse(const struct core *c, const char *text, struct bitset *set,
 				bitset_set(set, i);
 		return E_OK;
 	}
-	if (hostlist_expand(text, &mem, &names, &count, why) != E_OK) {
+	if (node_functions_expand(c, text, &mem, &names, &count, why) != E_OK) {
 		rc = E_INVALID_NODE_NAME;
 		count = 0;
 	}

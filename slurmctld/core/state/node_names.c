@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "slurmctld/core/state/node_functions.h"
 #include "slurmctld/core/state/records.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/strbuf.h"
@@ -84,7 +85,7 @@ enum err node_names_expand(const struct core *c, const char *text, struct arena 
 			strbuf_add(sets, "ALL");
 		return E_OK;
 	}
-	if (hostlist_expand(text, mem, &typed, &n, why) != E_OK)
+	if (node_functions_expand(c, text, mem, &typed, &n, why) != E_OK)
 		return E_INVALID_NODE_NAME;
 	most = names_most(c, typed, n);
 	if (n && !most)

@@ -120,7 +120,7 @@ void remote_fill(const struct core *c, struct effects *out, const struct job *j,
 	wire_init(&slurmdb_cluster_rec_desc, r);
 	r->present = true;
 	r->name = c->conf->clustername;
-	r->control_host = c->conf->control_addrs[c->control_index];
+	r->control_host = c->conf->slurmctldaddr ? c->conf->slurmctldaddr : c->conf->control_addrs[c->control_index];
 	r->control_port = c->conf->slurmctldport;
 	r->dimensions = 1;
 	r->flags = CLUSTER_FLAG_MULTSD;

@@ -213,7 +213,7 @@ struct core {
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */
-	bool reboot_due;                /* such a node has no jobs any more */
+	bool reboot_due;                /* such a node has no jobs any more, or may answer again */
 	bool job_reboots;               /* a job has just got nodes that are to reboot for it */
 	int64_t expedited_at;           /* a job with --requeue=expedite can start then, and none before it */
 	bool reboots_over;              /* none was told to, when all were last looked at */

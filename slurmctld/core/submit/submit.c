@@ -14,6 +14,7 @@
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/node_functions.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/core/submit/submit_i.h"
@@ -437,13 +438,13 @@ static void list_join(struct job *j, enum job_string s, const char *const *v, ui
 	free(text);
 }
 
-void submit_nodes_sort(struct job *j, enum job_string s)
+void submit_nodes_sort(const struct core *c, struct job *j, enum job_string s)
 {
 	struct arena mem = { 0 };
 	char **names, *text;
 	uint32_t n;
 
-	if (job_str(j, s) && hostlist_expand(job_str(j, s), &mem, &names, &n, NULL) == E_OK) {
+	if (job_str(j, s) && node_functions_expand(c, job_str(j, s), &mem, &names, &n, NULL) == E_OK) {
 		text = hostlist_compress_sorted((const char *const *)names, n);
 		job_str_set(j, s, text);
 		free(text);
@@ -514,8 +515,8 @@ static void copy_strings(const struct core *c, struct job *j, const struct draft
 	job_str_set(j, JS_WISHES, t->wishes);
 	/* the order of the names means something to "arbitrary" only */
 	if ((d->task_dist & DIST_NODE_MASK) != DIST_ARBITRARY)
-		submit_nodes_sort(j, JS_REQ_NODES);
-	submit_nodes_sort(j, JS_EXC_NODES);
+		submit_nodes_sort(c, j, JS_REQ_NODES);
+	submit_nodes_sort(c, j, JS_EXC_NODES);
 	if (!accounting_stored(c))      /* without a database no QOS exists */
 		job_str_set(j, JS_QOS, NULL);
 	if (d->argv_count)

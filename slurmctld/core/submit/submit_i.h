@@ -72,7 +72,7 @@ void submit_parts_set(struct job *j, const struct draft *t);
 /* Without a word of the user mail goes to the job's owner, if the name is known. */
 void submit_mail_user(const struct core *c, struct job *j, const struct core_event *ev);
 /* Names of nodes as they are shown: "c[1,3]" for "c3,c1,c3". */
-void submit_nodes_sort(struct job *j, enum job_string s);
+void submit_nodes_sort(const struct core *c, struct job *j, enum job_string s);
 /* Strings longer than any release of Slurm takes, in a new job or a change to one:
  * E_PATHNAME_TOO_LONG. */
 enum err submit_lengths(const struct core *c, const struct job_desc_msg *d);

@@ -186,6 +186,8 @@ static enum err change_node_list(struct core *c, struct job *j, enum job_string 
 	if (rc != E_OK)
 		return rc;
 	job_str_set(j, s, text);        /* as it was typed */
+	if (strchr(text, '{'))
+		submit_nodes_sort(c, j, s);
 	return E_OK;
 }
 

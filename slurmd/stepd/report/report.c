@@ -75,6 +75,8 @@ struct reporter {
 	struct auth *auth;
 	struct rpc_ctld ctld;
 	int timeout_ms;
+	const char *conf_path;
+	struct conf *moved;             /* the thread's: slurm.conf as it was when the controller did not answer; or NULL */
 	uid_t slurmd_uid;
 	uint32_t nodes;
 };
@@ -206,6 +208,24 @@ static bool send_manager(struct reporter *r, struct message *m)
 	return false;
 }
 
+/* The controller may have moved since the step began. */
+static void ctld_look_again(struct reporter *r)
+{
+	struct conf_problems problems = { 0 };
+	struct conf *now = NULL;
+
+	if (conf_load_step(r->conf_path, &(struct conf_texts){ 0 }, &now, &problems) == E_OK) {
+		r->ctld.hosts = conf_callers(now);
+		r->ctld.host_count = conf_caller_count(now);
+		r->ctld.port = now->slurmctldport;
+		r->ctld.port_count = now->slurmctldport_count;
+		r->ctld.last_host = 0;
+		conf_unref(r->moved);
+		r->moved = now;
+	}
+	conf_problems_fini(&problems);
+}
+
 /* False: try again later. */
 static bool send_ctld(struct reporter *r, struct message *m)
 {
@@ -225,6 +245,8 @@ static bool send_ctld(struct reporter *r, struct message *m)
 		if (!m->tries++)
 			log_error("cannot send %s to slurmctld, retrying: %s",
 				  wire_type_name(m->type), why.text[0] ? why.text : err_str(e));
+		if (m->tries % 4 == 2 && r->conf_path)
+			ctld_look_again(r);
 		m->not_before = time(NULL) + rpc_ctld_pause(m->tries);
 		return false;
 	}
@@ -347,6 +369,7 @@ struct reporter *report_new(struct step *s, void (*idle)(struct step *s))
 	r->idle = idle;
 	r->auth = s->auth;
 	r->ctld = s->ctld;
+	r->conf_path = s->start.conf_path;
 	r->timeout_ms = (int)s->conf->messagetimeout * 1000;
 	r->slurmd_uid = s->conf->slurmd_uid;
 	r->nodes = s->node_count;
@@ -383,6 +406,7 @@ void report_free(struct reporter *r)
 		return;
 	lane_fini(&r->peers);
 	lane_fini(&r->ctld_lane);
+	conf_unref(r->moved);
 	event_free(r->threadless);
 	event_free(r->ev);
 	close(r->fd);

@@ -141,14 +141,16 @@ static void cores_limit(const struct step *s)
 		(void)put(group[CG_CPUSET], "cpuset.cpus", text);
 }
 
-static void devices_limit(const char *dir, const struct step *s, const struct task *t)
+static bool devices_limit(const char *dir, const struct step *s, const struct task *t)
 {
 	struct cgroup_device *v;
 	uint32_t n = gres_devices_denied(s, t, &v);
+	bool good = cgroup_deny(&groups, dir, v, n);
 
-	if (!cgroup_deny(&groups, dir, v, n))
+	if (!good)
 		log_error("devices cannot be kept from %s: %s", s->name, strerror(errno));
 	free(v);
+	return good;
 }
 
 /* ---- the groups ----------------------------------------------------------- */
@@ -172,8 +174,10 @@ static void groups_make(const struct step *s)
 	}
 }
 
-void cgroup_open(const struct step *s)
+bool cgroup_open(const struct step *s)
 {
+	bool good;
+
 	groups = (struct cgroups){
 		.version = s->start.cgroup_version, .have = s->start.cgroup_have,
 		.root = s->start.cgroup_root ? s->start.cgroup_root : "",
@@ -181,7 +185,7 @@ void cgroup_open(const struct step *s)
 		.control = s->start.cgroup_control ? s->start.cgroup_control : "",
 	};
 	if (!groups.version || !groups.have)
-		return;
+		return true;
 	if (unified()) {                /* whatever becomes of slurmd's own group */
 		char *system = mem_printf("%s/system", groups.root), pid[16];
 
@@ -193,8 +197,10 @@ void cgroup_open(const struct step *s)
 	cgroup_memory(s);
 	together(s);
 	cores_limit(s);
-	if (group[CG_DEVICES])
-		devices_limit(group[CG_DEVICES], s, NULL);
+	good = !group[CG_DEVICES] || devices_limit(group[CG_DEVICES], s, NULL);
+	for (int k = 0; k < CG_KINDS; k++)
+		good &= group[k] || !(groups.have & 1u << k);
+	return good;
 }
 
 static void add_to(const char *dir, pid_t pid)

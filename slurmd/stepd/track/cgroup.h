@@ -11,7 +11,7 @@
 
 /* Make the groups, before tasks are forked.  slurmd has said what this machine does
  * not let us do; the step runs without it. */
-void cgroup_open(const struct step *s);
+bool cgroup_open(const struct step *s);        /* false: a group is missing, or devices stay open */
 /* Give the group the memory that the step and its job have now. */
 void cgroup_memory(const struct step *s);
 /* A process belongs to the step from now on. */

@@ -1,0 +1,99 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A daemon that is told to end: what it finishes first, and what systemd hears."""
+# own
+# once
+import os
+import signal
+import socket
+import sys
+import threading
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import slctlds  # noqa: E402
+from sltest import (OURS, REL, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
+                    wait_nodes)
+
+SLOW = "echo >began; sleep 3; echo talks; echo done >ended"
+
+
+def with_program(key, text, **conf):
+    c = new_cluster(start=False, conf=conf)
+    c.write_conf(**{key: site_program("program", text, c)})
+    c.start(nodes=["c1"], clients=[REL])
+    return c
+
+
+def prologs():
+    for key in ("Prolog", "Epilog")[:1 + OURS]:
+        c = with_program(key, SLOW)
+        j = sbatch("-p normal -w c1 -o out", wrap="echo ${SLURM_RESTART_COUNT:-0}", c=c)
+        slurp(shared("began", c), 20)
+        c.kill("c1", wait=40)
+        same(slurp(shared("ended", c)), "done\n", f"slurmd ends after its {key}")
+        if OURS:
+            c.start_node("c1")
+            same((wait_end(j, 40, c), slurp(shared("out", c))), ("COMPLETED", "0\n"), "the job has run once")
+            same(wait_nodes({"c1": "idle"}, 40, c), True, "and the node is free")
+        c.stop()
+
+
+def in_a_hurry():
+    if not OURS:
+        return
+    c = with_program("Prolog", "echo >began; sleep 100")
+    sbatch("-p normal -w c1 -o none", wrap="true", c=c)
+    slurp(shared("began", c), 20)
+    os.kill(c.pid("c1"), signal.SIGTERM)
+    ok(wait_for(lambda: "waiting up to" in slurp(c.path("log", "slurmd-c1.log"))), "slurmd says for what it waits")
+    os.kill(c.pid("c1"), signal.SIGTERM)
+    ok(wait_for(lambda: not c.pid("c1"), 10), "a second signal ends it")
+
+
+def primary_off():
+    c = with_program("SlurmctldPrimaryOffProg", SLOW)
+    c.kill("slurmctld", wait=40)
+    same(slurp(shared("ended", c)), "done\n", "slurmctld ends after SlurmctldPrimaryOffProg")
+
+
+def records():
+    c = with_program("JobCompLoc", "sleep 1; echo $JOBID >>records", JobCompType="jobcomp/script")
+    jobs = [sbatch("-H", wrap="true", c=c) for _ in range(4)]
+    run(["scancel", *jobs], c=c)
+    c.kill("slurmctld", wait=40)
+    same(sorted(slurp(shared("records", c)).split()), sorted(jobs), "jobcomp/script has heard of every job before slurmctld ends")
+
+
+def resume_file():
+    c = with_program("ResumeProgram", "echo >began; sleep 3; cat $SLURM_RESUME_FILE >told", SuspendProgram="/bin/true",
+                     SuspendTime="600", SuspendTimeout="1", SlurmctldParameters="power_save_interval=1")
+    run("scontrol update nodename=c1 availablefeatures=fast activefeatures=fast", c=c)
+    run("scontrol update nodename=c1 state=power_down", c=c)
+    wait_nodes({"c1": "idle~"}, 40, c)
+    sbatch("-p normal -w c1 --prefer=fast -o none", wrap="true", c=c)
+    slurp(shared("began", c), 30)
+    c.kill("slurmctld", wait=40)
+    told = slurp(shared("told", c), 10)
+    ok('"fast"' in told, "ResumeProgram can still read its file, which has what the job prefers", told)
+
+
+def back_to_standby():
+    if not OURS:
+        return
+    c, heard = slctlds.make(), []
+    systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    systemd.bind(c.path("notify"))
+    os.chmod(c.path("notify"), 0o666)
+    threading.Thread(target=lambda: [heard.append(m.split()[0]) for m in iter(lambda: systemd.recv(900), b"")], daemon=True).start()
+    c.start_ctld(name="slurmctld2", env={"NOTIFY_SOCKET": c.path("notify")})
+    wait_for(lambda: heard)
+    run("scontrol takeover", c=c)
+    ok(wait_for(lambda: not c.pid("slurmctld") and slctlds.in_control(c) == "slurmctld2", 60), "the standby takes over")
+    c.start_ctld()
+    wait_for(lambda: len(heard) > 1, 60)
+    same(heard, [b"READY=1"] * 2, "when it gives control back it does not say that it stops: systemd would kill it")
+    c.kill("slurmctld2")
+    ok(wait_for(lambda: heard[-1] == b"STOPPING=1"), "it does at its end", heard)
+
+
+main(prologs, in_a_hurry, primary_off, records, resume_file, back_to_standby)

@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Settings that change while daemons and steps run."""
+# own
+# once
+import os
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sldbd  # noqa: E402
+import slrest  # noqa: E402
+from sltest import (DAEMONS, OURS, REL, VER, check, main, new_cluster, ok, popen, run, rx, same, sbatch, shared, slurp, wait_end,  # noqa: E402
+                    wait_for)
+
+WAITS = "echo >began; until [ -e go ]; do sleep .1; done"
+
+
+def with_job(**conf):
+    c = new_cluster(start=False, conf=conf)
+    c.start(nodes=["c1"], clients=[REL])
+    j = sbatch("-p normal -w c1 -o none", wrap=WAITS, c=c)
+    slurp(shared("began", c), 20)
+    return c, j
+
+
+def logs(c, name, pattern, what):
+    ok(wait_for(lambda: rx(pattern).search(slurp(c.path("log", name + ".log")))), what)
+
+
+def ends(c, j, what):
+    open(shared("go", c), "w").close()
+    same(wait_end(j, 90, c), "COMPLETED", what)
+
+
+def tokens():
+    if not OURS and VER < (23, 11):
+        return
+    c, j = with_job(**(sldbd.ACCT if OURS else {}))
+    c.write_conf(AuthAltTypes="auth/jwt", AuthAltParameters="jwt_key={dir}/jwt.key")
+    if OURS:
+        run("scontrol reconfigure", c=c)
+        logs(c, "slurmctld", "authentication stays as it was: .*jwt.key", "a key that is missing is told")
+    slrest.write_key(c)
+    check("scontrol reconfigure", out="", c=c)
+    token = run("scontrol token", c=c, user="alice").out.strip().partition("=")[2]
+    check("squeue -ho %i", "auth/jwt comes with a reconfigure", out=j + "\n", c=c, env={"SLURM_JWT": token or "none"})
+    c.write_conf(AuthAltTypes=None, AuthAltParameters=None)
+    check("scontrol reconfigure", out="", c=c)
+    same(run("squeue", c=c, env={"SLURM_JWT": token}).rc, 1, "and goes with one")
+    ends(c, j, "a job lives through both")
+    if OURS:
+        ok(wait_for(lambda: "COMPLETED" in run(f"sacct -Xn -j {j} -o state", c=c).out), "and is in the accounts")
+
+
+def moved():
+    if not OURS:
+        return
+    c, j = with_job(MessageTimeout="2")
+    c.write_conf(SlurmctldPort="6917")
+    os.kill(c.pid("slurmctld"), 1)
+    logs(c, "slurmctld", "SlurmctldPort changed: restart slurmctld", "what a reconfigure cannot take up is told")
+    for name in ("slurmctld", "c1"):
+        c.kill(name)
+    c.start_ctld()
+    c.start_node("c1")
+    ends(c, j, "a step finds the controller that has moved")
+
+
+def audit():
+    if VER < (24, 11) or not OURS:
+        return
+    c, _ = with_job()
+    c.write_conf(DebugFlags="AuditRPCs")
+    run("scontrol reconfigure", c=c)
+    time.sleep(2)
+    run("srun -p normal -w c1 true", c=c, user="alice")
+    for name, request in (("slurmctld", "RESOURCE_ALLOCATION"), ("slurmd-c1", "LAUNCH_TASKS")):
+        logs(c, name, rf"AUDIT_RPCS: .*msg_type=REQUEST_{request} uid=20001 client=\[192\.168\.4\.160:\d+\] protocol=\d+", f"AuditRPCs in {name}")
+
+
+def inactive():
+    c, _ = with_job(InactiveLimit="8")
+    p = popen(["salloc", "-Q", "-Jsh", "-p", "normal", "-w", "c1", "sh", "-c", "echo >has; " + WAITS], c=c)
+    slurp(shared("has", c), 20)
+    c.kill("slurmctld")
+    time.sleep(20)
+    c.start_ctld()
+    time.sleep(3)
+    check("squeue -hn sh -o %T", "InactiveLimit does not count the time in which slurmctld was away", out="RUNNING\n", c=c)
+    open(shared("go", c), "w").close()
+    p.communicate(timeout=30)
+
+
+def accounts():
+    if not sldbd.available(DAEMONS):
+        return
+    c = new_cluster(start=False, conf=sldbd.ACCT)
+    dbd = sldbd.accounted(c, DAEMONS, ["c1"])
+
+    def seen_after(conf):
+        dbd.conf = conf
+        dbd.write_conf()
+        run("sacctmgr reconfigure", c=c)
+        return "root" in run("sacctmgr -nP list user format=user", c=c, user="alice").out
+    same([seen_after(""), seen_after("PrivateData=users\n")], [True, False], "sacctmgr reconfigure takes up slurmdbd.conf")
+    if OURS:
+        same(seen_after("NoSuchKey=1\n"), False, "a file with a mistake changes nothing")
+        same(seen_after("DbdPort=7000\n"), True, "of a file with another port the rest counts")
+        logs(c, "slurmdbd", "DbdPort has changed, which needs a restart", "as the log says")
+
+
+main(tokens, moved, audit, inactive, accounts)
