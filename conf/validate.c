@@ -280,8 +280,10 @@ static void flags_build(struct parse *p)
 	if (!(f & (CONF_FLAG_IPV4 | CONF_FLAG_IPV6)))
 		PROBLEM(p, communicationparameters, true,
 			"both IPv4 and IPv6 are disabled");
-	if (c->accountingstorejobcomment)
+	if (c->accountingstorejobcomment) {
+		c->accountingstoreflags |= CONF_FLAG_STORE_COMMENT;
 		f |= CONF_FLAG_STORE_COMMENT;
+	}
 	if (c->disablerootjobs)
 		f |= CONF_FLAG_NO_ROOT_JOBS;
 	if (c->allowspecresourcesusage)

@@ -6,12 +6,14 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "wire/base/log.h"
+#include "wire/base/mem.h"
 
 #define LOOK_EVERY_MS 20
 #define WAIT_MS 5000            /* one that was just killed may not be quite gone */
@@ -87,7 +89,7 @@ enum err pidfile_take(struct pidfile *p, const char *path, uid_t owner, enum pid
 		log_error("Unable to write pidfile `%s': %m", path);
 	if (geteuid() == 0 && fchown(fd, owner, (gid_t)-1) < 0)
 		log_error("Unable to reset owner of pidfile: %m");
-	p->path = path;
+	p->path = mem_strdup(path);
 	p->fd = fd;
 	return E_OK;
 }
@@ -99,5 +101,6 @@ void pidfile_drop(struct pidfile *p)
 	if (pidfile_is_there(p->path, p->fd) && unlink(p->path) < 0 && ftruncate(p->fd, 0) < 0)
 		log_debug("%s: %m", p->path);
 	close(p->fd);
-	p->fd = -1;
+	free(p->path);
+	*p = (struct pidfile){ .fd = -1 };
 }

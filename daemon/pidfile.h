@@ -17,7 +17,7 @@ enum pidfile_rival {
 };
 
 struct pidfile {
-	const char *path;       /* borrowed; NULL when there is no file */
+	char *path;             /* NULL when there is no file */
 	int fd;                 /* -1: not ours */
 };
 

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -31,7 +32,33 @@ void process_become(const char *name, uid_t uid)
 	if (initgroups(pw->pw_name, pw->pw_gid) < 0 || setgid(pw->pw_gid) < 0 ||
 	    setuid(uid) < 0)
 		log_fatal("cannot become %s: %m", pw->pw_name);
+	/* setuid() has forbidden core dumps, and closed our /proc/PID/fd to the programs that we start */
+	(void)prctl(PR_SET_DUMPABLE, 1);
 	log_debug("running as %s uid=%u", pw->pw_name, (unsigned)uid);
+}
+
+static void end_early(int sig)
+{
+	(void)sig;
+	_exit(0);
+}
+
+void process_end_early(void)
+{
+	signal(SIGTERM, end_early);
+	signal(SIGINT, end_early);
+}
+
+void process_work_dir(const char *log_path, const char *otherwise)
+{
+	char dir[4096], *slash;
+
+	snprintf(dir, sizeof dir, "%s", log_path ? log_path : otherwise);
+	slash = log_path ? strrchr(dir, '/') : NULL;
+	if (slash)
+		*slash = 0;
+	if (chdir(dir) && chdir("/var/tmp"))
+		log_error("chdir(%s): %m", dir);
 }
 
 void process_limits_raise(void)

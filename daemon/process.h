@@ -14,6 +14,10 @@
 /* As many files and as large a core file as allowed; harmless signals are ignored, and
  * those that the loop will serve until it does; umask 022. */
 void process_limits_raise(void);
+/* Told to end before it is up, a daemon has nothing to give back: SIGTERM and SIGINT end it without a failure. */
+void process_end_early(void);
+/* Change to the directory of the log, or without one to otherwise; to /var/tmp if that fails. */
+void process_work_dir(const char *log_path, const char *otherwise);
 /* Run as that user (SlurmUser) from here on.  Fatal when we are neither root
  * nor him. */
 void process_become(const char *name, uid_t uid);

@@ -29,7 +29,7 @@ void systemd_ready(struct loop *l)
 	if (dog_usec <= 0)
 		return;
 	watch_init(&dog, l, -1, dog_feed, NULL);
-	watch_wait(&dog, 0, dog_usec);
+	dog_feed(NULL, 0);
 }
 
 void systemd_reload_begins(void)

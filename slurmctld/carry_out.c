@@ -71,6 +71,7 @@ static void carry_out_one(struct ctld *c, struct effect *e, struct commit *o)
 		c->debug_flags = (c->debug_flags & ~e->flags_minus) | e->flags_plus;
 		break;
 	case EFF_SHUTDOWN:
+		c->dismissed = true;
 		ctld_end(c);
 		break;
 	case EFF_RECONFIG:

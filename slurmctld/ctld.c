@@ -42,6 +42,8 @@
 #include "slurmctld/stats/stats.h"
 #include "slurmctld/journal/commit.h"
 #include "daemon/version.h"
+#include "slurmctld/anew.h"
+#include "slurmctld/check.h"
 #include "slurmctld/show/view.h"
 #include "wire/base/log.h"
 #include "wire/base/vouched.h"
@@ -49,11 +51,21 @@
 #define WORKERS 3
 #define END_WAIT_SEC 8          /* a container engine waits 10 */
 
+/* A file that cannot be opened leaves the one that is open. */
+static void log_file_open(struct ctld *c)
+{
+	const char *file = c->opt.log_file ? c->opt.log_file : c->conf->slurmctldlogfile;
+	int e = log_open_file(file && *file ? file : NULL);
+
+	if (e)
+		log_error("cannot open SlurmctldLogFile %s: %s", file, strerror(e));
+	else
+		c->log_is_open = file && *file;
+}
+
 void ctld_log_setup(struct ctld *c)
 {
 	int level = c->log_level >= 0 ? c->log_level : c->conf->slurmctlddebug;
-	const char *file = c->opt.log_file ? c->opt.log_file : c->conf->slurmctldlogfile;
-	int e;
 
 	if (c->log_level < 0)
 		level += c->opt.verbose - c->opt.quiet;
@@ -61,12 +73,8 @@ void ctld_log_setup(struct ctld *c)
 		level = LVL_QUIET;
 	if (level > LVL_DEBUG5)
 		level = LVL_DEBUG5;
-	if (!c->ending && file && *file && !c->log_is_open) {
-		e = log_open_file(file);
-		if (e)
-			log_error("cannot open SlurmctldLogFile %s: %s", file, strerror(e));
-		c->log_is_open = !e;
-	}
+	if (!c->ending && !c->log_is_open)
+		log_file_open(c);
 	log_use_syslog(c->conf->slurmctldsyslogdebug, c->log_is_open || c->opt.foreground ? LVL_QUIET : (enum log_level)level);
 	log_set_time_format((enum log_time)c->conf->logtimeformat);
 	log_set_levels(c->opt.foreground || !c->up ? (enum log_level)level : LVL_QUIET,
@@ -96,51 +104,6 @@ static void tell_problems(const struct conf_problems *p, struct err_text *why)
 	}
 }
 
-static struct auth *auth_of(const struct conf *conf, bool *sack, struct err_text *why)
-{
-	struct auth_options o = { .key_holder = true, .rsa = rsa_signature_good };
-	struct arena mem = { 0 };
-	struct auth *a;
-
-	conf_auth_options(conf, &o, &mem);
-	conf_auth_alternatives(conf, &o);
-	a = auth_new(&o, why);
-	*sack = a && streq(auth_name(a), "slurm") && !o.disable_sack;
-	arena_fini(&mem);
-	return a;
-}
-
-/* Threads use what the start has opened.  For other settings of authentication a controller that is alone begins
- * again in its process, if it can tell that they work. */
-static void start_follow(struct ctld *c, const struct conf *now)
-{
-	const struct conf *was = c->conf_at_start;
-	const char *names[16];
-	uint32_t fixed = conf_restart_keys(was, now, names, sizeof names / sizeof *names);
-	struct err_text why = { "" };
-	struct auth *trial;
-	bool sack;
-
-	for (uint32_t i = 0; i < fixed && i < sizeof names / sizeof *names; i++)
-		log_error("%s changed: restart slurmctld to take it up", names[i]);
-	if (streq(was->authinfo, now->authinfo) && streq(was->authalttypes, now->authalttypes) &&
-	    streq(was->authaltparameters, now->authaltparameters))
-		return;
-	if (fixed || !c->up || c->lead || c->standby || now->control_count > 1 || lead_wanted(now)) {
-		log_error("AuthInfo, AuthAltTypes or AuthAltParameters changed: restart slurmctld to take it up");
-		return;
-	}
-	trial = auth_of(now, &sack, &why);
-	if (!trial || auth_self_test(trial, &why)) {
-		log_error("authentication stays as it was: %s", why.text);
-	} else if (!c->ending) {
-		log_info("beginning again, with the new settings of authentication");
-		c->again = true;
-		ctld_end(c);
-	}
-	auth_free(trial);
-}
-
 enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 {
 	struct conf_problems problems = { 0 };
@@ -152,19 +115,22 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 
 	tell_problems(&problems, why);
 	conf_problems_fini(&problems);
-	if (!e && !streq(conf->jobsubmitplugins, c->conf->jobsubmitplugins)) {
-		e = filter_new(c, conf, &filter, why);
-		if (e)
-			conf_unref(conf);
-	}
 	if (e)
 		return e;
+	if (!quiet && check_refused(conf))
+		e = err_set(why, E_FAIL, "%s", check_refused(conf));
+	else if (!streq(conf->jobsubmitplugins, c->conf->jobsubmitplugins))
+		e = filter_new(c, conf, &filter, why);
+	else if (!quiet && filter_new(c, conf, &filter, &keys))
+		log_error("JobSubmitPlugins stay as they were: %s", keys.text);
+	if (e) {
+		conf_unref(conf);
+		return e;
+	}
 	if (filter != c->filter)
 		filter_free(c->filter);
 	c->filter = filter;
-	conf->slurm_uid = c->slurm_uid;
-	if (!quiet)
-		start_follow(c, conf);
+	anew_keep(c, conf);
 	config_files_free(c->files);
 	c->files = config_files_read(conf);
 	ev.conf = conf;
@@ -179,7 +145,11 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	conf_runtime_probe(conf, &c->runtime);
 	labels_setup(conf);
 	agent_forget_names(c->agent);
+	if (!quiet)
+		log_file_open(c);
 	ctld_log_setup(c);
+	if (c->active && (c->standby || c->lead) && !quiet)
+		journal_beat_every(c->journal, conf->slurmctldtimeout / 4);
 	conf_auth_signing(conf);
 	if (auth_reload(c->auth, &keys))
 		log_error("the key is not taken up: %s", keys.text);
@@ -187,6 +157,8 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	dbd_follow_conf(c->dbd);
 	http_configure(c);
 	log_info("reconfigured from %s", conf->path);
+	if (!quiet)
+		anew_follow(c);
 	return E_OK;
 }
 
@@ -198,7 +170,7 @@ static void on_signal(void *arg, short what)
 
 	(void)what;
 	log_info("Terminate signal (SIGINT or SIGTERM) received");
-	c->signalled = true;
+	c->dismissed = true;
 	ctld_end(c);
 }
 
@@ -449,11 +421,10 @@ static void start_auth_global(struct ctld *c)
 static void start_auth(struct ctld *c)
 {
 	struct err_text why = { "" };
-	bool sack;
 	enum err e;
 
 	conf_auth_signing(c->conf);
-	c->auth = auth_of(c->conf, &sack, &why);
+	c->auth = anew_auth(c->conf, &why);
 	if (!c->auth)
 		log_fatal("%s", why.text);
 	e = auth_self_test(c->auth, &why);
@@ -461,8 +432,7 @@ static void start_auth(struct ctld *c)
 		log_fatal("%s", why.text);
 	if (e)
 		log_error("auth/%s does not work yet: %s", auth_name(c->auth), why.text);
-	/* clients of this host without the key ask here */
-	if (sack && sack_start(c->auth, "/run/slurmctld", c->conf->slurm_uid, &c->sack, &why))
+	if (anew_serves_tokens(c->conf) && sack_start(c->auth, CTLD_SACK_DIR, c->conf->slurm_uid, &c->sack, &why))
 		log_fatal("%s", why.text);
 }
 
@@ -539,6 +509,21 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 	return c;
 }
 
+static void signals_mask(int how, bool ends_too)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	for (const int *k = (const int[]){ SIGHUP, SIGUSR1, SIGUSR2, ends_too ? SIGTERM : 0, SIGINT, 0 }; *k; k++)
+		sigaddset(&set, *k);
+	pthread_sigmask(how, &set, NULL);
+}
+
+void ctld_signals_hold(bool ends_too)
+{
+	signals_mask(SIG_BLOCK, ends_too);
+}
+
 void ctld_run(struct ctld *c, void (*ready)(void *), void *arg)
 {
 	watch_signal(&c->signals[0], c->loop, SIGTERM, on_signal, c);
@@ -560,10 +545,12 @@ void ctld_run(struct ctld *c, void (*ready)(void *), void *arg)
 		c->lead = lead_start(c);
 	else if (c->conf->control_count > 1)
 		c->standby = standby_start(c);
-	ctld_flush(c);
+	on_child(c, 0);                 /* for those that ended before there was a handler */
+	signals_mask(SIG_UNBLOCK, true);
 	loop_run(c->loop);
+	ctld_signals_hold(true);
 	rest_end();
-	c->again &= !c->signalled;
+	c->again &= !c->dismissed;
 	if (c->again)
 		systemd_loop_ends();
 	else
@@ -598,7 +585,6 @@ void ctld_free(struct ctld *c)
 
 	agent_free(c->agent);
 	conns_free(c->conns);
-	programs_free(c->programs);
 	if (c->lost)
 		journal_abandon(c->journal);
 	else
@@ -606,6 +592,7 @@ void ctld_free(struct ctld *c)
 	lease_close(c->lease);
 	lead_free(c->lead);
 	last_answers_send(c);
+	programs_free(c->programs);     /* may wait, but not with the lease */
 	commit_free(c->commits);
 	views_free(c->views);
 	config_files_free(c->files);

@@ -47,7 +47,6 @@ struct ctld_options {
 	int quiet;
 	bool foreground;                /* -D */
 	bool clean;                     /* -c */
-	bool recover_all;               /* -R: partitions too */
 	bool ignore_errors;             /* -i: leave out rows that cannot be read */
 };
 
@@ -107,7 +106,7 @@ struct ctld {
 	uint32_t index;                 /* in the list of SlurmctldHost */
 	bool active;                    /* we have control: core and journal are there */
 	bool again;                     /* after the end, begin anew in this process */
-	bool signalled;                 /* SIGTERM or SIGINT has come, which goes before again */
+	bool dismissed;                 /* told to end, by signal or scontrol, which goes before again */
 	struct conf *conf_at_start;
 	bool lost;                      /* the lease: nothing may be written any more */
 	struct dbd *dbd;                /* NULL: no accounting */
@@ -143,6 +142,8 @@ struct ctld {
 struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_options *opt);
 void ctld_run(struct ctld *c, void (*ready)(void *), void *arg);
 void ctld_free(struct ctld *c);
+/* Signals wait for the next ctld_run(); SIGTERM and SIGINT only with ends_too. */
+void ctld_signals_hold(bool ends_too);
 /* The lease is ours: read the state, begin to work. */
 void ctld_take_control(struct ctld *c);
 /* The lease was taken from us: end without writing. */

@@ -23,6 +23,7 @@
 #include "slurmctld/standby/lead.h"
 #include "slurmctld/standby/standby.h"
 #include "daemon/version.h"
+#include "slurmctld/anew.h"
 #include "wire/base/log.h"
 
 static const char usage_text[] =
@@ -36,10 +37,8 @@ static const char usage_text[] =
 	"  -L logfile     Log messages to the specified file.\n"
 	"  -n value       Run the daemon at the specified nice value.\n"
 	"  -q             Log less; may be repeated.\n"
-	"  -r             Recover state of jobs, not of partitions (the default).\n"
-	"  -R             Recover full state from last checkpoint.\n"
-	"  -s             Change working directory to SlurmctldLogFile's or to\n"
-	"                 StateSaveLocation.\n"
+	"  -r, -R         Accepted; all state is always recovered.\n"
+	"  -s             Change working directory to StateSaveLocation.\n"
 	"  -t             Check the configuration, print every problem, and exit.\n"
 	"  -v             Verbose mode. Multiple -v's increase verbosity.\n"
 	"  -V             Print version information and exit.\n"
@@ -130,7 +129,6 @@ static void slurmctld_parse(int argc, char **argv, struct args *a)
 			a->opt.quiet++;
 			break;
 		case 'R':
-			a->opt.recover_all = true;
 			break;
 		case 's':
 			a->change_dir = true;
@@ -221,19 +219,22 @@ static void on_ready(void *arg)
 	background_ready();
 }
 
-static void change_dir(const struct conf *conf)
+/* Once for each time that control is taken or waited for.  True: once more, with *conf. */
+static bool live(struct conf **conf, uint32_t index, const struct ctld_options *opt)
 {
-	const char *dir = conf->statesavelocation;
+	struct ctld *c = ctld_new(*conf, index, opt);
+	bool again, off;
 
-	if (chdir(dir) < 0 && chdir("/var/tmp") < 0)
-		log_error("chdir(%s): %m", dir);
-}
-
-/* Told to end before it is up, it has nothing to give back: that is no failure. */
-static void end_early(int sig)
-{
-	(void)sig;
-	_exit(0);
+	ctld_run(c, on_ready, NULL);
+	again = c->again;
+	/* all but the primary of a shared disk run SlurmctldPrimaryOffProg when they begin */
+	off = again ? !index && c->lost && !c->lead : !index || c->active;
+	conf_unref(*conf);
+	*conf = anew_conf(c);
+	ctld_free(c);
+	if (off)                /* systemd kills what we leave behind */
+		program_await(standby_run_prog(*conf, false), clock_mono_usec() + 60 * INT64_C(1000000));
+	return again;
 }
 
 int main(int argc, char **argv)
@@ -243,9 +244,7 @@ int main(int argc, char **argv)
 	struct err_text why = { "" };
 	struct pidfile pid;
 	struct conf *conf;
-	struct ctld *c;
 	uint32_t index;
-	bool again;
 
 	/* One heap for all threads: the idle daemon is a few megabytes. */
 	mallopt(M_ARENA_MAX, 1);
@@ -259,8 +258,8 @@ int main(int argc, char **argv)
 	if (a.check)
 		return check_print(a.opt.conf_path, stdout) ? 1 : 0;
 	if (!a.backup && !a.restore && !a.layout && !a.import && !a.export && !a.members && !a.found) {
-		signal(SIGTERM, end_early);
-		signal(SIGINT, end_early);
+		process_end_early();
+		ctld_signals_hold(false);
 	}
 	conf = slurmctld_load(a.opt.conf_path);
 	if (a.backup)
@@ -295,6 +294,8 @@ int main(int argc, char **argv)
 		background_enter();
 	if (process_own_dir("StateSaveLocation", conf->statesavelocation, conf->slurm_uid, &why))
 		log_fatal("%s", why.text);
+	if (anew_serves_tokens(conf) && process_own_dir("the directory of sack.socket", CTLD_SACK_DIR, conf->slurm_uid, &why))
+		log_fatal("%s", why.text);
 	if (pidfile_take(&pid, conf->slurmctldpidfile, conf->slurm_uid, PIDFILE_WAIT, &why))
 		log_error("%s", why.text);
 	process_own_log(a.opt.log_file ? a.opt.log_file : conf->slurmctldlogfile, conf->slurm_uid);
@@ -302,18 +303,9 @@ int main(int argc, char **argv)
 	if (!stock_may_start(conf, a.opt.clean, &why))
 		log_fatal("%s", why.text);
 	if (!a.opt.foreground || a.change_dir)
-		change_dir(conf);
-	do {    /* once for each time that control is taken or waited for */
-		c = ctld_new(conf, index, &a.opt);
-		ctld_run(c, on_ready, NULL);
-		again = c->again;
-		conf_unref(conf);
-		conf = conf_ref(c->conf);
-		ctld_free(c);
+		process_work_dir(NULL, conf->statesavelocation);
+	while (live(&conf, index, &a.opt))
 		a.opt.clean = false;
-	} while (again);
-	if (!index)             /* systemd kills what we leave behind */
-		program_await(standby_run_prog(conf, false), clock_mono_usec() + 60 * INT64_C(1000000));
 	pidfile_drop(&pid);
 	conf_unref(conf);
 	return 0;

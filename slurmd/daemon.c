@@ -25,7 +25,9 @@
 
 #include "auth/sack.h"
 #include "conf/names.h"
+#include "conf/suboptions.h"
 #include "daemon/background.h"
+#include "daemon/clock.h"
 #include "daemon/descriptors.h"
 #include "daemon/process.h"
 #include "daemon/rest.h"
@@ -68,16 +70,16 @@ void daemon_log_setup(struct daemon *d)
 	log_use_syslog(c->slurmdsyslogdebug, d->site->log_path || d->opt.foreground ? LVL_QUIET : level);
 }
 
-/* Once a second.  After the last script has ended, one more is for what follows from its result. */
+/* After the last script has ended, one more look leaves time for what follows from its result. */
 static void on_leaving(void *arg, short what)
 {
 	struct daemon *d = arg;
+	bool busy = d->preps || d->preps_seen;
 
 	(void)what;
-	if (!d->preps && d->leave_in_sec > 1)
-		d->leave_in_sec = 1;
-	if (d->leave_in_sec--) {
-		watch_wait(&d->leave_timer, 0, 1000000);
+	d->preps_seen = d->preps;
+	if (busy && clock_mono_usec() < d->leave_by) {
+		watch_wait(&d->leave_timer, 0, 500000);
 		return;
 	}
 	if (d->preps)
@@ -85,7 +87,8 @@ static void on_leaving(void *arg, short what)
 	loop_break(d->loop);
 }
 
-/* A script that we leave would die at its next output, and nobody would hear how it has ended. */
+/* A script that we leave would die at its next output, and nobody would hear how it has ended.  Requests are
+ * served meanwhile: slurmctld goes on giving the node to jobs. */
 void daemon_stop(struct daemon *d)
 {
 	bool waits = d->preps && !d->stopping;
@@ -96,8 +99,7 @@ void daemon_stop(struct daemon *d)
 		return;
 	}
 	log_info("waiting up to %d seconds for %u prologs and epilogs; another signal ends that", LEAVE_SEC, d->preps);
-	listener_stop(&d->listener);
-	d->leave_in_sec = LEAVE_SEC;
+	d->leave_by = clock_mono_usec() + LEAVE_SEC * INT64_C(1000000);
 	watch_init(&d->leave_timer, d->loop, -1, on_leaving, d);
 	on_leaving(d, 0);
 }
@@ -130,6 +132,7 @@ static void machine_tell(struct daemon *d)
 void daemon_reconfigure(struct daemon *d)
 {
 	struct site *next, *old = d->site;
+	const enum conf_sub own = CONF_SUB(communicationparameters, NoInAddrAny);
 
 	log_info("Reconfiguring");
 	if (site_load(&d->opt, &d->hw, old->conf_cache, &next)) {
@@ -147,13 +150,17 @@ void daemon_reconfigure(struct daemon *d)
 		site_unref(next);
 		return;
 	}
-	machine_open(next);
 	if (next->port != old->port)
 		log_error("SlurmdPort has changed, which needs a restart of slurmd");
+	if ((next->conf->conf_flags ^ old->conf->conf_flags) & CONF_FLAG_IPV6 || conf_sub_set(next->conf, own) != conf_sub_set(old->conf, own))
+		log_error("EnableIPv6 or NoInAddrAny has changed, which needs a restart of slurmd");
 	/* A dynamic node that was given another name has a new one, and no steps. */
 	if (!streq(next->spool_dir, old->spool_dir) &&
-	    (steps_first(d) || spool_make(next->spool_dir)))
+	    (steps_first(d) || spool_make(next->spool_dir))) {
 		log_error("SlurmdSpoolDir has changed, which needs a restart of slurmd");
+		next->spool_dir = arena_strdup(&next->mem, old->spool_dir);
+	}
+	machine_open(next);
 	d->site = next;
 	if (d->sack)
 		sack_auth_set(d->sack, next->auth);
@@ -188,13 +195,20 @@ static void on_signal(evutil_socket_t sig, short what, void *arg)
 	}
 }
 
-static void signals_set(struct daemon *d)
+/* Until the loop has its handlers; the start may wait long, for a controller that has the configuration. */
+static void signals_early(void)
 {
-	static const int handled[] = { SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2 };
-	static const int ignored[] = { SIGPIPE, SIGUSR1, SIGTSTP, SIGTTIN, SIGTTOU, SIGALRM, SIGPROF };
+	static const int ignored[] = { SIGPIPE, SIGUSR1, SIGTSTP, SIGTTIN, SIGTTOU, SIGALRM, SIGPROF, SIGHUP, SIGUSR2 };
 
 	for (size_t k = 0; k < sizeof ignored / sizeof *ignored; k++)
 		(void)signal(ignored[k], SIG_IGN);
+	process_end_early();
+}
+
+static void signals_set(struct daemon *d)
+{
+	static const int handled[] = { SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2 };
+
 	for (size_t k = 0; k < sizeof handled / sizeof *handled; k++) {
 		d->sig_ev[k] = evsignal_new(d->base, handled[k], on_signal, d);
 		event_add(d->sig_ev[k], NULL);
@@ -277,22 +291,6 @@ static enum err site_first(struct daemon *d)
 	return e;
 }
 
-static void work_dir_set(const struct daemon *d)
-{
-	const struct site *s = d->site;
-	char dir[4096];
-	char *slash;
-
-	if (!d->opt.set_cwd)
-		return;
-	snprintf(dir, sizeof dir, "%s", s->log_path ? s->log_path : s->spool_dir);
-	slash = s->log_path ? strrchr(dir, '/') : NULL;
-	if (slash)
-		*slash = 0;
-	if (chdir(dir) && chdir("/var/tmp"))
-		log_error("chdir(%s): %m", dir);
-}
-
 static enum err parts_start(struct daemon *d)
 {
 	d->loop = loop_new();
@@ -368,7 +366,8 @@ static int daemon_serve(struct daemon *d)
 		log_error("%s", why.text);
 		return 1;
 	}
-	work_dir_set(d);
+	if (d->opt.set_cwd)
+		process_work_dir(s->log_path, s->spool_dir);
 	d->started = time(NULL);
 	if (d->opt.boot)
 		d->boot_time = d->started;
@@ -421,6 +420,7 @@ int daemon_run(const struct options *o)
 
 	log_init("slurmd");
 	log_set_levels((enum log_level)(LVL_INFO + o->verbose), LVL_QUIET);
+	signals_early();
 	limits_set(o);
 	hw_read(&d.hw);
 	if (site_first(&d))

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <stdatomic.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -29,6 +30,7 @@
 #define FIRST_BYTES 6           /* by which slurmctld knows clients of the accounting service */
 
 static _Atomic int pairs;
+static struct site *_Atomic newer;      /* for the thread to take, with its reference */
 
 /* ---- is it so? --------------------------------------------------------- */
 
@@ -142,8 +144,23 @@ static bool pair_start(const struct site *s, int client)
 	return true;
 }
 
+/* Take up a reconfigure.  False: clients look elsewhere now. */
+static bool site_follow(struct site **s)
+{
+	struct site *next = atomic_exchange(&newer, NULL);
+	bool same;
+
+	if (!next)
+		return true;
+	same = streq(next->conf->accountingstoragehost, (*s)->conf->accountingstoragehost) &&
+		next->conf->accountingstorageport == (*s)->conf->accountingstorageport;
+	site_unref(*s);
+	*s = next;
+	return same;
+}
+
 /* As long as the controller is there. */
-static void clients_serve(const struct site *s, int listener)
+static void clients_serve(struct site **s, int listener)
 {
 	struct pollfd p = { .fd = listener, .events = POLLIN };
 	bool go_on = true;
@@ -152,24 +169,27 @@ static void clients_serve(const struct site *s, int listener)
 		int got = poll(&p, 1, LOOK_SEC * 1000);
 		int fd = got > 0 ? accept4(listener, NULL, NULL, SOCK_CLOEXEC) : -1;
 
+		go_on = site_follow(s);
 		if (fd >= 0)
-			go_on = pair_start(s, fd);
+			go_on &= pair_start(*s, fd);
 		else if (!got)
-			go_on = ctld_keeps_accounts(s) || ctld_keeps_accounts(s);       /* it may be busy */
+			go_on &= ctld_keeps_accounts(*s) || ctld_keeps_accounts(*s);       /* it may be busy */
 	}
 }
 
 static void *relay_main(void *arg)
 {
 	struct site *s = arg;
-	const struct conf *c = s->conf;
 	bool told = false;
 	int unknown = 0;
 
 	for (;; sleep(LOOK_SEC)) {
 		struct wire_addr addr;
+		const struct conf *c;
 		int fd;
 
+		(void)site_follow(&s);
+		c = s->conf;
 		/* Most nodes look once: it is no address of theirs.  Names may come after us. */
 		if (rpc_resolve(c->accountingstoragehost, c->accountingstorageport, &addr)) {
 			if (++unknown == NAME_TRIES)
@@ -189,7 +209,7 @@ static void *relay_main(void *arg)
 			log_info("no slurmdbd is here, on %s port %u: its clients are sent on to slurmctld",
 				 c->accountingstoragehost, c->accountingstorageport);
 		told = true;
-		clients_serve(s, fd);
+		clients_serve(&s, fd);
 		close(fd);
 	}
 	site_unref(s);
@@ -202,9 +222,13 @@ void dbd_relay_start(struct site *s)
 	static bool begun;
 	pthread_t t;
 
-	if (begun || !c->accountingstoragehost || !c->accountingstoragetype ||
+	if (!c->accountingstoragehost || !c->accountingstoragetype ||
 	    strcasecmp(c->accountingstoragetype, "accounting_storage/slurmdbd"))
 		return;
+	if (begun) {
+		site_unref(atomic_exchange(&newer, site_ref(s)));
+		return;
+	}
 	begun = true;
 	if (thread_start(&t, "slurmd-relay", relay_main, site_ref(s)))
 		log_error("cannot start a thread for clients of slurmdbd");

@@ -186,7 +186,7 @@ static void service_wait(struct service *s, struct auth *auth, int signals)
 			return;
 		if (!p[0].revents || read(signals, &i, sizeof i) != sizeof i)
 			continue;
-		if (i.ssi_signo != SIGHUP && i.ssi_signo != SIGUSR2 && i.ssi_signo != SIGPIPE) {
+		if (i.ssi_signo != SIGHUP && i.ssi_signo != SIGUSR2) {
 			log_info("Terminate signal SIG%s received", sigabbrev_np((int)i.ssi_signo));
 			return;
 		}
@@ -226,17 +226,12 @@ int main(int argc, char **argv)
 	set.debug_level += a.verbose;
 	process_limits_raise();
 	process_own_log(set.log_file, set.slurm_uid);
-	process_become(set.slurm_user, set.slurm_uid);
-	if (a.backup || a.import || a.schema)
+	if (a.backup || a.import || a.schema) {
+		process_become(set.slurm_user, set.slurm_uid);
 		return command_run(&a, &set);
-	if (set.log_file && log_open_file(set.log_file))
-		log_error("cannot open log file %s: %m", set.log_file);
-	log_set_levels(a.foreground ? (enum log_level)set.debug_level : LVL_ERROR,
-		       set.log_file ? (enum log_level)set.debug_level : LVL_QUIET);
-	log_use_syslog(set.syslog_level, set.log_file || a.foreground ? LVL_QUIET : (enum log_level)set.debug_level);
+	}
 	sigemptyset(&signals);
-	for (const int *k = (const int[]){ SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2, SIGPIPE, 0 };
-	     *k; k++)
+	for (const int *k = (const int[]){ SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2, 0 }; *k; k++)
 		sigaddset(&signals, *k);
 	sigprocmask(SIG_BLOCK, &signals, NULL);
 	if (!a.foreground)
@@ -245,6 +240,16 @@ int main(int argc, char **argv)
 		log_error("nice: %m");
 	if (pidfile_take(&pid, set.pid_file, set.slurm_uid, PIDFILE_WAIT, &why))
 		log_fatal("%s", why.text);
+	process_become(set.slurm_user, set.slurm_uid);
+	if (set.log_file && log_open_file(set.log_file))
+		log_error("cannot open log file %s: %m", set.log_file);
+	log_set_levels(a.foreground ? (enum log_level)set.debug_level : LVL_ERROR,
+		       set.log_file ? (enum log_level)set.debug_level : LVL_QUIET);
+	log_use_syslog(set.syslog_level, set.log_file || a.foreground ? LVL_QUIET : (enum log_level)set.debug_level);
+	if (a.change_dir && *set.database == '/')
+		process_work_dir(set.log_file, "/var/tmp");
+	if (access(set.file, R_OK))
+		log_error("%s cannot be read again at a reconfigure: %m", set.file);
 	fd = signalfd(-1, &signals, SFD_CLOEXEC);
 	auth = auth_start(&set);
 	s = service_start(&set, auth, NULL, &why);

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A daemon that is told to end: what it finishes first, and what systemd hears."""
+"""Daemons as services: started by root and told to end, what they finish first, and what systemd hears."""
 # own
 # once
 import os
@@ -11,7 +11,7 @@ import threading
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slctlds  # noqa: E402
-from sltest import (OURS, REL, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
+from sltest import (OURS, REL, VER, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
                     wait_nodes)
 
 SLOW = "echo >began; sleep 3; echo talks; echo done >ended"
@@ -22,6 +22,24 @@ def with_program(key, text, **conf):
     c.write_conf(**{key: site_program("program", text, c)})
     c.start(nodes=["c1"], clients=[REL])
     return c
+
+
+def as_root(c):
+    """Start slurmctld again as systemd does: as root, with an empty /run."""
+    if OURS:
+        c.kill("slurmctld")
+        os.mkdir(c.path("empty"), 0o755)
+        c.spawn("slurmctld", "ours", "a", "slurmctld", [c.program("ours", "slurmctld"), "-D"], binds=((c.path("empty"), "/run"),))
+
+
+def token_directory():
+    if not OURS or VER < (23, 11):
+        return
+    c = new_cluster(start=False, auth="slurm")
+    c.start(nodes=[], wait=0)
+    as_root(c)
+    ok(wait_for(lambda: os.path.exists(c.path("empty", "slurmctld", "sack.socket"))), "auth/slurm: slurmctld makes its directory in /run",
+       c.said("slurmctld"))
 
 
 def prologs():
@@ -46,6 +64,7 @@ def in_a_hurry():
     slurp(shared("began", c), 20)
     os.kill(c.pid("c1"), signal.SIGTERM)
     ok(wait_for(lambda: "waiting up to" in slurp(c.path("log", "slurmd-c1.log"))), "slurmd says for what it waits")
+    ok("Slurmd PID" in run("scontrol show slurmd", c=c, env={"SLURMD_NODENAME": "c1"}).out, "and answers meanwhile")
     os.kill(c.pid("c1"), signal.SIGTERM)
     ok(wait_for(lambda: not c.pid("c1"), 10), "a second signal ends it")
 
@@ -57,7 +76,7 @@ def primary_off():
 
 
 def records():
-    c = with_program("JobCompLoc", "sleep 1; echo $JOBID >>records", JobCompType="jobcomp/script")
+    c = with_program("JobCompLoc", "sleep .5; echo $JOBID >>records", JobCompType="jobcomp/script")
     jobs = [sbatch("-H", wrap="true", c=c) for _ in range(4)]
     run(["scancel", *jobs], c=c)
     c.kill("slurmctld", wait=40)
@@ -65,8 +84,9 @@ def records():
 
 
 def resume_file():
-    c = with_program("ResumeProgram", "echo >began; sleep 3; cat $SLURM_RESUME_FILE >told", SuspendProgram="/bin/true",
+    c = with_program("ResumeProgram", "echo >began; sleep 2; cat $SLURM_RESUME_FILE >told", SuspendProgram="/bin/true",
                      SuspendTime="600", SuspendTimeout="1", SlurmctldParameters="power_save_interval=1")
+    as_root(c)
     run("scontrol update nodename=c1 availablefeatures=fast activefeatures=fast", c=c)
     run("scontrol update nodename=c1 state=power_down", c=c)
     wait_nodes({"c1": "idle~"}, 40, c)
@@ -80,7 +100,7 @@ def resume_file():
 def back_to_standby():
     if not OURS:
         return
-    c, heard = slctlds.make(), []
+    c, heard = slctlds.make(SlurmctldPrimaryOffProg="{dir}/shared/off"), []
     systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     systemd.bind(c.path("notify"))
     os.chmod(c.path("notify"), 0o666)
@@ -92,8 +112,26 @@ def back_to_standby():
     c.start_ctld()
     wait_for(lambda: len(heard) > 1, 60)
     same(heard, [b"READY=1"] * 2, "when it gives control back it does not say that it stops: systemd would kill it")
+    wait_for(lambda: slctlds.in_control(c) == "slurmctld", 60)
+    run("scontrol takeover", c=c)
+    wait_for(lambda: not c.pid("slurmctld") and slctlds.in_control(c) == "slurmctld2", 60)
+    site_program("off", "hostname >>offs", c)
     c.kill("slurmctld2")
     ok(wait_for(lambda: heard[-1] == b"STOPPING=1"), "it does at its end", heard)
+    same(slurp(shared("offs", c)), "slurmctld2\n", "which has SlurmctldPrimaryOffProg run, for it had control")
 
 
-main(prologs, in_a_hurry, primary_off, records, resume_file, back_to_standby)
+def early_signals():
+    if not OURS:
+        return
+    c = new_cluster(start=False)
+    c.net_up()
+    c.start_munge()
+    c.start_node("c1", "--conf-server", "127.0.0.1:6817", "--authinfo", f"socket={c.dir}/munge/sock")
+    wait_for(lambda: "error" in c.said("c1"), 30)
+    for number in (signal.SIGHUP, signal.SIGUSR2):
+        os.kill(c.pid("c1"), number)
+    ok(not wait_for(lambda: not c.pid("c1"), 1), "a slurmd that waits for its configuration lives through logrotate", c.said("c1"))
+
+
+main(token_directory, prologs, in_a_hurry, primary_off, records, resume_file, back_to_standby, early_signals)

@@ -8,6 +8,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import slcluster  # noqa: E402
 import sldbd  # noqa: E402
 import slrest  # noqa: E402
 from sltest import (DAEMONS, OURS, REL, VER, check, main, new_cluster, ok, popen, run, rx, same, sbatch, shared, slurp, wait_end,  # noqa: E402
@@ -40,7 +41,7 @@ def tokens():
     c.write_conf(AuthAltTypes="auth/jwt", AuthAltParameters="jwt_key={dir}/jwt.key")
     if OURS:
         run("scontrol reconfigure", c=c)
-        logs(c, "slurmctld", "authentication stays as it was: .*jwt.key", "a key that is missing is told")
+        logs(c, "slurmctld", "is not taken up.*jwt.key", "a key that is missing is told")
     slrest.write_key(c)
     check("scontrol reconfigure", out="", c=c)
     token = run("scontrol token", c=c, user="alice").out.strip().partition("=")[2]
@@ -110,4 +111,55 @@ def accounts():
         logs(c, "slurmdbd", "DbdPort has changed, which needs a restart", "as the log says")
 
 
-main(tokens, moved, audit, inactive, accounts)
+def accounts_come():
+    if not OURS:
+        return
+    c, j = with_job()
+    c.write_conf(**sldbd.ACCT)
+    check("scontrol reconfigure", out="", c=c)
+    ends(c, j, "accounting is switched on while a job runs")
+    ok(wait_for(lambda: "COMPLETED" in run(f"sacct -Xn -j {j} -o state", c=c).out, 30), "which is in the accounts")
+    for order in ("account lab", "user alice account=lab wckeys=w defaultwckey=w"):
+        run("sacctmgr -i add " + order, c=c)
+    c.write_conf(AccountingStorageEnforce="wckeys", TrackWCKey="yes")
+    run("scontrol reconfigure", c=c)
+    ok(wait_for(lambda: not run("sbatch -H --wckey=w --wrap true", c=c, user="alice").rc, 5), "keys from before TrackWCKey are known")
+
+
+def files():
+    if not OURS:
+        return
+    c, j = with_job()
+    for name in ("slurmctld.log", "slurmd-c1.log"):
+        os.rename(c.path("log", name), c.path("log", name + ".1"))
+    c.write_conf(SlurmdSpoolDir="{dir}/spool/other")
+    run("scontrol reconfigure", c=c)
+    logs(c, "slurmctld", "reconfigured from", "a reconfigure begins a new log after the old one was renamed")
+    wait_for(lambda: os.path.exists(c.path("log", "slurmd-c1.log")))
+    check("srun -p normal -w c1 hostname", "another SlurmdSpoolDir waits for a restart", out="c1\n", c=c)
+    run(f"scancel -b -s USR1 {j}", c=c)
+    same(wait_end(j, c=c), "FAILED", "and signals find the steps that run")
+    logs(c, "slurmd-c1", rf"\[{j}\.batch\]", "which write to the new log")
+
+
+def partitions():
+    c, _ = with_job()
+    for order in ("delete partition=quantum", "create partition=quantum nodes=c2", "reconfigure"):
+        run("scontrol " + order, c=c)
+    same(run("scontrol -o show partition", c=c).out.count("PartitionName=quantum"), 1, "a partition that was deleted and made again is there once")
+    run("scontrol update partition=normal maxnodes=3", c=c)
+    c.meta["part_lines"] = slcluster.PART_LINES.replace("DefMemPerCPU=500", "DefMemPerCPU=200")
+    c.write_conf(ReconfigFlags="KeepPartInfo")
+    run("scontrol reconfigure", c=c)
+    check("scontrol -o show partition normal", "KeepPartInfo keeps what scontrol has set, beside edits", out=rx("MaxNodes=3 .*DefMemPerCPU=200"), c=c)
+
+
+def ages():
+    c, j = with_job(MinJobAge="0")
+    ends(c, j, "a job ends that is to be kept for ever")
+    c.write_conf(MinJobAge="2")
+    run("scontrol reconfigure", c=c)
+    ok(wait_for(lambda: run(f"scontrol show job {j}", c=c).rc, 70), "a new MinJobAge counts for it")
+
+
+main(tokens, moved, audit, inactive, accounts, accounts_come, files, partitions, ages)

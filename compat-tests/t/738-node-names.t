@@ -62,9 +62,9 @@ def alias():
 def future():
     if not OURS:
         return
-    c = new_cluster(start=False, extra="NodeName=f1 CPUs=1 State=FUTURE Features=x\nNodeName=f0 CPUs=4000 State=FUTURE Features=x\n")
+    c = new_cluster(start=False, extra="NodeName=e1 State=FUTURE\nNodeName=f1 CPUs=1 State=FUTURE Features=x\nNodeName=f0 CPUs=4000 State=FUTURE Features=x\n")
     c.start(nodes=[], wait=0)
-    slurmd(c, "box", "-Fx")
+    slurmd(c, "box", "-F", "x")
     ok(wait_for(lambda: "NodeHostName=box" in run("scontrol show node f1", c=c).out), "slurmd -F takes a node that its host can be")
 
 

@@ -20,7 +20,7 @@ BuildRequires:  pkgconfig(libnghttp2) pkgconfig(libprotobuf-c) /usr/bin/protoc-c
 
 %description
 slurmctld, slurmd and slurmdbd for the installed clients of every Slurm release
-from 22.05 to 26.05.  Sluice is an independent project, not affiliated with SchedMD.
+from 22.05 to 26.11.  Sluice is an independent project, not affiliated with SchedMD.
 
 %package slurmctld
 Summary:        Controller daemon for Slurm clusters
@@ -59,8 +59,7 @@ install -d %{buildroot}%{_unitdir} %{buildroot}/etc/logrotate.d
 for d in slurmctld slurmd slurmdbd; do
 	install -m 644 contrib/debian/sluice-$d.$d.service %{buildroot}%{_unitdir}/$d.service
 	sed -i s,/etc/default/,/etc/sysconfig/, %{buildroot}%{_unitdir}/$d.service
-	[ ! -e contrib/debian/sluice-$d.$d.logrotate ] ||
-		install -m 644 contrib/debian/sluice-$d.$d.logrotate %{buildroot}/etc/logrotate.d/$d
+	install -m 644 contrib/debian/sluice-$d.$d.logrotate %{buildroot}/etc/logrotate.d/$d
 done
 install -m 644 contrib/debian/sluice-slurmctld.sluice-engine.service %{buildroot}%{_unitdir}/sluice-engine.service
 sed -i s,/etc/default/,/etc/sysconfig/, %{buildroot}%{_unitdir}/sluice-engine.service %{buildroot}/usr/sbin/sluice-engine \
@@ -117,5 +116,6 @@ done
 %license LICENSE
 /usr/sbin/slurmdbd
 %{_unitdir}/slurmdbd.service
+%config(noreplace) /etc/logrotate.d/slurmdbd
 /usr/share/man/man8/slurmdbd.8*
 /usr/share/man/man5/slurmdbd.conf.5*

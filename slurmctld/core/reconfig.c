@@ -162,6 +162,8 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 			bitset_set(fresh, i);
 		} else if (back) {
 			node_move(c, n, n->state | (cn->state & ~NODE_STATE_BASE));
+		} else if ((n->state ^ cn->state) & NODE_STATE_CLOUD && !(n->state & NODE_STATE_DYNAMIC_NORM)) {
+			node_move(c, n, n->state ^ NODE_STATE_CLOUD);
 		}
 		node_dirty(c, n);
 	}
@@ -232,12 +234,21 @@ static void part_unconfigured(struct core *c, struct part *p, bool keep)
 	p->conf = NULL;
 }
 
-static void parts_add(struct core *c)
+/* Has scontrol deleted the partition of this line? */
+static bool part_was_deleted(const struct core *c, const struct conf_part *cp)
+{
+	for (uint32_t i = 0; i < c->part_count; i++)
+		if (c->part[i]->conf == cp)
+			return true;
+	return false;
+}
+
+static void parts_add(struct core *c, bool quiet)
 {
 	for (uint32_t i = 0; i < c->conf->part_count; i++) {
 		const struct conf_part *cp = &c->conf->parts[i];
 
-		if (!part_find(c, cp->name))
+		if (!part_find(c, cp->name) && !(quiet && part_was_deleted(c, cp)))
 			part_from_conf(c, part_new(c, cp->name), cp);
 	}
 }
@@ -257,7 +268,11 @@ static void parts_follow(struct core *c, bool quiet)
 			part_unconfigured(c, p, quiet || keep & KEEP_PART_INFO);
 			continue;
 		}
-		if (quiet && p->conf) {
+		if (p->deleted && part_find(c, p->name)) {      /* it was made again */
+			p->conf = NULL;
+			continue;
+		}
+		if (p->conf && (quiet || keep & KEEP_PART_INFO)) {
 			part_follow_edits(c, p, cp);
 			continue;
 		}
@@ -273,7 +288,7 @@ static void parts_follow(struct core *c, bool quiet)
 			core_row_gone(c, TAB_PART, name_key(p->name));
 		p->gen++;
 	}
-	parts_add(c);
+	parts_add(c, quiet);
 	for (uint32_t i = 0; i < c->part_count; i++) {
 		struct part *p = c->part[i];
 
@@ -349,6 +364,18 @@ static void jobs_count_tres(struct core *c, const struct conf *old)
 	}
 }
 
+/* What was put off by a period that is another now. */
+static void timers_follow(struct core *c, const struct conf *old)
+{
+	if (old->slurmdtimeout != c->conf->slurmdtimeout)
+		c->ping_at = c->sweep_at = c->now;
+	if (old->groupupdatetime != c->conf->groupupdatetime)
+		c->groups_at = c->now;
+	for (struct job *j = c->job_first; j; j = j->next)
+		if (!job_is_pending(j))
+			timer_set(c, j);
+}
+
 void nodes_reconfigure(struct core *c, uint32_t count, struct effects *out)
 {
 	struct effect *e = effect_nodes(c, out, REQUEST_RECONFIGURE, NULL);
@@ -410,6 +437,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	if (!ev->quiet || !streq(old->licenses, c->conf->licenses))
 		jobs_hold_unlicensed(c, out);
 	nodes_taken_out(c, old, out);
+	timers_follow(c, old);
 	conf_unref(old);
 	c->last_conf_update = c->last_node_update = c->now;
 	if (c->ping_at == NEVER)

@@ -815,12 +815,18 @@ static void look_at_nodes(struct dbd *d)
 
 void dbd_follow_conf(struct dbd *d)
 {
+	bool keys;
+
 	if (!d || d->conf == d->ctld->conf)     /* only this thread changes it */
 		return;
 	pthread_mutex_lock(&d->lock);
+	keys = d->conf->trackwckey != d->ctld->conf->trackwckey;        /* they are read only while they are tracked */
+	d->accounts_gen += keys;
 	conf_unref(d->conf);
 	d->conf = conf_ref(d->ctld->conf);
 	pthread_mutex_unlock(&d->lock);
+	if (keys)
+		dbd_wake(d);
 	dbd_home_follow(d->ctld->dbd_home, d->conf);
 	look_at_nodes(d);
 }

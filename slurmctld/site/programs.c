@@ -25,8 +25,8 @@
 #include "wire/base/people.h"
 
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
-/* At our end, for records of JobCompLoc and for programs whose file (SLURM_RESUME_FILE) goes with us. */
-#define END_WAIT_USEC 10000000
+/* At our end, for records of JobCompLoc, mail that waits and programs whose file (SLURM_RESUME_FILE) goes with us. */
+#define END_WAIT_USEC 5000000
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct program {
@@ -438,28 +438,34 @@ struct programs *programs_new(struct ctld *c)
 	return p;
 }
 
+static void programs_leave(struct program *k, int64_t until)
+{
+	for (struct program *next; k; k = next) {
+		next = k->next;
+		watch_stop(&k->timer);
+		if (k->pid && (k->kind == RUN_PROLOG || k->kind == RUN_EPILOG))
+			kill(-k->pid, SIGKILL);
+		if (k->file_var && k->all->ctld->again)
+			k->file_fd = -1;        /* the process stays, and so may the file */
+		else if (k->file_var || k->kind == RUN_RECORD)
+			program_await(k->pid, until);
+		program_free(k);
+	}
+}
+
 void programs_free(struct programs *p)
 {
 	int64_t until = clock_mono_usec() + (p && p->ctld->lost ? 0 : END_WAIT_USEC);
 
 	if (!p)
 		return;
-	while (p->first) {
-		struct program *k = p->first;
-
-		p->first = k->next;
-		watch_stop(&k->timer);
-		if (k->kind == RUN_PROLOG || k->kind == RUN_EPILOG)
-			kill(-k->pid, SIGKILL);
-		if (k->file_fd >= 0 || k->kind == RUN_RECORD)
-			program_await(k->pid, until);
-		program_free(k);
-	}
+	programs_leave(p->first, until);
+	programs_leave(p->queued, until);
 	for (struct lane *l = p->lane; l < p->lane + LANES; l++)
 		while (l->first) {
 			struct program *k = l->first;
 
-			if (k->kind == RUN_RECORD && clock_mono_usec() < until)
+			if (clock_mono_usec() < until)
 				programs_run(&k->work);
 			if (k->pid)
 				program_await(k->pid, until);

@@ -307,6 +307,7 @@ void lead_handle(struct ctld *c, struct request *r)
 		break;
 	case TURN_END:
 		log_info("Performing background RPC: REQUEST_SHUTDOWN");
+		c->dismissed = true;
 		rpc_answer_rc(c, r, E_OK);
 		c->above->end(c);
 		break;

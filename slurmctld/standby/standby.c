@@ -329,6 +329,7 @@ static void on_tick(void *arg, short what)
 	(void)what;
 	if (s->ctld->ending)
 		return;
+	s->turn.timeout = s->ctld->conf->slurmctldtimeout;
 	if (s->phase == WATCHING)
 		tick_watching(s, now);
 	else if (s->phase == TAKING)
@@ -383,6 +384,7 @@ void standby_handle(struct ctld *c, struct request *r)
 		break;
 	case TURN_END:
 		log_info("Performing background RPC: REQUEST_SHUTDOWN");
+		c->dismissed = true;
 		rpc_answer_rc(c, r, E_OK);
 		c->above->end(c);
 		break;

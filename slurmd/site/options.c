@@ -47,6 +47,7 @@ static void options_usage(FILE *f)
 	      "   -V                  print the version\n"
 	      "   -Z                  register as a dynamic node\n"
 	      "   --authinfo TEXT     as AuthInfo=, until the configuration is there\n"
+	      "   --parameters TEXT   words of SlurmdParameters for this node alone\n"
 	      "   --conf TEXT         the dynamic node's configuration line\n"
 	      "   --conf-server HOST[:PORT][,...]  fetch the configuration from slurmctld\n"
 	      "   --extra TEXT, --instance-id ID, --instance-type TYPE\n"
@@ -72,6 +73,8 @@ enum options_action options_parse(struct options *o, int argc, char **argv)
 		case 'D': o->foreground = true; break;
 		case 'f': o->conf_path = optarg; break;
 		case 'F':
+			if (!optarg && optind < argc && *argv[optind] != '-')
+				optarg = argv[optind++];
 			if (o->dynamic == 2) {
 				fputs("slurmd: error: -F and -Z options are mutually exclusive\n",
 				      stderr);

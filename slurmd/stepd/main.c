@@ -60,8 +60,6 @@ static void core_limit_raise(void)
 	}
 }
 
-#define TASK_FILES (1 << 20)     /* of tasks whose limit is not propagated; some programs close every possible one */
-
 /* Four descriptors a task; a node may have hundreds. */
 static void file_limit_raise(struct step *s)
 {
@@ -70,8 +68,6 @@ static void file_limit_raise(struct step *s)
 	if (getrlimit(RLIMIT_NOFILE, &r) < 0)
 		return;
 	s->nofile = r;
-	if (r.rlim_cur < TASK_FILES)
-		s->nofile.rlim_cur = r.rlim_max < TASK_FILES ? r.rlim_max : TASK_FILES;
 	r.rlim_cur = r.rlim_max;
 	(void)setrlimit(RLIMIT_NOFILE, &r);
 }
@@ -94,6 +90,8 @@ static void log_start(const struct stepd_start *m)
 	log_set_levels(LVL_QUIET, (enum log_level)m->log_level);
 	if (m->log_file && log_open_file(m->log_file) != 0)
 		log_set_levels(LVL_QUIET, LVL_QUIET);
+	else
+		log_follow_rotation();
 }
 
 static enum err tools_load(struct step *s, struct err_text *why)
@@ -109,6 +107,7 @@ static enum err tools_load(struct step *s, struct err_text *why)
 		return E_D_SETUP_ENVIRONMENT_ERROR;
 	}
 	conf_problems_fini(&problems);
+	log_set_time_format((enum log_time)s->conf->logtimeformat);
 	log_use_syslog(s->conf->slurmdsyslogdebug, s->start.log_file ? LVL_QUIET : (enum log_level)s->conf->slurmddebug);
 	s->auth = step_auth_new(s, false, why); /* keys stay with slurmd, which makes tokens */
 	if (!s->auth)

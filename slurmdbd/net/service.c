@@ -337,9 +337,11 @@ static void *accept_main(void *arg)
 /* On IPv6 as well, where this host has it. */
 static int port_open(const struct settings *set, struct err_text *why)
 {
-	int fd = listen_open((uint16_t)set->dbd_port, true);
+	bool own = !set->controller && set->comm_params && strcasestr(set->comm_params, "NoInAddrAny");
+	int fd = own ? listen_open_own((uint16_t)set->dbd_port, strcasestr(set->comm_params, "EnableIPv6") != NULL) :
+		listen_open((uint16_t)set->dbd_port, true);
 
-	if (fd < 0 && errno == EAFNOSUPPORT)
+	if (fd < 0 && errno == EAFNOSUPPORT && !own)
 		fd = listen_open((uint16_t)set->dbd_port, false);
 	if (fd < 0)
 		err_set(why, E_COMMUNICATIONS_CONNECTION_ERROR, "cannot listen on port %u: %m",

@@ -97,7 +97,7 @@ static enum err script_for(struct service *s, const struct slurmdb_archive_cond 
 	int e = 0, status = 0;
 	pid_t pid;
 
-	if (env_make(env, &mem, s->set, c, cluster, now)) {
+	if (path && env_make(env, &mem, s->set, c, cluster, now)) {
 		e = program_start(path, env, &pid);
 		if (!e)
 			status = script_wait(s, pid);

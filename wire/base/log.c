@@ -17,13 +17,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 static char prog_name[64] = "sluice";
 static char tag[64];
 static char file_path[4096];
-static int file_fd = -1;
+static int file_fd = -1, dir_fd = -1;
+static pid_t follower;          /* who has opened dir_fd; its children close what they like */
 static pthread_mutex_t file_lock = PTHREAD_MUTEX_INITIALIZER;
 static _Atomic int level_stderr = LVL_INFO;
 static _Atomic int level_file = LVL_QUIET;
@@ -125,6 +127,34 @@ void log_reopen(void)
 	pthread_mutex_unlock(&file_lock);
 }
 
+/* The directory is held open: the process may go where a user decides what the path means (a job's own /tmp). */
+void log_follow_rotation(void)
+{
+	char *slash = strrchr(file_path, '/'), dir[sizeof file_path];
+
+	if (!slash)
+		return;
+	(void)snprintf(dir, sizeof dir, "%.*s", (int)(slash - file_path + 1), file_path);
+	dir_fd = open(dir, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	follower = getpid();
+}
+
+static void file_follow(void)
+{
+	const char *slash = strrchr(file_path, '/');
+	struct stat named, ours;
+	int fd;
+
+	if (!slash || getpid() != follower || fstatat(dir_fd, slash + 1, &named, AT_SYMLINK_NOFOLLOW) || fstat(file_fd, &ours) ||
+	    named.st_ino == ours.st_ino || !S_ISREG(named.st_mode))
+		return;
+	fd = openat(dir_fd, slash + 1, O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	if (fd >= 0) {
+		(void)dup3(fd, file_fd, O_CLOEXEC);
+		close(fd);
+	}
+}
+
 void log_set_time_format(enum log_time how)
 {
 	time_format = how <= LOG_TIME_OMIT ? how : LOG_TIME_ISO8601_MS;
@@ -204,6 +234,8 @@ static void log_vline(enum log_level level, const char *fmt, va_list ap)
 
 	if ((int)level <= level_file) {
 		pthread_mutex_lock(&file_lock);
+		if (dir_fd >= 0)
+			file_follow();
 		if (file_fd >= 0 && write(file_fd, line, n) < 0)
 			errno = 0;      /* a full disk must not stop us */
 		pthread_mutex_unlock(&file_lock);

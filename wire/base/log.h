@@ -36,6 +36,8 @@ void log_set_levels(enum log_level to_stderr, enum log_level to_file);
 int log_open_file(const char *path);
 /* Reopen after rotation. */
 void log_reopen(void);
+/* For a process that nobody tells: before each line it looks whether another file has the name of its log. */
+void log_follow_rotation(void);
 /* Lines up to a level go to syslog, too: up to the one that the site has asked for, if that is a level. */
 void log_use_syslog(unsigned asked, enum log_level otherwise);
 /* Lines on stderr begin as those of the file do, not with the program's name. */

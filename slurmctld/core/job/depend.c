@@ -389,11 +389,10 @@ static void visit_circle(void *arg, const struct cond *d, const char *from, cons
 
 static bool depend_circular(struct core *c, const struct job *j, const char *text)
 {
-	enum conf_sub depth = CONF_SUB(dependencyparameters, max_depend_depth);
 	struct circle k = { .c = c, .j = j };
 	/* without a number every circle is found: stock's ten jobs save time that is not
 	 * spent here */
-	int64_t jobs = conf_sub_set(c->conf, depth) ? conf_sub_number(c->conf, depth) : INT64_MAX;
+	int64_t jobs = conf_sub_number(c->conf, CONF_SUB(dependencyparameters, max_depend_depth));
 	bool any;
 
 	c->looks++;
