@@ -21,7 +21,7 @@ LUA     := $(shell $(PKG_CONFIG) --exists lua5.4 2>/dev/null && echo lua5.4 || e
 PKGS    := libevent libevent_pthreads sqlite3 json-c nettle hogweed hwloc yaml-0.1 liblz4 libnghttp2 libprotobuf-c $(LUA)
 CFLAGS  ?= -O2 -g
 WARN    := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla $(WERROR)
-CPPFLAGS += -D_GNU_SOURCE -I. $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
+CPPFLAGS += -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -I. $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 ALLCFLAGS = -std=c11 $(WARN) $(CFLAGS) $(if $(SAN),$(SANFLAGS))
 LDFLAGS += $(if $(SAN),$(SANFLAGS))
 LIBS_AUTH := $(shell $(PKG_CONFIG) --libs json-c nettle 2>/dev/null) -lmunge

@@ -15,7 +15,7 @@
 #include "wire/proto/step.h"
 #include "wire/states.h"
 
-#define USERS 64                /* remembered; power of two */
+#define USERS 1024              /* remembered; power of two */
 #define KEEP_SEC 60
 
 /* A user as the last look-up found it. */
@@ -40,6 +40,8 @@ static struct user user_look_up(uid_t uid, gid_t gid)
 
 	if (u.pw)
 		u.gids = people_groups_of(u.pw->pw_name, gid, &u.gid_count);
+	else if (people_away())
+		u.when -= KEEP_SEC - PEOPLE_AWAY_SEC;
 	return u;
 }
 
@@ -63,7 +65,7 @@ static void user_get(uid_t uid, gid_t gid, struct identity *out, struct arena *m
 
 	*out = (struct identity){ .uid = uid, .gid = gid };
 	pthread_mutex_lock(&users_lock);
-	if (slot->uid != uid || slot->gid != gid || time(NULL) - slot->when >= KEEP_SEC) {
+	if (slot->uid != uid || slot->gid != gid || llabs(time(NULL) - slot->when) >= KEEP_SEC) {
 		pthread_mutex_unlock(&users_lock);
 		u = user_look_up(uid, gid);
 		pthread_mutex_lock(&users_lock);

@@ -314,6 +314,8 @@ struct conf_texts {
 	struct stepd_file *v;
 	uint32_t count;
 };
+/* Before a user's name, as the path of a kept text that is his uid: a step starts while the directory service is away. */
+#define CONF_KEPT_UID "uid of "
 /* conf_load(), which leaves in mem what conf_load_step() will need. */
 enum err conf_load_keeping(const char *path, struct arena *mem, struct conf_texts *kept, struct conf **out,
 			   struct conf_problems *problems);

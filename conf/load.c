@@ -95,11 +95,24 @@ static enum err kept_read(void *ctx, const char *path, char **text, struct err_t
 	return file_read(NULL, path, text, why);
 }
 
+static bool kept_uid(void *ctx, const char *name, uid_t *uid)
+{
+	const struct conf_texts *kept = ctx;
+	const size_t n = strlen(CONF_KEPT_UID);
+
+	for (uint32_t i = 0; i < kept->count; i++)
+		if (!strncmp(kept->v[i].path, CONF_KEPT_UID, n) && streq(kept->v[i].path + n, name)) {
+			*uid = (uid_t)strtoul(kept->v[i].text, NULL, 10);
+			return true;
+		}
+	return user_find(NULL, name, uid);
+}
+
 enum err conf_load_step(const char *path, const struct conf_texts *kept, struct conf **out,
 			struct conf_problems *problems)
 {
 	struct conf_texts texts = *kept;
-	const struct conf_reader reader = {kept_read, user_find, &texts, NULL};
+	const struct conf_reader reader = {kept_read, kept_uid, &texts, NULL};
 
 	return conf_parse_reader(&reader, path, out, problems);
 }

@@ -64,21 +64,37 @@ struct keeper {
 	uint32_t room;
 };
 
-static enum err keeping_read(void *ctx, const char *path, char **text, struct err_text *why)
+static void keep(struct keeper *k, const char *path, const char *text)
 {
-	struct keeper *k = ctx;
 	struct conf_texts *t = k->kept;
-	enum err e = conf_files.read(NULL, path, text, why);
 
-	if (e || !t)
-		return e;
+	if (!t)
+		return;
 	if (t->count == k->room) {
 		struct stepd_file *v = arena_alloc(k->mem, (k->room = 2 * k->room + 8) * sizeof(*v));
 
 		t->v = t->count ? memcpy(v, t->v, t->count * sizeof(*v)) : v;
 	}
-	t->v[t->count++] = (struct stepd_file){.path = arena_strdup(k->mem, path), .text = arena_strdup(k->mem, *text)};
-	return E_OK;
+	t->v[t->count++] = (struct stepd_file){.path = arena_strdup(k->mem, path), .text = arena_strdup(k->mem, text)};
+}
+
+static enum err keeping_read(void *ctx, const char *path, char **text, struct err_text *why)
+{
+	enum err e = conf_files.read(NULL, path, text, why);
+
+	if (!e)
+		keep(ctx, path, *text);
+	return e;
+}
+
+static bool keeping_uid(void *ctx, const char *name, uid_t *uid)
+{
+	struct keeper *k = ctx;
+
+	if (!conf_files.uid(NULL, name, uid))
+		return false;
+	keep(k, arena_printf(k->mem, CONF_KEPT_UID "%s", name), arena_printf(k->mem, "%u", (unsigned)*uid));
+	return true;
 }
 
 /* Reads the network, which comes last and which step daemons do not need. */
@@ -92,7 +108,7 @@ enum err conf_load_keeping(const char *path, struct arena *mem, struct conf_text
 			   struct conf_problems *problems)
 {
 	struct keeper k = {mem, kept, 0};
-	const struct conf_reader reader = {keeping_read, conf_files.uid, &k, keeping_topo};
+	const struct conf_reader reader = {keeping_read, keeping_uid, &k, keeping_topo};
 
 	*kept = (struct conf_texts){0};
 	return conf_parse_reader(&reader, path, out, problems);

@@ -27,3 +27,8 @@ struct timespec clock_in(int64_t msec)
 
 	return (struct timespec){ at / 1000000, at % 1000000 * 1000 };
 }
+
+time_t clock_mono_sec(void)
+{
+	return (time_t)(clock_mono_usec() / 1000000);
+}

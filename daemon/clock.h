@@ -9,6 +9,7 @@
 
 /* Since some moment in the past, whatever is done to the clock of the machine: for durations. */
 int64_t clock_mono_usec(void);
+time_t clock_mono_sec(void);
 /* Since 1970. */
 int64_t clock_wall_usec(void);
 /* In so many milliseconds, of CLOCK_MONOTONIC: until when to wait. */

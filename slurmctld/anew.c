@@ -73,7 +73,7 @@ static uint32_t fixed_changes(const struct ctld *c, const char *names[FIXED_MOST
 static const char *renewable_change(const struct conf *was, const struct conf *now)
 {
 	static const char *const keys[] = {
-		"AuthInfo", "AuthAltTypes", "AuthAltParameters", "SlurmdUser",
+		"AuthInfo", "AuthAltTypes", "AuthAltParameters", "SlurmdUser", "AccountingStoragePass",
 		"AccountingStorageType", "AccountingStorageHost", "AccountingStorageBackupHost", "AccountingStoragePort",
 	};
 

@@ -489,6 +489,7 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 	c->home = mailbox_new(c->loop, after_mail, c);
 	c->workers = pool_new(c->home, WORKERS, "ctld-auth");
 	c->slow = pool_new(c->home, 1, "ctld-files");
+	c->groups = pool_new(c->home, 1, "ctld-groups");
 	start_auth(c);
 	start_auth_global(c);
 	c->replier = replier_new();
@@ -581,6 +582,7 @@ void ctld_free(struct ctld *c)
 	c->filter = NULL;
 	pool_free(c->workers);
 	pool_free(c->slow);
+	pool_free(c->groups);
 	replier_free(c->replier);
 
 	agent_free(c->agent);

@@ -90,6 +90,7 @@ struct ctld {
 	struct mailbox *home;
 	struct pool *workers;           /* munge, decoding, packing for nodes */
 	struct pool *slow;              /* what may hang: names, groups, files */
+	struct pool *groups;            /* members of groups, for which a directory service may take minutes */
 	struct auth *auth;              /* any */
 	struct sack *sack;              /* with auth/slurm */
 	struct auth *auth_global;       /* any: between clusters; may be the same */

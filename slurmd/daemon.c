@@ -3,7 +3,7 @@
  * Start, signals, reconfiguration and end of slurmd.
  *
  * Keeps: running steps are never touched by a start or an end of slurmd
- * (except with -c); SIGTERM ends it whatever its workers wait for, and at once unless a Prolog or Epilog runs. */
+ * (except with -c); SIGTERM ends it whatever its workers wait for, and at once unless a job is being begun or ended. */
 #include "slurmd/daemon.h"
 
 #include <errno.h>
@@ -21,6 +21,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <sys/wait.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "auth/sack.h"
@@ -42,6 +43,7 @@
 #include "slurmd/site/gres.h"
 #include "slurmd/job/plugins.h"
 #include "slurmd/job/jobs.h"
+#include "slurmd/job/prepared.h"
 #include "slurmd/register.h"
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/site/spool.h"
@@ -70,14 +72,24 @@ void daemon_log_setup(struct daemon *d)
 	log_use_syslog(c->slurmdsyslogdebug, d->site->log_path || d->opt.foreground ? LVL_QUIET : level);
 }
 
-/* After the last script has ended, one more look leaves time for what follows from its result. */
+/* Prologs, epilogs and launches: a script's launch is acknowledged before its slurmstepd has it. */
+static uint32_t under_way(const struct daemon *d)
+{
+	uint32_t n = d->preps;
+
+	for (const struct step *s = steps_first(d); s; s = s->next)
+		n += !s->up;
+	return n;
+}
+
+/* After the last of these has ended, one more look leaves time for what follows from its result. */
 static void on_leaving(void *arg, short what)
 {
 	struct daemon *d = arg;
-	bool busy = d->preps || d->preps_seen;
+	bool busy = under_way(d) || d->was_busy;
 
 	(void)what;
-	d->preps_seen = d->preps;
+	d->was_busy = under_way(d);
 	if (busy && clock_mono_usec() < d->leave_by) {
 		watch_wait(&d->leave_timer, 0, 500000);
 		return;
@@ -91,14 +103,14 @@ static void on_leaving(void *arg, short what)
  * served meanwhile: slurmctld goes on giving the node to jobs. */
 void daemon_stop(struct daemon *d)
 {
-	bool waits = d->preps && !d->stopping;
+	bool waits = under_way(d) && !d->stopping;
 
 	d->stopping = true;
 	if (!waits) {
 		loop_break(d->loop);
 		return;
 	}
-	log_info("waiting up to %d seconds for %u prologs and epilogs; another signal ends that", LEAVE_SEC, d->preps);
+	log_info("waiting up to %d seconds for %u prologs, epilogs and launches; another signal ends that", LEAVE_SEC, under_way(d));
 	d->leave_by = clock_mono_usec() + LEAVE_SEC * INT64_C(1000000);
 	watch_init(&d->leave_timer, d->loop, -1, on_leaving, d);
 	on_leaving(d, 0);
@@ -307,6 +319,7 @@ static enum err parts_start(struct daemon *d)
 	d->reg = register_new(d);
 	signals_set(d);
 	ended_load(d);
+	prepared_sweep(d, d->opt.clean || d->opt.boot);
 	steps_scan(d, d->opt.clean);
 	return conn_listen(d);
 }
@@ -352,6 +365,7 @@ static int daemon_serve(struct daemon *d)
 	const struct site *s = d->site;
 	struct err_text why = { "" };
 	const char *spool_bad;
+	struct statvfs mount;
 
 	if (access(s->stepd_path, X_OK)) {      /* before a slurmd that works is ended for us */
 		log_error("Unable to find slurmstepd file at %s: %m", s->stepd_path);
@@ -362,6 +376,8 @@ static int daemon_serve(struct daemon *d)
 	if (spool_make(s->spool_dir))
 		return 1;
 	spool_bad = access(s->spool_dir, W_OK) ? spool_fault((uint32_t)errno) : NULL;
+	if (!statvfs(s->spool_dir, &mount) && mount.f_flag & ST_NOEXEC)
+		log_error("SlurmdSpoolDir %s is mounted noexec: no batch script can run", s->spool_dir);
 	if (pidfile_take(&d->pid, s->pid_path, geteuid(), PIDFILE_END, &why)) {
 		log_error("%s", why.text);
 		return 1;

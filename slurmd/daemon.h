@@ -78,7 +78,8 @@ struct daemon {
 	time_t started, boot_time, last_ctld_msg, foreign_seen;
 	int extra_verbose;              /* set by REQUEST_SET_DEBUG_LEVEL, or -1 */
 	struct pidfile pid;
-	uint32_t preps, preps_seen;     /* prologs and epilogs that run; that ran when our end last looked */
+	uint32_t preps;                 /* prologs and epilogs that run */
+	bool was_busy;                  /* with them or with launches, when our end last looked */
 	int64_t leave_by;               /* until when the end waits for them, by clock_mono_usec() */
 	struct watch leave_timer;
 	bool stopping, health_running;

@@ -21,6 +21,8 @@
 #define STEP_INTERACTIVE 0xfffffffau
 #define STEP_MAX_NORMAL  0xfffffff0u
 
+#define NO_ALLOC_FIRST_ID 0xffff0000u   /* of jobs: srun --no-allocate makes up its own */
+
 #define MEM_PER_CPU      0x8000000000000000ull
 #define NICE_OFFSET      0x80000000u
 #define SELECT_CONS_TRES 109            /* select plugin id on the wire */

@@ -29,7 +29,7 @@ def as_root(c):
     if OURS:
         c.kill("slurmctld")
         os.mkdir(c.path("empty"), 0o755)
-        c.spawn("slurmctld", "ours", "a", "slurmctld", [c.program("ours", "slurmctld"), "-D"], binds=((c.path("empty"), "/run"),))
+        c.spawn("slurmctld", "ours", "a", "slurmctld", ["sh", "-c", f"mount --bind {c.path('empty')} /run && exec {c.program('ours', 'slurmctld')} -D"])
 
 
 def token_directory():

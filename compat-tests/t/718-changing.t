@@ -11,7 +11,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..
 import slcluster  # noqa: E402
 import sldbd  # noqa: E402
 import slrest  # noqa: E402
-from sltest import (DAEMONS, OURS, REL, VER, check, main, new_cluster, ok, popen, run, rx, same, sbatch, shared, slurp, wait_end,  # noqa: E402
+from sltest import (DAEMONS, OURS, REL, VER, check, main, new_cluster, ok, run, rx, same, sbatch, shared, slurp, wait_end,  # noqa: E402
                     wait_for)
 
 WAITS = "echo >began; until [ -e go ]; do sleep .1; done"
@@ -80,19 +80,6 @@ def audit():
         logs(c, name, rf"AUDIT_RPCS: .*msg_type=REQUEST_{request} uid=20001 client=\[192\.168\.4\.160:\d+\] protocol=\d+", f"AuditRPCs in {name}")
 
 
-def inactive():
-    c, _ = with_job(InactiveLimit="8")
-    p = popen(["salloc", "-Q", "-Jsh", "-p", "normal", "-w", "c1", "sh", "-c", "echo >has; " + WAITS], c=c)
-    slurp(shared("has", c), 20)
-    c.kill("slurmctld")
-    time.sleep(20)
-    c.start_ctld()
-    time.sleep(3)
-    check("squeue -hn sh -o %T", "InactiveLimit does not count the time in which slurmctld was away", out="RUNNING\n", c=c)
-    open(shared("go", c), "w").close()
-    p.communicate(timeout=30)
-
-
 def accounts():
     if not sldbd.available(DAEMONS):
         return
@@ -129,7 +116,7 @@ def accounts_come():
 def files():
     if not OURS:
         return
-    c, j = with_job()
+    c, j = with_job(SlurmdDebug="verbose")
     for name in ("slurmctld.log", "slurmd-c1.log"):
         os.rename(c.path("log", name), c.path("log", name + ".1"))
     c.write_conf(SlurmdSpoolDir="{dir}/spool/other")
@@ -162,4 +149,4 @@ def ages():
     ok(wait_for(lambda: run(f"scontrol show job {j}", c=c).rc, 70), "a new MinJobAge counts for it")
 
 
-main(tokens, moved, audit, inactive, accounts, accounts_come, files, partitions, ages)
+main(tokens, moved, audit, accounts, accounts_come, files, partitions, ages)

@@ -9,6 +9,7 @@
 #include "slurmctld/core/core_i.h"
 #include "slurmctld/core/sched/aging.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/remark.h"
@@ -148,6 +149,8 @@ static void parts_settle(struct core *c)
 
 		if (!p || p->deleted)
 			continue;
+		if (p->nodesets && (!p->conf || !streq(p->nodesets, p->conf->nodesets)))        /* named by scontrol: it may have grown */
+			(void)node_names_parse(c, p->nodesets, p->nodes, NULL, NULL);
 		part_count(c, p);
 		if (p->flags & PART_FLAG_DEFAULT)
 			c->default_part = p;
@@ -174,8 +177,8 @@ static void job_settle(struct core *c, struct job *j)
 	head = array_head(c, j);
 	if (head && head != j && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
 		head->array->running++;
-	if (j->id >= c->next_job_id)
-		c->next_job_id = j->id + 1;
+	if (job_memory_due(j) <= c->now)        /* what it uses now says nothing of that time */
+		j->alloc->mem_looked = true;
 	if ((j->sluid & SLUID_TIME) > c->next_sluid)
 		c->next_sluid = j->sluid & SLUID_TIME;
 	if ((j->run->db_index & SLUID_TIME) > c->next_sluid)
@@ -204,11 +207,13 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 
 	c->now = now;
 	c->now_usec = now * 1000000;
+	c->start_time = now;
 	parts_settle(c);
 	topo_build_all(c);
 	layers_build(c);
 	het_link_all(c);
 	progress_settle(c);
+	job_ids_settle(c);
 	for (struct job *j = c->job_first; j; j = j->next)
 		job_settle(c, j);
 	for (uint32_t i = 0; i < c->node_count; i++) {
@@ -235,8 +240,6 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	sched_nodes_changed(c);
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;
-		if (!j->batch && job_is_running(j))
-			j->time_last_active = now;      /* answers to pings are not in the journal */
 		if (job_is_pending(j) && !job_is_completing(j)) {
 			j->listed = true;
 			sched_job_added(c, j);
@@ -256,6 +259,10 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		}
 		if (j->alloc)
 			prep_restart(c, j, out);
+		if (c->records && !c->accounts && !j->assoc_id) {       /* accounting was switched on since the job came */
+			j->updated = true;
+			record_job_follow(c, j);
+		}
 	}
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_line_settle(c, c->node[i], out);
@@ -539,10 +546,10 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		energy_run(c, out);
 		reboot_idle(c, out);
 		power_run(c, out);
-		aging_run(c);
-		gang_run(c, out);
 		if (share_run(c, out) || c->used_up_at <= c->now)
 			end_used_up(c, out);
+		aging_run(c);           /* after the shares, which a start does not have yet */
+		gang_run(c, out);
 		if (resv_due(c) <= c->now)
 			resv_run(c, out);
 		if (sched_next_time(c) <= c->now)

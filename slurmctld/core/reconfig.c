@@ -282,10 +282,12 @@ static void parts_follow(struct core *c, bool quiet)
 		}
 		part_from_conf(c, p, cp);
 		p->deleted = false;
-		if (keep & KEEP_PART_STATE)
+		if (keep & KEEP_PART_STATE && p->state_up != state) {
 			p->state_up = state;
-		else
+			part_dirty(c, p);
+		} else {
 			core_row_gone(c, TAB_PART, name_key(p->name));
+		}
 		p->gen++;
 	}
 	parts_add(c, quiet);

@@ -636,7 +636,7 @@ static enum err load_part(struct core *c, struct wire_in *in, uint64_t key, stru
 		return err_set(why, E_FAIL, "partition row %llu is damaged",
 			       (unsigned long long)key);
 	p = part_find(c, r.name);
-	if (!p && r.lines_count) {      /* its line has left slurm.conf */
+	if (!p && (r.lines_count || r.deleted)) {       /* its line has left slurm.conf, or nothing is left of it */
 		core_row_gone(c, TAB_PART, key);
 		return E_OK;
 	}
@@ -888,7 +888,7 @@ static enum err load_meta(struct core *c, struct wire_in *in, uint64_t key, stru
 	wire_unpack(in, &core_state_row_desc, &r, STATE_LAYOUT_NEWEST);
 	if (in->failed)
 		return err_set(why, E_FAIL, "the controller's own row is damaged");
-	c->next_job_id = r.next_job_id; /* row 0 comes first; see also job_settle */
+	c->next_job_id = r.next_job_id; /* row 0 comes first; see also job_ids_settle */
 	c->next_sluid = r.next_sluid;
 	c->share_last = r.share_last;
 	return E_OK;

@@ -59,6 +59,24 @@ static void uid_is(struct uids *u, struct uid_of_name *p, uint32_t uid)
 	p->uid = uid;
 }
 
+/* A directory service that is away takes no uid back. */
+static void uid_ask(struct uids *u, struct uid_of_name *p)
+{
+	uint32_t uid = uid_by_name(p->name);
+
+	uid_is(u, p, uid == NO_VAL && people_away() ? p->uid : uid);
+}
+
+void uids_begin(struct uids *u, const struct slurmdb_user_rec *const *user, uint32_t count)
+{
+	u->v = mem_zalloc((count + 1) * sizeof *u->v);
+	for (uint32_t i = 0; i < count; i++)
+		if (user[i]->name)
+			u->v[u->count++] = (struct uid_of_name){ mem_strdup(user[i]->name), user[i]->uid, false };
+	u->left = u->count;
+	qsort(u->v, u->count, sizeof *u->v, uid_by_its_name);
+}
+
 /* A question for each of many goes through the host's own file as often. */
 static void uids_of_file(struct uids *u)
 {
@@ -91,7 +109,7 @@ void uids_ask(struct uids *u, int64_t usec)
 	for (uint32_t i = 0; i < u->count && u->left; i++) {
 		if (u->v[i].asked)
 			continue;
-		uid_is(u, &u->v[i], uid_by_name(u->v[i].name));
+		uid_ask(u, &u->v[i]);
 		if (usec_now() >= end)
 			return;
 	}
@@ -105,7 +123,7 @@ static void uids_ask_again(struct uids *u, int64_t usec)
 	for (uint32_t i = 0; i < u->count; i++) {
 		if (u->v[i].uid != NO_VAL || !u->v[i].asked)
 			continue;
-		uid_is(u, &u->v[i], uid_by_name(u->v[i].name));
+		uid_ask(u, &u->v[i]);
 		if (usec_now() >= end)
 			return;
 	}
@@ -148,7 +166,7 @@ void uids_find(struct uids *known, struct slurmdb_user_rec *user, uint32_t count
 			uid_find(known, user[i].name) : NULL;
 
 		if (p && !p->asked)
-			uid_is(known, p, uid_by_name(p->name));
+			uid_ask(known, p);
 	}
 	uids_ask(known, usec);
 	for (uint32_t i = 0; i < count; i++) {

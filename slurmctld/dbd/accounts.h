@@ -23,6 +23,8 @@ struct uids {
 	bool news;                      /* something was found that no list has yet */
 };
 
+/* At a start: what the journal knew counts until it has been asked for again. */
+void uids_begin(struct uids *u, const struct slurmdb_user_rec *const *user, uint32_t count);
 /* The uids of users, who are in order of their names; for so long at most others are asked for. */
 void uids_find(struct uids *known, struct slurmdb_user_rec *user, uint32_t count, int64_t usec);
 /* Go on asking, for so long. */

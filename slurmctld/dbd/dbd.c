@@ -36,6 +36,7 @@
 #define HOME_USEC 60000000      /* a service that was never seen has so long to come up */
 #define MEET_USEC 3000000       /* so long may accounts that nobody knows yet hold up a submission */
 #define ASK_USEC 20000          /* at once, between other things */
+#define REFRESH_SEC 3660        /* accounts are read unasked: word of a change may be lost, and users may have got uids */
 #define LOOK_SEC 5              /* did the nodes change? */
 #define CLUSTER_FLAG_MULTSD 0x80u
 #define SELECT_CONS_TRES 109
@@ -813,6 +814,15 @@ static void look_at_nodes(struct dbd *d)
 	arena_fini(&mem);
 }
 
+static void accounts_refresh(struct dbd *d)
+{
+	d->refreshed = clock_mono_usec();
+	pthread_mutex_lock(&d->lock);
+	d->accounts_gen++;
+	pthread_mutex_unlock(&d->lock);
+	dbd_wake(d);
+}
+
 void dbd_follow_conf(struct dbd *d)
 {
 	bool keys;
@@ -821,12 +831,11 @@ void dbd_follow_conf(struct dbd *d)
 		return;
 	pthread_mutex_lock(&d->lock);
 	keys = d->conf->trackwckey != d->ctld->conf->trackwckey;        /* they are read only while they are tracked */
-	d->accounts_gen += keys;
 	conf_unref(d->conf);
 	d->conf = conf_ref(d->ctld->conf);
 	pthread_mutex_unlock(&d->lock);
 	if (keys)
-		dbd_wake(d);
+		accounts_refresh(d);
 	dbd_home_follow(d->ctld->dbd_home, d->conf);
 	look_at_nodes(d);
 }
@@ -837,6 +846,8 @@ static void on_look(void *arg, short what)
 
 	(void)what;
 	dbd_follow_conf(d);
+	if (clock_mono_usec() - d->refreshed > REFRESH_SEC * INT64_C(1000000))
+		accounts_refresh(d);
 	if (d->changes)         /* the service waits, but does not tell us what: no longer */
 		changes_done(d, 0, false);
 	if (d->ctld->core->last_node_update >= d->looked && !nodes_are_same(d))
@@ -865,7 +876,9 @@ struct dbd *dbd_new(struct ctld *c)
 	d = mem_zalloc(sizeof *d);
 	d->ctld = c;
 	d->version = WIRE_VERSION_NEWEST;
-	d->begun = clock_mono_usec();
+	d->begun = d->refreshed = clock_mono_usec();
+	if (c->core->accounts)
+		uids_begin(&d->uids, c->core->accounts->user, c->core->accounts->user_count);
 	d->inside = c->dbd_home;
 	d->accounts_before = c->core->accounts && c->core->accounts->assoc_count;
 	d->conf = conf_ref(c->conf);

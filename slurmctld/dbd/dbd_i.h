@@ -60,6 +60,7 @@ struct dbd {
 	unsigned refused;               /* how often the first of them was */
 	struct outbox *box;
 	int64_t begun;                  /* monotonic */
+	int64_t refreshed;              /* the main thread's: when it last had the accounts read unasked */
 	struct change *changes;         /* main thread: who waits for the accounts to be read again */
 };
 

@@ -319,11 +319,9 @@ static enum err core_read(struct export *x, struct conf *conf, struct err_text *
 	het_link_all(x->core);
 	progress_settle(x->core);
 	resv_settle(x->core);
-	for (struct job *j = x->core->job_first; j; j = j->next) {
+	job_ids_settle(x->core);
+	for (struct job *j = x->core->job_first; j; j = j->next)
 		(void)part_list_of(x->core, job_str(j, JS_PARTITION), &j->part, NULL);
-		if (j->id >= x->core->next_job_id)      /* the row that says it is older */
-			x->core->next_job_id = j->id + 1;
-	}
 	return E_OK;
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "daemon/clock.h"
 #include "slurmctld/net/user_names.h"
 #include "wire/base/people.h"
 
@@ -21,21 +22,13 @@ static struct {
 } place[PLACES];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
-static time_t clock_sec(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return t.tv_sec;
-}
-
 void uname_of(uint32_t uid, char *name, size_t size)
 {
 	uint32_t k = uid % PLACES;
 	char *found, got[64] = "";
 
 	pthread_mutex_lock(&lock);
-	if (place[k].uid == uid && place[k].until > clock_sec()) {
+	if (place[k].uid == uid && place[k].until > clock_mono_sec()) {
 		(void)snprintf(name, size, "%s", place[k].name);
 		pthread_mutex_unlock(&lock);
 		return;
@@ -47,8 +40,10 @@ void uname_of(uint32_t uid, char *name, size_t size)
 		memcpy(got, found, strlen(found) + 1);
 	free(found);
 	pthread_mutex_lock(&lock);
+	place[k].until = clock_mono_sec() + (*got || !people_away() ? TRUST_SEC : PEOPLE_AWAY_SEC);
+	if (!*got && people_away() && place[k].uid == uid)
+		memcpy(got, place[k].name, sizeof got);
 	place[k].uid = uid;
-	place[k].until = clock_sec() + TRUST_SEC;
 	memcpy(place[k].name, got, sizeof got);
 	pthread_mutex_unlock(&lock);
 	(void)snprintf(name, size, "%s", got);

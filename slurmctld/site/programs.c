@@ -20,6 +20,7 @@
 #include "daemon/pool.h"
 #include "daemon/process.h"
 #include "daemon/program.h"
+#include "daemon/thread_ids.h"
 #include "slurmctld/journal/commit.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
@@ -96,9 +97,9 @@ static void programs_child(const struct program *k, const struct who *id)
 	setsid();
 	for (int fd = 0; fd < 3; fd++)
 		dup2(fd || k->file_var || k->file_fd < 0 ? null : k->file_fd, fd);
-	if (k->uid && (syscall(SYS_setgroups, (size_t)id->count, id->groups) ||
-		       syscall(SYS_setresgid, id->gid, id->gid, id->gid) ||
-		       syscall(SYS_setresuid, k->uid, k->uid, k->uid)))
+	if (k->uid && (syscall(THREAD_SETGROUPS, (size_t)id->count, id->groups) ||
+		       syscall(THREAD_SETRESGID, id->gid, id->gid, id->gid) ||
+		       syscall(THREAD_SETRESUID, k->uid, k->uid, k->uid)))
 		_exit(126);
 	descriptors_close(3, NULL, 0);
 	sigemptyset(&none);

@@ -210,5 +210,5 @@ void run_groups(struct ctld *c, uint32_t part, uint32_t resv_id)
 	k->part = part;
 	k->resv_id = resv_id;
 	k->groups = groups;
-	pool_submit(c->slow, &k->work);
+	pool_submit(c->groups, &k->work);
 }

@@ -3,6 +3,7 @@
  * See group.h.  Nothing is logged here: who asks knows whether a failure matters. */
 #include "slurmd/cgroup/group.h"
 
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -169,11 +170,15 @@ bool cgroup_inherit(const char *dir, const char *above)
 static bool level_make(const struct cgroups *g, enum cgroup_kind k, const char *above,
 		       const char *dir)
 {
+	char mems[256];
+
 	if (g->version == 2 && *g->control && !cgroup_write(above, "cgroup.subtree_control", g->control))
 		return false;
-	if (process_mkdir(dir) < 0)
-		return errno == EEXIST;
-	return g->version == 2 || k != CG_CPUSET || cgroup_inherit(dir, above);
+	if (process_mkdir(dir) < 0 && errno != EEXIST)
+		return false;
+	/* another step may have made it a moment ago, and not filled it yet */
+	return g->version == 2 || k != CG_CPUSET || (cgroup_read(dir, "cpuset.mems", mems, sizeof mems) && isdigit((unsigned char)*mems)) ||
+		cgroup_inherit(dir, above);
 }
 
 char *cgroup_make(const struct cgroups *g, enum cgroup_kind k, const struct cgroup_step *s)
@@ -198,7 +203,7 @@ char *cgroup_make(const struct cgroups *g, enum cgroup_kind k, const struct cgro
 		if (i == LEVELS)
 			return dir;
 		free(dir);
-		if (errno != ENOENT)
+		if (errno != ENOENT && errno != ENODEV)
 			break;
 	}
 	return NULL;

@@ -356,6 +356,8 @@ static void on_launch(struct run *r, const struct node_job_event *ev)
 		b->restarts = ev->restarts;
 		job_emit(r, NODE_JOB_DO_REPLY, ev->ref, 0);
 	}
+	if (b->prolog == PRO_NONE && ev->prepared)
+		b->prolog = PRO_DONE;
 	if (b->prolog == PRO_DONE) {
 		b->starting++;
 		job_emit(r, NODE_JOB_DO_START, ev->ref, 0);

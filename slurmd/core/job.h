@@ -52,6 +52,7 @@ struct node_job_event {
 	enum node_job_how how;
 	bool batch;             /* NODE_JOB_LAUNCH: answered at once, fails later */
 	uint32_t restarts;      /* likewise, of a batch job: how often it was requeued */
+	bool prepared;          /* likewise: its prolog has run under an earlier slurmd */
 	bool unallocated;       /* likewise: no controller knows the job, or will ask for its prolog */
 };
 

@@ -12,6 +12,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "daemon/thread_ids.h"
 #include "wire/base/log.h"
 #include "wire/base/mem.h"
 #include "wire/base/people.h"
@@ -22,10 +23,10 @@ static bool ids_set(uid_t uid, gid_t gid)
 
 	/* the group first: only root may change it */
 	if (uid == 0)
-		return syscall(SYS_setresuid, same, uid, same) == 0 &&
-		       syscall(SYS_setresgid, same, gid, same) == 0;
-	return syscall(SYS_setresgid, same, gid, same) == 0 &&
-	       syscall(SYS_setresuid, same, uid, same) == 0;
+		return syscall(THREAD_SETRESUID, same, uid, same) == 0 &&
+		       syscall(THREAD_SETRESGID, same, gid, same) == 0;
+	return syscall(THREAD_SETRESGID, same, gid, same) == 0 &&
+	       syscall(THREAD_SETRESUID, same, uid, same) == 0;
 }
 
 /* The groups that this system knows of him; heap, NULL: he is not known. */
@@ -60,7 +61,7 @@ enum err asuser_begin(struct asuser *u, uid_t uid, gid_t gid, const uint32_t *gi
 	u->groups = mem_alloc(((size_t)u->group_count + 1) * sizeof *u->groups);
 	u->group_count = getgroups(u->group_count, u->groups);
 	u->changed = true;
-	good = syscall(SYS_setgroups, (size_t)count, gids) == 0 && ids_set(uid, gid);
+	good = syscall(THREAD_SETGROUPS, (size_t)count, gids) == 0 && ids_set(uid, gid);
 	free(known);
 	if (!good) {
 		asuser_end(u);
@@ -73,7 +74,7 @@ void asuser_end(struct asuser *u)
 {
 	if (u->changed &&
 	    (!ids_set(u->uid, u->gid) ||
-	     syscall(SYS_setgroups, (size_t)u->group_count, u->groups))) {
+	     syscall(THREAD_SETGROUPS, (size_t)u->group_count, u->groups))) {
 		log_line(LVL_FATAL, "cannot take back a user's identity: %m");
 		abort();
 	}

@@ -17,6 +17,7 @@
 #include "wire/base/log.h"
 
 #define OUTPUT_KEPT 1024
+#define KILLED_SEC 10           /* how long a script is waited for after SIGKILL */
 
 struct child {
 	struct child *next;
@@ -175,7 +176,16 @@ static void on_limit(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	if (s->timed_out) {             /* it waits in the kernel, for a file server or a device */
+		for (struct child *c = s->d->children->first; c; c = c->next)
+			if (c->pid == s->pid)
+				c->exited = NULL;
+		log_error("process %d cannot be killed and is left", (int)s->pid);
+		script_end(s, SIGKILL);
+		return;
+	}
 	s->timed_out = true;
+	event_add(s->limit_ev, &(struct timeval){ .tv_sec = KILLED_SEC });
 	kill(-s->pid, SIGKILL);         /* its session is its process group */
 }
 

@@ -11,6 +11,7 @@
 #include "slurmd/core/step_name.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/job/plugins.h"
+#include "slurmd/job/prepared.h"
 #include "slurmd/job/prolog.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
@@ -310,9 +311,23 @@ static void request_drop(struct daemon *d, struct req *q)
 	req_unref(q);
 }
 
+/* With PrologFlags=Contain the extern step tells of the job. */
+static void prolog_remember(const struct req *q)
+{
+	struct node_job_policy p = jobs_policy(q->d);
+	struct node_job_state is;
+
+	if ((p.has_prolog || p.prolog_alloc) && !p.prolog_contain && q->job_id < NO_ALLOC_FIRST_ID &&
+	    node_job_state(q->d->jobs, q->job_id, &is) && is.prolog == PRO_DONE && is.end == END_NO)
+		prepared_note(q);
+}
+
 static void effect_run(struct daemon *d, const struct node_job_effect *e)
 {
 	struct req *q = e->ref ? req_find(d, e->ref) : NULL;
+
+	if (q && (e->type == NODE_JOB_DO_PROLOG_REPORT || e->type == NODE_JOB_DO_START))
+		prolog_remember(q);
 
 	switch (e->type) {
 	case NODE_JOB_DO_RUN_PROLOG:

@@ -282,12 +282,27 @@ static void launch_try(struct launch *l)
 	lanes_submit(q->d->lanes, &l->work, l->step->uid);
 }
 
+/* systemd takes the scope of the steps away when its last process was killed. */
+static void scope_renew(const struct site *s)
+{
+	const struct cgroups *g = &s->cgroup.groups;
+	struct cgroup_node again = { 0 };
+	struct arena mem = { 0 };
+
+	if (g->version != 2 || !g->have || !access(g->root, F_OK))
+		return;
+	log_error("%s has gone and is made again", g->root);
+	cgroup_node_open(s->conf, s->name, s->stepd_path, &mem, &again);
+	arena_fini(&mem);
+}
+
 void launch_start(struct req *q, bool extern_step)
 {
 	struct daemon *d = q->d;
 	struct launch *l = mem_zalloc(sizeof *l);
 	uint32_t step_id = extern_step ? STEP_EXTERN : q->step_id;
 
+	scope_renew(q->site);
 	l->q = req_ref(q);
 	l->fd = -1;
 	l->extern_step = extern_step;

@@ -13,6 +13,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "slurmd/core/step_name.h"
@@ -211,6 +213,27 @@ static void step_lost(struct daemon *d, uint32_t job_id, uint32_t step_id, uint3
 		 step_name(job_id, step_id, het, name), n);
 }
 
+/* A step daemon that does not answer may wait for a file server.  Its socket says which process it is; whose step
+ * it runs is not known, so only root and the controller can signal it. */
+static bool silent_is(const char *path, struct stepd_reply *r, bool *stock)
+{
+	struct sockaddr_un a = { .sun_family = AF_UNIX };
+	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	struct ucred peer = { 0 };
+	socklen_t size = sizeof peer;
+	struct stat st;
+
+	memcpy(a.sun_path, path, strnlen(path, sizeof a.sun_path - 1));
+	if (fd >= 0 && !connect(fd, (struct sockaddr *)&a, sizeof a))
+		(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size);
+	if (fd >= 0)
+		close(fd);
+	*stock = !stat(path, &st) && st.st_mode & S_IXOTH;
+	r->pid = (uint32_t)peer.pid;
+	r->uid = NO_VAL;
+	return peer.pid > 1 && peer.uid == geteuid();
+}
+
 static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uint32_t step_id,
 		  uint32_t het, bool end, struct arena *mem)
 {
@@ -227,7 +250,9 @@ static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uin
 		unlink(path);
 		return;
 	}
-	if (e || !r.pid) {
+	if (e == E_COMMUNICATIONS_READ_TIMEOUT && silent_is(path, &r, &stock)) {
+		log_error("step %s does not answer, but is there", name);
+	} else if (e || !r.pid) {
 		log_error("step %s does not answer and is not adopted: %s", name, err_str(e));
 		return;
 	}

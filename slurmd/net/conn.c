@@ -13,6 +13,7 @@
 
 #include "conf/suboptions.h"
 #include "daemon/arrival.h"
+#include "daemon/clock.h"
 #include "slurmd/net/probe.h"
 #include "slurmd/net/req.h"
 #include "wire/base/log.h"
@@ -84,7 +85,7 @@ static void conn_probe(struct conn *c)
 {
 	struct wire_out answer = { 0 };
 
-	if (time(NULL) > c->deadline || !probe_read(c->watch.fd, &c->probe)) {
+	if (clock_mono_sec() > c->deadline || !probe_read(c->watch.fd, &c->probe)) {
 		conn_free(c);
 	} else if (probe_answer(c->probe.s, !c->d->stopping, &answer)) {
 		watch_stop(&c->watch);
@@ -112,7 +113,7 @@ static void on_readable(void *arg, short what)
 		c->sized = true;
 		c->deadline += (time_t)(c->arrival.size / BYTES_PER_SEC);
 	}
-	if (got == ARRIVED_PART && time(NULL) <= c->deadline)
+	if (got == ARRIVED_PART && clock_mono_sec() <= c->deadline)
 		conn_wait(c, LOOP_READ);
 	else
 		conn_free(c);
@@ -162,7 +163,7 @@ static void conn_new(void *arg, int fd, const struct wire_addr *peer)
 
 	c->d = d;
 	c->peer = *peer;
-	c->deadline = time(NULL) + d->site->conf->messagetimeout;
+	c->deadline = clock_mono_sec() + d->site->conf->messagetimeout;
 	watch_init(&c->watch, d->loop, fd, on_readable, c);
 	arrival_begin(&c->arrival, &arriving, false);
 	conn_wait(c, LOOP_READ);

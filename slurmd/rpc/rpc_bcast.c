@@ -24,6 +24,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "slurmd/job/asuser.h"
 #include "slurmd/job/mpi_door.h"
 #include "slurmd/rpc/rpc.h"
@@ -453,7 +454,7 @@ static void letter_run(struct work *w)
 	struct req *q = l->q;
 	const struct forward_data_msg *m = q->body;
 	struct wire_out o = { 0 };
-	time_t end = time(NULL) + q->site->conf->messagetimeout;
+	time_t end = clock_mono_sec() + q->site->conf->messagetimeout;
 	int fd = -1;
 
 	if (!strncmp(m->address, MPI_DOOR_PREFIX, strlen(MPI_DOOR_PREFIX))) {
@@ -475,7 +476,7 @@ static void letter_run(struct work *w)
 		else if (errno != EINTR)
 			l->code = (uint32_t)errno;
 		/* nor does one that takes a byte now and then */
-		if (at < o.len && time(NULL) > end)
+		if (at < o.len && clock_mono_sec() > end)
 			l->code = ETIMEDOUT;
 	}
 	if (fd >= 0)

@@ -7,6 +7,7 @@
 
 #include "slurmd/job/ended.h"
 #include "slurmd/job/jobs.h"
+#include "slurmd/job/prepared.h"
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
@@ -28,6 +29,7 @@ static void job_end(struct req *q, enum node_job_how how)
 	q->cred = m->has_cred ? &m->cred.cred : NULL;
 	cred_cache_revoke(q->d->creds, ev.job_id, (time_t)m->time, time(NULL));
 	ended_add(q->d, ev.job_id, (time_t)m->time);
+	prepared_forget(q->d, ev.job_id);
 	req_ref(q);
 	jobs_event(q->d, &ev);
 }

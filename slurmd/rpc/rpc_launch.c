@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "slurmd/job/jobs.h"
+#include "slurmd/job/prepared.h"
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
@@ -170,7 +171,7 @@ void node_rpc_launch(struct req *q)
 	struct node_job_event ev = {
 		.type = NODE_JOB_LAUNCH, .job_id = q->job_id, .ref = q->ref,
 		.batch = q->frame.header.type == REQUEST_BATCH_JOB_LAUNCH,
-		.restarts = q->cred->job_restart_cnt, .unallocated = is_unallocated(q),
+		.restarts = q->cred->job_restart_cnt, .unallocated = is_unallocated(q), .prepared = prepared_is(q),
 	};
 
 	if (steps_find(d, q->job_id, q->step_id, q->het_comp) && !node_job_leaves(d->jobs, q->job_id)) {

@@ -24,7 +24,7 @@ uint32_t mpi_deliver(const struct req *q, const char *name)
 
 	if (!mpi_door_path(a.sun_path, sizeof a.sun_path, q->site->spool_dir, q->site->name, name))
 		return EINVAL;
-	e = asuser_begin(&u, q->who.uid, q->who.gid, NULL, 0);
+	e = asuser_begin(&u, q->who.uid, q->who.gid, &q->who.gid, 1);   /* his own socket: no question to the directory service */
 	if (e)
 		return (uint32_t)e;
 	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);

@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
 
@@ -124,13 +125,13 @@ static pid_t look_start(const char *stepd_path, const char *how, int *fd)
 /* Everything that it writes, on the heap; what is not said in time is lost. */
 static char *look_read(int fd)
 {
-	time_t until = time(NULL) + LOOK_SEC;
+	time_t until = clock_mono_sec() + LOOK_SEC;
 	struct pollfd p = { .fd = fd, .events = POLLIN };
 	char *text = mem_alloc(TEXT_MAX);
 	size_t len = 0;
 
 	while (len + 1 < TEXT_MAX) {
-		time_t left = until - time(NULL);
+		time_t left = until - clock_mono_sec();
 		int ready = left > 0 ? poll(&p, 1, (int)left * 1000) : 0;
 		ssize_t n = ready > 0 ? read(fd, text + len, TEXT_MAX - 1 - len) : ready;
 

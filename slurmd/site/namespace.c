@@ -22,6 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "daemon/descriptors.h"
 #include "slurmd/site/own_dir.h"
 #include "slurmd/site/spool.h"
@@ -191,7 +192,7 @@ static enum err site_script_run(const struct namespaces *n, const struct namespa
 				const struct site_script *s, struct err_text *why)
 {
 	struct arena mem = { 0 };
-	time_t end = time(NULL) + s->limit_sec;
+	time_t end = clock_mono_sec() + s->limit_sec;
 	int status = 0;
 	char **env;
 	pid_t pid;
@@ -216,7 +217,7 @@ static enum err site_script_run(const struct namespaces *n, const struct namespa
 		const struct timespec pause = { 0, 10000000 };
 
 		nanosleep(&pause, NULL);
-		if (time(NULL) >= end)
+		if (clock_mono_sec() >= end)
 			(void)kill(-pid, SIGKILL);
 	}
 	arena_fini(&mem);

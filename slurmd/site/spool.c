@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "daemon/process.h"
 #include "wire/base/log.h"
 
@@ -193,13 +194,13 @@ static bool empty_at(int top, int fd, int depth)
 static void directory_remove(int spool, const char *name)
 {
 	int top = openat(spool, name, DIR_FLAGS), dir;
-	time_t end = time(NULL) + REMOVE_SEC;
+	time_t end = clock_mono_sec() + REMOVE_SEC;
 
 	if (top < 0)
 		return;
 	do {
 		dir = openat(top, ".", DIR_FLAGS);
-	} while (dir >= 0 && empty_at(top, dir, LEVELS) && time(NULL) < end);
+	} while (dir >= 0 && empty_at(top, dir, LEVELS) && clock_mono_sec() < end);
 	close(top);
 	(void)unlinkat(spool, name, AT_REMOVEDIR);
 }

@@ -32,10 +32,11 @@ static void program_start(const struct step *s)
 	if (!path || !*path)
 		return;
 	program.pid = fork();
-	if (program.pid < 0)
+	if (program.pid < 0) {
 		log_error("UnkillableStepProgram: fork: %s", strerror(errno));
-	if (program.pid < 0)
 		program.pid = 0;
+		return;
+	}
 	if (program.pid)
 		return;
 	null = open("/dev/null", O_RDWR | O_CLOEXEC);

@@ -5,6 +5,7 @@
  * controllers that do not know it yet, by job id and time of submission. */
 #include "slurmdbd/rpc/record.h"
 
+#include "slurmdbd/roll/purge.h"
 #include "slurmdbd/rpc/rpc.h"
 #include "wire/base/log.h"
 #include "wire/proto/dbd.h"
@@ -25,10 +26,12 @@ int64_t record_cluster(struct request *r)
 
 void roll_again(struct request *r, int64_t cl, int64_t since)
 {
+	int64_t kept = purge_time(time(NULL), r->set->purge_job);
 	struct query q;
 
 	if (since <= 0)
 		return;
+	since = since > kept ? since : kept;    /* earlier hours would be counted without the jobs that were purged */
 	query_begin(&q, r->db, "UPDATE cluster SET");
 	query_int(&q, " rolled_hour=min(rolled_hour,", since);
 	query_int(&q, "), rolled_day=min(rolled_day,", since);

@@ -38,6 +38,13 @@ static int ask_once(enum question q, uint32_t id, const char *name, struct entry
 	return rc;
 }
 
+static _Thread_local bool away;
+
+bool people_away(void)
+{
+	return away;
+}
+
 static void *ask(enum question q, uint32_t id, const char *name)
 {
 	int rc = ERANGE;
@@ -47,6 +54,7 @@ static void *ask(enum question q, uint32_t id, const char *name)
 		bool found;
 
 		rc = ask_once(q, id, name, e, size, &found);
+		away = rc != 0;
 		if (found)
 			return e;
 		free(e);

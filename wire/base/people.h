@@ -7,6 +7,7 @@
 
 #include <grp.h>
 #include <pwd.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 struct passwd *people_user_of_host(uid_t uid);
@@ -24,5 +25,9 @@ uint32_t people_uid(const char *name);
 gid_t *people_groups_of(const char *user, gid_t gid, uint32_t *count);
 /* The uids of those whom the group lists and those whose primary group it is, ascending, each once. */
 uint32_t *people_members(const char *group, uint32_t *count);
+
+/* Has the last question of this thread failed, rather than found nobody?  Such an answer is kept only so long. */
+bool people_away(void);
+#define PEOPLE_AWAY_SEC 5
 
 #endif

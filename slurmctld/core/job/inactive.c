@@ -44,6 +44,7 @@ void inactive_pinged(struct core *c, const struct core_event *ev, struct effects
 {
 	struct job *j = job_find(c, ev->job_id);
 	bool silent = ev->result == E_COMMUNICATIONS_READ_TIMEOUT || ev->result == E_COMMUNICATIONS_CONNECTION_ERROR;
+	int64_t since;
 
 	if (!j || !is_idle(c, j))
 		return;
@@ -51,7 +52,9 @@ void inactive_pinged(struct core *c, const struct core_event *ev, struct effects
 		j->time_last_active = c->now;
 		return;
 	}
-	if (c->now - j->time_last_active < 2 * (int64_t)c->conf->inactivelimit + c->conf->messagetimeout)
+	/* answers from before our start are not in the journal */
+	since = j->time_last_active > c->start_time ? j->time_last_active : c->start_time;
+	if (c->now - since < 2 * (int64_t)c->conf->inactivelimit + c->conf->messagetimeout)
 		return;
 	effect_log(out, 3, "JobId=%u: its srun or salloc is gone, InactiveLimit", j->id);
 	job_reason(c, j, FAIL_INACTIVE_LIMIT, NULL);

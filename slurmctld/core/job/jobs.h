@@ -52,7 +52,7 @@ void job_start(struct core *c, struct job *j, const struct placement *p, bool ba
 /* All is ready: its script is sent, or its client told. */
 void job_launch(struct core *c, struct job *j, struct effects *out);
 /* Ask its nodes to run the prolog. */
-void job_launch_prolog(struct core *c, struct job *j, struct effects *out);
+void job_launch_prolog(struct core *c, struct job *j, const struct node *only, struct effects *out);
 /* Send the script to the first node. */
 void job_launch_batch(struct core *c, struct job *j, struct effects *out);
 /* The prolog is over on all nodes. */

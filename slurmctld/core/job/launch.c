@@ -159,7 +159,7 @@ void job_notify_alloc(struct core *c, struct job *j, struct effects *out)
 		return;
 	m = effects_body(out, RESPONSE_RESOURCE_ALLOCATION);
 	alloc_response_fill(c, out, j, true, m);
-	if (j->remote)
+	if (j->bitflags & JOB_REMOTE)
 		remote_fill(c, out, j, m);
 	job_tell_srun(c, j, RESPONSE_RESOURCE_ALLOCATION, m, out);
 }
@@ -200,7 +200,7 @@ static void x11_fill(struct core *c, struct effects *out, const struct job *j,
 	m->x11_alloc_host = arena_strdup(&out->mem, m->x11_alloc_host);
 }
 
-void job_launch_prolog(struct core *c, struct job *j, struct effects *out)
+void job_launch_prolog(struct core *c, struct job *j, const struct node *only, struct effects *out)
 {
 	struct prolog_launch_msg *m = effects_body(out, REQUEST_LAUNCH_PROLOG);
 	struct effect *e;
@@ -224,7 +224,11 @@ void job_launch_prolog(struct core *c, struct job *j, struct effects *out)
 	e = effect_nodes(c, out, REQUEST_LAUNCH_PROLOG, m);
 	if (j->rare->x11)                     /* the nodes will speak with srun */
 		e->client_version = j->start_protocol;
-	all_nodes(c, j, e);
+	if (only)
+		effect_node_add(e, only);
+	else
+		all_nodes(c, j, e);
+	j->alloc->prolog_sent |= !only;
 	e->sign_cred = true;
 	e->job_id = j->id;
 	e->step_id = STEP_EXTERN;
@@ -428,7 +432,7 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 			bitset_set_all(j->alloc->prolog);
 			job_reason(c, j, WAIT_PROLOG, NULL);
 		}
-		job_launch_prolog(c, j, out);
+		job_launch_prolog(c, j, NULL, out);
 	}
 	if (j->rare->het_job_id)
 		het_launch(c, j, out);

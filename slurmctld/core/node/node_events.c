@@ -503,13 +503,13 @@ static uint32_t answer_code(const struct core_event *ev)
 }
 
 static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t code,
-			 bool silent, struct effects *out)
+			 bool silent, bool unsent, struct effects *out)
 {
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || !j->alloc || job_batch_share(c, j)->node != n->index)
 		return;
 	/* The message arrived, and the script may run: the node says so when it registers, or is sent the
-	 * same again, which it does once. */
-	if (code == E_COMMUNICATIONS_READ_TIMEOUT || code == E_COMMUNICATIONS_RECEIVE_ERROR) {
+	 * same again, which it does once.  So is one that could not be signed. */
+	if (unsent || code == E_COMMUNICATIONS_READ_TIMEOUT || code == E_COMMUNICATIONS_RECEIVE_ERROR) {
 		j->sent = false;
 		node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
 		return;
@@ -520,7 +520,8 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 		if (het_may_requeue(c, j) && code == E_D_CREDENTIAL_EXPIRED) {
 			/* The node has another clock, which no ping shows: others may meet it again. */
 			job_launch_again(c, j, job_requeue_delay(c), out);
-		} else if (het_may_requeue(c, j) || (code == E_COMMUNICATIONS_CONNECTION_ERROR && !j->run->launched)) {
+		} else if (het_may_requeue(c, j) ||
+			   ((code == E_COMMUNICATIONS_CONNECTION_ERROR || code == E_UNKNOWN_FORWARD_ADDR) && !j->run->launched)) {
 			/* --no-requeue forbids a second run, and there was no first */
 			het_requeue(c, j, 0, job_requeue_delay(c), out);
 		} else {
@@ -587,6 +588,8 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		/* Our munged is away: that says nothing about the node. */
 		c->mute_at = c->now;
 		ping_soon(c);
+		if (ev->sent_type == REQUEST_NODE_REGISTRATION_STATUS && n->run_jobs)
+			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
 	} else if (silent) {
 		node_silent(c, n);
 	} else {
@@ -600,6 +603,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		}
 	}
 	if ((silent || ev->unsent) && (ev->sent_type == REQUEST_SUSPEND_INT || ev->sent_type == REQUEST_TERMINATE_TASKS ||
+				       ev->sent_type == REQUEST_LAUNCH_PROLOG ||
 				       (ev->sent_type == REQUEST_KILL_TIMELIMIT && ev->step_id != NO_VAL))) {
 		n->missed_orders = true;
 		node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
@@ -613,7 +617,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		break;
 	case REQUEST_BATCH_JOB_LAUNCH:
 		if (j)
-			batch_answer(c, j, n, code, silent, out);
+			batch_answer(c, j, n, code, silent, ev->unsent, out);
 		break;
 	case REQUEST_JOB_MEM_USAGE:
 	case REQUEST_UPDATE_JOB_MEM:
@@ -626,7 +630,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		break;
 	case REQUEST_LAUNCH_PROLOG:
 		/* An allocation would wait for its prolog until the node is DOWN. */
-		if (j && !j->batch && job_is_running(j) && j->alloc->prolog &&
+		if (j && !j->batch && job_is_running(j) && j->alloc->prolog && !ev->unsent &&
 		    ev->result == E_COMMUNICATIONS_CONNECTION_ERROR && !ev->reply_type)
 			job_lost_node(c, j, n, out);
 		break;

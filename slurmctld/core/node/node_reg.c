@@ -186,8 +186,6 @@ static void abort_there(struct core *c, struct node *n, const struct job *j, uin
 	e->job_id = job_id;
 }
 
-#define NO_ALLOC_FIRST_ID 0xffff0000u   /* srun --no-allocate makes up its own */
-
 /* A node that the job had lost before (--no-kill) was not told of its end. */
 static bool ended_on(const struct job *j, const struct node *n)
 {
@@ -227,11 +225,12 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 }
 
 /* One of our jobs that the node does not mention. */
-static void check_missing(struct core *c, struct node *n, struct job *j, const registration *m,
+static void check_missing(struct core *c, struct node *n, struct job *j, const registration *m, bool anew,
 			  struct effects *out)
 {
 	bool batch_here = j->batch && !het_is_part(j) && job_batch_node(c, j) == n->index;
-	bool rebooted = n->boot_time > j->start_time + 2;
+	bool rebooted = anew && n->boot_time > j->start_time + 2 && !node_reg_reported(m, j->id, NO_VAL);
+	bool prolog_lost;
 
 	if (job_is_completing(j)) {
 		if (!bitset_test(j->alloc->completing, n->index) ||
@@ -247,6 +246,11 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 	}
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || j->state & JOB_CONFIGURING)
 		return;
+	/* The order has not arrived, or a daemon at either end was restarted.  Ours take it twice without harm. */
+	prolog_lost = !rebooted && j->alloc->prolog && bitset_test(j->alloc->prolog, n->index) &&
+		(n->missed_orders || (node_is_ours(n) && (anew || !j->alloc->prolog_sent)));
+	if (prolog_lost)
+		job_launch_prolog(c, j, n, out);
 	if (rebooted) {
 		effect_log(out, 2, "JobId=%u was lost when node %s rebooted", j->id, n->name);
 		node_job_lost(c, j, n, out);
@@ -255,8 +259,10 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 			return;         /* on its way */
 		if (!j->run->launched) {
 			/* We stopped between deciding and sending. */
-			if (j->alloc->prolog)
-				job_launch_prolog(c, j, out);
+			if (j->alloc->prolog && !prolog_lost && !j->alloc->prolog_sent)
+				job_launch_prolog(c, j, NULL, out);
+			if (j->alloc->prolog && c->conf->prologflags & PROLOG_FLAG_DEFER_BATCH)
+				return;
 			if (j->rare->het_job_id)
 				het_launch(c, j, out);
 			else
@@ -272,7 +278,7 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 	}
 }
 
-static void check_jobs(struct core *c, struct node *n, const registration *m,
+static void check_jobs(struct core *c, struct node *n, const registration *m, bool anew,
 		       struct effects *out)
 {
 	uint32_t *id, count;
@@ -285,7 +291,7 @@ static void check_jobs(struct core *c, struct node *n, const registration *m,
 		if (j && n->missed_orders)
 			job_orders_again(c, j, n, out);
 		if (j)
-			check_missing(c, n, j, m, out);
+			check_missing(c, n, j, m, anew, out);
 	}
 	n->missed_orders = false;
 }
@@ -530,7 +536,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	const registration *m = ev->body;
 	struct node *n = node_find(c, m->node_name);
 	char why[512];
-	bool rebooted, away, drained, ordered, in_mode;
+	bool anew, rebooted, away, drained, ordered, in_mode;
 
 	if (!ev->caller.root_or_slurm) {
 		effect_log(out, 2, "Security violation, NODE_REGISTER RPC from uid=%u",
@@ -554,6 +560,8 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 			   "the same.  If this is expected ignore, and set "
 			   "DebugFlags=NO_CONF_HASH in your slurm.conf.", n->name);
 	node_reg_answer(c, ev, n, m, out);
+	/* The time of a boot moves when our clock is set.  Under one and the same daemon there was none. */
+	anew = !m->slurmd_start_time || n->slurmd_start_time != m->slurmd_start_time;
 	note_facts(c, n, ev, m);
 	/* It was told to reboot and has not yet. */
 	if (n->state & NODE_STATE_REBOOT_ISSUED && n->boot_time < n->reboot_time)
@@ -561,7 +569,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	/* The node is on its way down, whatever it says; or only its daemon was restarted, and it is not yet up. */
 	if (n->state & NODE_STATE_POWERING_DOWN || (n->state & NODE_STATE_POWERING_UP && n->boot_time < n->power_time))
 		return;
-	rebooted = n->boot_time > n->last_response + 2 &&
+	rebooted = anew && n->boot_time > n->last_response + 2 &&
 		   (n->state & NODE_STATE_BASE) != NODE_STATE_UNKNOWN &&
 		   !(n->state & NODE_STATE_POWERING_UP);
 	away = n->state & NODE_POWER_AWAY;
@@ -571,7 +579,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 		node_move(c, n, n->state & ~(uint32_t)NODE_STATE_REBOOT_ISSUED);
 	in_mode = note_modes(c, n, m);
 	note_place(c, n, ev, m);
-	check_jobs(c, n, m, out);
+	check_jobs(c, n, m, anew, out);
 	node_devices_follow(c, n, out);
 	find_faults(c, n, m, why, sizeof(why));
 	if (!*why && (away || !n->topology))

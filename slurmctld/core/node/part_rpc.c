@@ -377,7 +377,13 @@ void rpc_delete_part(struct core *c, const struct core_event *ev, struct effects
 	p->deleted = true;
 	if (c->default_part == p)
 		c->default_part = NULL;
-	part_dirty(c, p);
+	if (conf_part_find(c->conf, p->name)) {
+		part_dirty(c, p);
+	} else {                /* a row would hide a later line of that name */
+		core_row_gone(c, TAB_PART, name_key(p->name));
+		p->gen++;
+		settings_touch(c);
+	}
 	part_nodes_index(c);
 	for (struct job *j = c->job_first; j; j = j->next)
 		if (job_drop_gone_parts(c, j) && j->listed)

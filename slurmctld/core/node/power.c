@@ -22,6 +22,7 @@
 #include "wire/base/strbuf.h"
 #include "wire/proto/node.h"
 
+#define REGISTER_SEC 30         /* after our start, for nodes to tell that they are up */
 #define EVERY_SEC 10            /* without a reason to look earlier */
 #define POWER_STATES (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN | \
 		      NODE_STATE_POWERING_UP | NODE_STATE_POWER_DOWN | NODE_STATE_POWER_UP)
@@ -460,6 +461,9 @@ static void look_at(struct look *l, struct node *n, struct effects *out)
 	if (n->state & NODE_STATE_POWERING_UP && n->state & NODE_STATE_NO_RESPOND &&
 	    n->power_time) {
 		end = n->power_time + power_timeout(l->c, n, true) + 1;
+		/* it may have come up while no controller was there to hear it */
+		if (n->power_time < l->c->start_time && end < l->c->start_time + REGISTER_SEC)
+			end = l->c->start_time + REGISTER_SEC;
 		if (end <= l->c->now) {
 			resume_failed(l->c, n, out);
 			bitset_set(l->failed, n->index);

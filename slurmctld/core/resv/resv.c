@@ -13,19 +13,23 @@
 /* ---- time -------------------------------------------------------------- */
 
 /* Clocks went forward or back: what repeats stays at its hour. */
+static void resv_shift(const struct core *c, struct resv *r)
+{
+	if (!(r->flags & RESV_HOURLY)) {
+		r->start -= c->utc_offset - r->utc_offset;
+		r->end -= c->utc_offset - r->utc_offset;
+	}
+	r->utc_offset = c->utc_offset;
+}
+
+/* One that is under way follows when it ends. */
 void resv_follow_clock(struct core *c, int32_t utc_offset)
 {
 	c->utc_offset = utc_offset;
 	for (struct resv *r = c->resv_first; r; r = r->next) {
-		int32_t by = utc_offset - r->utc_offset;
-
-		if (!by || !(r->flags & RESV_REPEATS) || resv_is_active(c, r))
+		if (utc_offset == r->utc_offset || !(r->flags & RESV_REPEATS) || resv_is_active(c, r))
 			continue;
-		if (!(r->flags & RESV_HOURLY)) {
-			r->start -= by;
-			r->end -= by;
-		}
-		r->utc_offset = utc_offset;
+		resv_shift(c, r);
 		c->resv_at = c->now;
 		resv_dirty(c, r);
 	}
@@ -154,6 +158,7 @@ void resv_advance(struct core *c, struct resv *r)
 {
 	core_row_gone(c, TAB_RESV, r->id);
 	resv_record_end(c, r);
+	resv_shift(c, r);
 	resv_next_times(r->flags, c->utc_offset, &r->start, &r->end);
 	r->id = c->next_resv_id++;
 	r->idle_since = 0;
@@ -195,10 +200,10 @@ static bool resv_purged(struct core *c, struct resv *r, struct effects *out)
 	if (!(r->flags & RESV_PURGE_COMP) || !resv_is_active(c, r))
 		return false;
 	resv_count_jobs(c, r, &run, &wait);
-	if (run || wait)
-		r->idle_since = 0;
-	else if (!r->idle_since)
-		r->idle_since = c->now;
+	if ((run || wait) == (r->idle_since != 0)) {
+		r->idle_since = run || wait ? 0 : c->now;
+		resv_dirty(c, r);
+	}
 	if (!r->idle_since || c->now - r->idle_since < r->purge_comp_time)
 		return false;
 	effect_log(out, 3, "Reservation %s has no more jobs for %u seconds, ending it", r->name,

@@ -482,7 +482,8 @@ static struct sched_entry *entry_get(struct job *j)
 
 void sched_job_added(struct core *c, struct job *j)
 {
-	sched_priority_seen(c->sched, j->priority);
+	if (!j->direct_prio)
+		sched_priority_seen(c->sched, j->priority);
 	sched_job_changed(c, j);
 }
 

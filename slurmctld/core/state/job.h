@@ -74,6 +74,7 @@ struct job_alloc {
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
 	int64_t cred_from;              /* nodes refuse credentials up to the second in which they set that limit */
 	bool mem_failed, mem_looked;
+	bool prolog_sent;               /* to all nodes, since slurmctld started */
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
@@ -200,7 +201,6 @@ struct job {
 	uint32_t gen;                   /* changes with every visible change (views) */
 	uint32_t seen;                  /* number of the look (core->looks) that met it last */
 	/* Together, for there may be a million jobs: */
-	bool remote;                    /* its srun is another cluster's */
 	bool updated;                   /* an admin or its owner changed it */
 	bool sched_marked;              /* in core->sched_marks */
 	bool removed;                   /* in no list but that one: freed from there */

@@ -155,6 +155,19 @@ void job_table_remove(struct core *c, struct job *j)
 		*b = j->ties->task_next;
 }
 
+void job_ids_settle(struct core *c)
+{
+	uint32_t stored = c->next_job_id, half = (c->conf->maxjobid - c->conf->firstjobid) / 2;
+
+	for (const struct job *j = c->job_first; j; j = j->next) {
+		/* older than the stored number, or requeued, and far above it: from before the ids began again */
+		bool wrapped = j->id - stored > half && c->next_sluid && ((j->sluid & SLUID_TIME) <= c->next_sluid || j->run->restart_cnt);
+
+		if (j->id >= c->next_job_id && !wrapped)
+			c->next_job_id = j->id + 1;
+	}
+}
+
 uint32_t job_next_id(struct core *c)
 {
 	uint32_t id = c->next_job_id;

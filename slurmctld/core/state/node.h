@@ -161,7 +161,7 @@ struct part {
 	uint64_t all_memory_mb;
 	uint32_t node_cpus, node_cores; /* the most that one of its nodes has; at least 1 */
 	uint32_t least_cpus;            /* that jobs get with any of its nodes */
-	uint32_t *allow_uids;           /* of AllowGroups, sorted; the shell has resolved them; NULL: all */
+	uint32_t *allow_uids;           /* of AllowGroups, sorted; the shell has resolved them; NULL: not yet */
 	uint32_t allow_uid_count;
 	uint32_t *allow_gids, allow_gid_count;  /* those groups themselves; looked at only beside allow_uids */
 	uint32_t gen;

@@ -92,6 +92,8 @@ void job_table_add(struct core *c, struct job *j);
 void job_table_remove(struct core *c, struct job *j);
 /* The next free job id; it is never given again. */
 uint32_t job_next_id(struct core *c);
+/* At a start: the next id is above those of jobs that came after it was stored. */
+void job_ids_settle(struct core *c);
 /* The part of a SLUID that counts milliseconds. */
 #define SLUID_TIME ((UINT64_C(1) << 52) - 1)
 /* The next unique number of a job over all clusters (26.05's SLUID). */
@@ -150,7 +152,9 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_GPU_CPUS_USUAL BIT64(54)
 #define JOB_GPU_MEM_USUAL BIT64(53)
 #define JOB_PER_GPU_NOTES (JOB_PER_GPU_KEPT | JOB_GPU_CPUS_USUAL | JOB_GPU_MEM_USUAL)
-#define JOB_NOTES (JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
+/* And: its srun is another cluster's. */
+#define JOB_REMOTE BIT64(52)
+#define JOB_NOTES (JOB_REMOTE | JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
 		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
 /* Time in which a job waits for its array's throttle, or is without account or QOS, is no time in the queue. */
 bool reason_is_outside_queue(uint32_t reason);

@@ -219,6 +219,7 @@ struct core {
 	bool reboots_over;              /* none was told to, when all were last looked at */
 	int64_t groups_at;              /* AllowGroups are resolved again */
 	bool started;                   /* core_start ran */
+	int64_t start_time;             /* when */
 	uint32_t control_index;         /* ours in the list of controllers; set before core_start */
 	bool cleared;                   /* slurmctld -c; set before core_start */
 	bool took_over;                 /* from a primary that is gone; set before core_start */

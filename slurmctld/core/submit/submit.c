@@ -653,7 +653,8 @@ static void copy_scalars(struct core *c, struct job *j, const struct draft *t)
 	rare->begin_time = d->begin_time > c->now && d->begin_time != NO_VAL ? d->begin_time : 0;
 	rare->deadline = d->deadline == NO_VAL ? 0 : d->deadline;
 	j->peer = t->ev->caller.peer;
-	j->remote = remote_cluster(c, d->origin_cluster);
+	if (remote_cluster(c, d->origin_cluster))
+		j->bitflags |= JOB_REMOTE;
 	j->time_last_active = c->now;
 }
 

@@ -2,6 +2,7 @@
  *
  * Partitions of a request: which, who may, and what they allow, in the order in
  * which stock looks. */
+#include <errno.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -110,6 +111,8 @@ static enum err part_access(struct core *c, const struct part *p, const struct d
 		return E_INVALID_NODE_COUNT;
 	if (t->req && bitset_count(t->req) <= t->min_nodes && !bitset_subset(t->req, p->nodes))
 		return E_REQUESTED_NODES_NOT_IN_PARTITION;
+	if (rc == E_JOB_MISSING_REQUIRED_PARTITION_GROUP && !p->allow_uids)
+		rc = (enum err)EAGAIN;          /* the members are being looked up: clients ask again */
 	/* groups and accounts are looked at last */
 	limits = part_limits(c, p, t);
 	return limits != E_OK ? limits : rc;

@@ -344,7 +344,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 		j->accrue_time = j->eligible_time;
 	m = effect_reply(out, ev, RESPONSE_RESOURCE_ALLOCATION);
 	alloc_response_fill(c, out, j, true, m);
-	if (j->remote)
+	if (j->bitflags & JOB_REMOTE)
 		remote_fill(c, out, j, m);
 	m->error_code = (uint32_t)waiting_code(j, ev->caller.version, later);
 	effect_log(out, 3, "sched: JobId=%u %s NodeList=%s", j->id,

@@ -546,7 +546,7 @@ static void groups(void)
 	ok(find_effect(&w, EFF_GROUPS, 0), "groups are asked for");
 	register_all(&w);
 	submit(&w, desc(&w, true));
-	ok(reply_rc(&w) == E_JOB_MISSING_REQUIRED_PARTITION_GROUP, "not before they are known");
+	ok(reply_rc(&w) == EAGAIN, "until they are known clients ask again");
 	ev.uids = uids;
 	ev.uid_count = 1;
 	step(&w, &ev);

@@ -35,6 +35,21 @@ static void crashed(void)
 	world_end(&W);
 }
 
+static void clock_is_set(void)
+{
+	uint32_t id;
+
+	begin("");
+	W.slurmd_start_time = W.now;
+	register_all(&W);
+	id = submit(&W, desc(&W, false));
+	sched(&W);
+	W.now += 6000;
+	register_all(&W);
+	ok(job_is_running(job_find(W.c, id)) && base(&W, "c1") != NODE_STATE_DOWN, "when our clock is set forward no node has rebooted");
+	world_end(&W);
+}
+
 static void without_timeout(void)
 {
 	begin("SlurmdTimeout=0\n");
@@ -144,6 +159,7 @@ static void primary_group(void)
 int main(void)
 {
 	crashed();
+	clock_is_set();
 	without_timeout();
 	asked_again();
 	without_allocation();

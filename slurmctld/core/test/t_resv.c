@@ -49,6 +49,22 @@ static void make(struct world *w, const char *name, int64_t start, uint32_t minu
 	request(w, REQUEST_CREATE_RESERVATION, &m);
 }
 
+static void summer_night(void)
+{
+	struct core_event summer = { .kind = EV_TICK, .utc_offset = 3600 };
+	struct world w;
+
+	world_begin(&w, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=c1\nPartitionName=normal Nodes=c1 Default=YES\n");
+	register_all(&w);
+	make(&w, "night", w.now + 60, 600, RESV_DAILY, "c1");
+	tick(&w, 120);
+	step(&w, &summer);
+	w.now += 600 * 60;
+	step(&w, &summer);
+	ok(resv_find(w.c, "night")->start == 1000060 + 23 * 3600, "one that is under way when summer time begins keeps its hour");
+	world_end(&w);
+}
+
 static void repeats(void)
 {
 	struct core_event clock = { .kind = EV_TICK, .utc_offset = 3600 };
@@ -360,6 +376,7 @@ static void triggers(void)
 int main(void)
 {
 	repeats();
+	summer_night();
 	ends();
 	cores();
 	replaced();

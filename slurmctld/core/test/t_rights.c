@@ -183,6 +183,7 @@ static void groups_are_limits(void)
 		(void)snprintf(text, sizeof text, rank_conf, "basic", all[i].enforce);
 		world_begin(&w, text);
 		register_all(&w);
+		step(&w, &(struct core_event){ .kind = EV_GROUPS, .part = part_find(w.c, "group")->index });
 		id = submit_to(&w, 1000, all[i].parts);
 		ok(all[i].taken ? id != 0 : !id && reply_rc(&w) == E_JOB_MISSING_REQUIRED_PARTITION_GROUP,
 		   "EnforcePartLimits=%s, -p %s", all[i].enforce, all[i].parts);

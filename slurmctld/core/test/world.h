@@ -35,6 +35,7 @@ struct world {
 	bool rowless;                   /* it keeps none: for measurements */
 	uint32_t uid;
 	struct wire_mem gres_info;      /* what nodes say of their devices when they register */
+	int64_t slurmd_start_time;      /* and of their daemons */
 };
 
 __attribute__((unused))
@@ -213,6 +214,7 @@ static void register_node(struct world *w, const char *name, uint32_t up_time,
 	m.tmp_disk = n->conf->tmp_disk_mb;
 	m.hash_val = NO_VAL;
 	m.up_time = up_time;
+	m.slurmd_start_time = w->slurmd_start_time;
 	m.flags = SLURMD_REG_FLAG_RESP;
 	m.version = "24.11.5";
 	m.step_id = (struct step_id_members *)(uintptr_t)steps;

@@ -23,6 +23,7 @@
 #include <unistd.h>
 
 #include "auth/rpc.h"
+#include "daemon/clock.h"
 #include "slurmd/job/mpi_door.h"
 #include "slurmd/stepd/given/abode.h"
 #include "wire/base/log.h"
@@ -252,7 +253,7 @@ static void *dial_main(void *arg)
 	struct dial *d = arg;
 	const struct world *w = d->c->world;
 	struct abode at;
-	time_t end = time(NULL) + DIAL_SEC;
+	time_t end = clock_mono_sec() + DIAL_SEC;
 	struct forward_data_msg m;
 	char address[64];
 	enum err e;
@@ -264,7 +265,7 @@ static void *dial_main(void *arg)
 	for (useconds_t ms = 5;; ms = ms * 2 < DIAL_STEP_MS_MAX ? ms * 2 : DIAL_STEP_MS_MAX) {
 		d->why.text[0] = '\0';
 		e = dial_once(d, at.host, at.port, &m);
-		if (!e || d->once || time(NULL) > end)
+		if (!e || d->once || clock_mono_sec() > end)
 			break;
 		usleep(ms * 1000);
 	}

@@ -19,6 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "slurmd/stepd/given/abode.h"
 #include "slurmd/stepd/track/acct.h"
 #include "wire/base/log.h"
@@ -108,7 +109,7 @@ static struct message *message_take(struct lane *r, bool wait)
 
 	pthread_mutex_lock(&r->lock);
 	while (!r->stop && !m) {
-		time_t now = time(NULL), next = 0;
+		time_t now = clock_mono_sec(), next = 0;
 
 		for (struct message **p = &r->head; *p; p = &(*p)->next) {
 			if ((*p)->not_before <= now) {
@@ -124,7 +125,7 @@ static struct message *message_take(struct lane *r, bool wait)
 		if (!m && next) {
 			struct timespec until = { .tv_sec = next };
 
-			pthread_cond_timedwait(&r->wake, &r->lock, &until);
+			pthread_cond_clockwait(&r->wake, &r->lock, CLOCK_MONOTONIC, &until);
 		} else if (!m) {
 			pthread_cond_wait(&r->wake, &r->lock);
 		}
@@ -153,7 +154,7 @@ static enum err send_once(struct reporter *r, const struct wire_addr *a,
 
 static void send_peer(struct reporter *r, const struct message *m)
 {
-	time_t end = time(NULL) + AUTH_WAIT_SEC;
+	time_t end = clock_mono_sec() + AUTH_WAIT_SEC;
 	uint32_t tries = r->nodes / 1024 + 5;
 	useconds_t delay = 100000;
 	enum err e;
@@ -162,7 +163,7 @@ static void send_peer(struct reporter *r, const struct message *m)
 		e = send_once(r, &m->addr, m->version, m->uid, m);
 		if (e == E_OK)
 			return;
-		if (i >= tries && (e != E_PROTOCOL_AUTHENTICATION_ERROR || time(NULL) >= end))
+		if (i >= tries && (e != E_PROTOCOL_AUTHENTICATION_ERROR || clock_mono_sec() >= end))
 			break;
 		usleep(delay);
 		if (delay < 800000)
@@ -204,7 +205,7 @@ static bool send_manager(struct reporter *r, struct message *m)
 				    m->manager_host, err_str((int)e));
 		return true;
 	}
-	m->not_before = time(NULL) + rpc_ctld_pause(m->tries);
+	m->not_before = clock_mono_sec() + rpc_ctld_pause(m->tries);
 	return false;
 }
 
@@ -247,7 +248,7 @@ static bool send_ctld(struct reporter *r, struct message *m)
 				  wire_type_name(m->type), why.text[0] ? why.text : err_str(e));
 		if (m->tries % 4 == 2 && r->conf_path)
 			ctld_look_again(r);
-		m->not_before = time(NULL) + rpc_ctld_pause(m->tries);
+		m->not_before = clock_mono_sec() + rpc_ctld_pause(m->tries);
 		return false;
 	}
 	e = rpc_reply_code(&reply);

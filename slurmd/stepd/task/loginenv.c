@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "daemon/clock.h"
 #include "daemon/descriptors.h"
 #include "daemon/process.h"
 #include "slurmd/stepd/step.h"
@@ -47,12 +48,12 @@ static void child_shell(const char *user, int out)
 
 static bool read_all(int fd, struct strbuf *b)
 {
-	time_t end = time(NULL) + TIMEOUT_SEC;
+	time_t end = clock_mono_sec() + TIMEOUT_SEC;
 
 	for (;;) {
 		struct pollfd p = { .fd = fd, .events = POLLIN };
 		char buf[4096];
-		time_t now = time(NULL);
+		time_t now = clock_mono_sec();
 		ssize_t n;
 
 		if (now >= end)

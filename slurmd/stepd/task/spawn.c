@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include <utmp.h>
 
+#include "daemon/clock.h"
 #include "daemon/descriptors.h"
 #include "daemon/process.h"
 #include "slurmd/site/pid_space.h"
@@ -220,7 +221,7 @@ static bool script_take(int fd, struct strbuf *out)
 /* Its end counts, not that of the pipe: whatever it leaves running holds that, too. */
 int step_child_wait(int fd, pid_t pid, int max_sec, struct strbuf *out)
 {
-	time_t end = time(NULL) + max_sec;
+	time_t end = clock_mono_sec() + max_sec;
 	int over = (int)syscall(SYS_pidfd_open, pid, 0), status = 0;
 	bool killed = false, open = true;
 
@@ -234,7 +235,7 @@ int step_child_wait(int fd, pid_t pid, int max_sec, struct strbuf *out)
 			open = script_take(fd, out);
 		if (got == pid || (got < 0 && errno != EINTR))
 			break;
-		if (max_sec > 0 && time(NULL) >= end && !killed) {
+		if (max_sec > 0 && clock_mono_sec() >= end && !killed) {
 			kill(-pid, SIGKILL);
 			killed = true;
 		}

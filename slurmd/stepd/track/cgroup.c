@@ -169,8 +169,8 @@ static void groups_make(const struct step *s)
 			first = group[i];
 		group[k] = first ? first : cgroup_make(&groups, (enum cgroup_kind)k, &name);
 		if (!group[k])
-			log_info("cgroup: no group for %s: %s", cgroup_kind_name((enum cgroup_kind)k),
-				 strerror(errno));
+			log_error("cgroup: no group for %s: %s", cgroup_kind_name((enum cgroup_kind)k),
+				  strerror(errno));
 	}
 }
 

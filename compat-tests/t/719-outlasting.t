@@ -1,0 +1,148 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""What must outlast a restart of either daemon, and times without munged or a directory service."""
+# own
+# once
+import os
+import signal
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+from sltest import (OURS, REL, check, job, main, new_cluster, ok, run, rx, same, sbatch, shared, site_program, slurp, state, wait_end,  # noqa: E402
+                    wait_for, wait_nodes, wait_state)
+
+WAITS = "echo $PPID >began; until [ -e go ]; do sleep .1; done"
+
+
+def begin(prolog=None, **conf):
+    c = new_cluster(start=False, conf=conf)
+    if prolog:
+        c.write_conf(Prolog=site_program("prolog", prolog, c))
+    c.start(nodes=["c1", "c2"], clients=[REL])
+    return c
+
+
+def restart(c, name="slurmctld"):
+    c.kill(name, signal.SIGKILL if OURS else signal.SIGTERM)
+    if name == "slurmctld":
+        c.start_ctld()
+    else:
+        c.start_node(name)
+    time.sleep(2)
+
+
+def go(c):
+    open(shared("go", c), "w").close()
+
+
+def prolog_is_remembered():
+    for flags in ("Alloc", None):
+        c = begin("echo $SLURMD_NODENAME >>prologs", PrologFlags=flags)
+        j = sbatch("-p normal -w c[1-2] -o out", wrap=f"srun true; {WAITS}; srun true", c=c)
+        slurp(shared("began", c), 20)
+        restart(c, "c2")
+        go(c)
+        same((wait_end(j, 30, c), sorted(slurp(shared("prologs", c)).split())), ("COMPLETED", ["c1", "c2"]),
+             f"PrologFlags={flags}: a slurmd that was restarted between two steps knows that the Prolog has run", slurp(shared("out", c)))
+        ok(wait_for(lambda: not [f for f in os.listdir(c.path("spool", "c2")) if "prepared" in f]), "until the job has ended")
+        c.stop()
+
+
+def deferred():
+    c = begin(f"[ $SLURMD_NODENAME = c1 ] && exit; {WAITS}", PrologFlags="Alloc,DeferBatch")
+    j = sbatch("-p normal -w c[1-2] -o none", wrap="echo ran >>runs", c=c)
+    slurp(shared("began", c), 20)
+    restart(c)
+    same(slurp(shared("runs", c)), "", "DeferBatch: the script waits for all Prologs, also after a restart")
+    restart(c, "c2")
+    go(c)
+    same((wait_end(j, 30, c), slurp(shared("runs", c))), ("COMPLETED", "ran\n"), "a Prolog whose slurmd was killed is ordered again")
+
+
+def silent_step():
+    c = begin(BatchStartTimeout="1")
+    j = sbatch("-p normal -w c1 -o none --no-requeue", wrap=WAITS, c=c)
+    stepd = int(slurp(shared("began", c), 20))
+    os.kill(stepd, signal.SIGSTOP)
+    restart(c, "c1")
+    wait_for(lambda: "does not answer" in slurp(c.path("log", "slurmd-c1.log")), 30)
+    time.sleep(2)
+    os.kill(stepd, signal.SIGCONT)
+    same(state(j, c), "RUNNING", "a step that stands still while slurmd starts is not lost")
+    run(f"scancel {j}", c=c)
+    ok(wait_for(lambda: not os.path.exists(f"/proc/{stepd}/cwd"), 30), "and can be cancelled")
+
+
+def no_munged():
+    c = begin(PrologFlags="Alloc")
+    j = sbatch("-p normal -w c1 -o none --no-requeue --begin=now+3", wrap="srun true", c=c)
+    c.kill("munged")
+    time.sleep(18)
+    c.start_munge()
+    same(wait_end(j, 60, c), "COMPLETED", "a job whose time comes while munged is away runs when that is back")
+
+
+def no_slurm_user():
+    c = begin()
+    path = c.path("etc", "sys", "ours", "passwd")
+    lines = [line for line in slurp(path).splitlines(True) if not line.startswith("slurm:")]
+    j = sbatch("-p normal -w c1 -o out --begin=now+3", wrap="echo ran", c=c)
+    with open(path, "w") as f:
+        f.writelines(lines)
+    same(slurp(shared("out", c), 20), "ran\n", f"job {j} starts while SlurmUser cannot be looked up")
+
+
+def partitions():
+    c = begin(ReconfigFlags="KeepPartState")
+    for order in ("update partition=normal maxnodes=1 state=drain", "reconfigure", "create partition=later nodes=c1", "delete partition=later"):
+        check("scontrol " + order, out="", c=c)
+    c.meta["extra"] = "PartitionName=later Nodes=c2\n"
+    c.write_conf()
+    restart(c)
+    check("scontrol -o show partition normal", "what a reconfigure has undone stays undone", out=rx("MaxNodes=4 .*State=DRAIN"), c=c)
+    check("sinfo -hp later -o %N", "a line of slurm.conf is not hidden by a partition that was deleted", out="c2\n", c=c)
+
+
+def numbers():
+    c = begin(FirstJobId="1", MaxJobId="12", MaxJobCount="11", MinJobAge="2", PriorityType="priority/basic")
+
+    def waiting():
+        return sbatch("--begin=now+1hour", wrap="true", c=c)
+    run(["scancel", *[waiting() for _ in range(10)]], c=c)
+    old = waiting()
+    run(f"scontrol update jobid={old} priority=5", c=c)
+    wait_for(lambda: not job(10, c))
+    run(["scancel", waiting(), waiting()], c=c)
+    wait_for(lambda: not job(2, c))
+    restart(c)
+    new = waiting()
+    same(new, "3", "ids that have begun again go on after a restart")
+    ok(int(job(new, c)["Priority"]) > 5, "priority/basic does not count on from what was set by hand")
+
+
+def idle_reservation():
+    c = begin()
+    run("scontrol create reservation=r nodes=c1 users=root starttime=now duration=60 flags=purge_comp=0:15", c=c)
+    wait_end(sbatch("-p normal --reservation=r -o none", wrap="sleep 16", c=c), 60, c)
+    restart(c)
+    check("scontrol show reservation r", "PURGE_COMP counts from the last job, also after a restart", out=rx("State=ACTIVE"), c=c)
+
+
+def woken_meanwhile():
+    c = begin(SuspendProgram="/bin/true", ResumeProgram="/bin/true", SuspendTime="600", SuspendTimeout="1", ResumeTimeout="8",
+              SlurmctldParameters="power_save_interval=1")
+    run("scontrol update nodename=c1 state=power_down", c=c)
+    c.kill("c1")
+    wait_nodes({"c1": "idle~"}, 40, c)
+    j = sbatch("-p normal -w c1 -o none --no-requeue", wrap="true", c=c)
+    wait_state(j, "CONFIGURING", c=c)
+    time.sleep(2)
+    c.kill("slurmctld")
+    c.start_node("c1", "-b")
+    time.sleep(10)
+    c.start_ctld()
+    same(wait_end(j, 40, c), "COMPLETED", "a node that has come up while slurmctld was away has not failed")
+
+
+main(prolog_is_remembered, *(deferred, silent_step, no_munged, no_slurm_user, partitions, numbers, idle_reservation, woken_meanwhile) * OURS)

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * See prepared.h.  A note is a symbolic link NODE.prepared.JOB, which one call makes whole.  It says
+ * "BOOT UID RESTARTS": the job may have ended while slurmd was away, and come again. */
+#include "slurmd/job/prepared.h"
+
+#include <dirent.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "wire/base/log.h"
+#include "wire/proto/cred.h"
+
+#define PATH_SIZE 4096
+#define TEXT_SIZE 80
+
+static char boot_id[40];
+
+static const char *note_path(const struct daemon *d, uint32_t job_id, char path[PATH_SIZE])
+{
+	snprintf(path, PATH_SIZE, "%s/%s.prepared.%u", d->site->spool_dir, d->site->name, job_id);
+	return path;
+}
+
+static const char *note_text(const struct cred *c, char text[TEXT_SIZE])
+{
+	snprintf(text, TEXT_SIZE, "%s %u %u", boot_id, c->id.uid, c->job_restart_cnt);
+	return text;
+}
+
+bool prepared_is(const struct req *q)
+{
+	char path[PATH_SIZE], want[TEXT_SIZE], got[TEXT_SIZE] = "";
+
+	return q->cred && readlink(note_path(q->d, q->job_id, path), got, sizeof got - 1) > 0 && streq(got, note_text(q->cred, want));
+}
+
+void prepared_note(const struct req *q)
+{
+	char path[PATH_SIZE], text[TEXT_SIZE];
+
+	if (!q->cred || prepared_is(q))
+		return;
+	(void)unlink(note_path(q->d, q->job_id, path));
+	if (symlink(note_text(q->cred, text), path))
+		log_error("%s: %m", path);
+}
+
+void prepared_forget(const struct daemon *d, uint32_t job_id)
+{
+	char path[PATH_SIZE];
+
+	(void)unlink(note_path(d, job_id, path));
+}
+
+void prepared_sweep(const struct daemon *d, bool all)
+{
+	FILE *boot = fopen("/proc/sys/kernel/random/boot_id", "re");
+	char *prefix = mem_printf("%s.prepared.", d->site->name);
+	DIR *dir = opendir(d->site->spool_dir);
+	const struct dirent *f;
+
+	all |= !boot || fscanf(boot, "%39s", boot_id) != 1;
+	while (dir && (f = readdir(dir))) {
+		char text[TEXT_SIZE] = "";
+
+		if (!strncmp(f->d_name, prefix, strlen(prefix)) && readlinkat(dirfd(dir), f->d_name, text, sizeof text - 1) > 0 &&
+		    (all || strncmp(text, boot_id, strlen(boot_id))))
+			(void)unlinkat(dirfd(dir), f->d_name, 0);
+	}
+	if (boot)
+		fclose(boot);
+	if (dir)
+		closedir(dir);
+	free(prefix);
+}

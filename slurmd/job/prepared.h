@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * For which jobs the prolog has run here, kept in the spool directory.  A slurmd that is started anew learns of other
+ * jobs by their steps, but an allocation may have none on this node for hours. */
+#ifndef SLURMD_PREPARED_H
+#define SLURMD_PREPARED_H
+
+#include "slurmd/net/req.h"
+
+/* For the run of the job that the request's credential names. */
+void prepared_note(const struct req *q);
+bool prepared_is(const struct req *q);
+void prepared_forget(const struct daemon *d, uint32_t job_id);
+/* At start: forget those from before the machine's boot, or all. */
+void prepared_sweep(const struct daemon *d, bool all);
+
+#endif
