@@ -92,8 +92,11 @@ static bool known_swap(const char *host, bool fresh, struct wire_addr *addr)
 	return k;
 }
 
+#define NAMES_AWAY_SEC 30        /* after a question has timed out, known names do not wait for that again */
+
 enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 {
+	static _Atomic time_t away_at;
 	struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST };
 	struct addrinfo *list = NULL, *best = NULL;
 	int rc = 0;
@@ -102,7 +105,10 @@ enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 		return E_UNKNOWN_FORWARD_ADDR;
 	if (getaddrinfo(host, NULL, &hints, &list)) {
 		hints.ai_flags = 0;
-		rc = getaddrinfo(host, NULL, &hints, &list);
+		if (llabs(time(NULL) - away_at) < NAMES_AWAY_SEC && known_swap(host, false, out))
+			rc = EAI_AGAIN;
+		else if ((rc = getaddrinfo(host, NULL, &hints, &list)) == EAI_AGAIN && known_swap(host, false, out))
+			away_at = time(NULL);
 	}
 	if (rc == EAI_AGAIN && known_swap(host, false, out)) {
 		out->port = port;

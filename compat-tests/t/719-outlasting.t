@@ -9,7 +9,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import (OURS, REL, check, job, main, new_cluster, ok, run, rx, same, sbatch, shared, site_program, slurp, state, wait_end,  # noqa: E402
+from sltest import (OURS, REL, check, job, main, new_cluster, ok, popen, run, rx, same, sbatch, shared, site_program, slurp, state, wait_end,  # noqa: E402
                     wait_for, wait_nodes, wait_state)
 
 WAITS = "echo $PPID >began; until [ -e go ]; do sleep .1; done"
@@ -60,6 +60,33 @@ def deferred():
     same((wait_end(j, 30, c), slurp(shared("runs", c))), ("COMPLETED", "ran\n"), "a Prolog whose slurmd was killed is ordered again")
 
 
+def prolog_of_allocation():
+    c = begin(WAITS, PrologFlags="Alloc")
+    p = popen("srun -Q -p normal -w c2 hostname", c=c)
+    slurp(shared("began", c), 20)
+    restart(c, "c2")
+    go(c)
+    same(p.communicate(timeout=60)[0], "c2\n", "so is that of an srun")
+
+
+def client_has_died():
+    c = begin()
+    first = sbatch("-p normal -w c1 --mem=1000 -o none", wrap=WAITS, c=c)
+    slurp(shared("began", c), 20)
+    p = popen("salloc -p normal -w c1 true", c=c)
+    wait_state(int(first) + 1, "PENDING", c=c)
+    p.kill()
+    go(c)
+    same(wait_end(int(first) + 1, 40, c), "FAILED", "an allocation whose salloc was killed while it waited gives its nodes back")
+
+
+def no_state():
+    c = new_cluster(start=False)
+    c.net_up()
+    r = run([c.program("ours", "slurmctld"), "--backup", "copy.gz"], c=c, rel="22.05")
+    ok("no backup" in r.err and not os.path.exists(shared("copy.gz", c)), "where there is no state, --backup makes no empty one", r)
+
+
 def silent_step():
     c = begin(BatchStartTimeout="1")
     j = sbatch("-p normal -w c1 -o none --no-requeue", wrap=WAITS, c=c)
@@ -76,7 +103,7 @@ def silent_step():
 
 def no_munged():
     c = begin(PrologFlags="Alloc")
-    j = sbatch("-p normal -w c1 -o none --no-requeue --begin=now+3", wrap="srun true", c=c)
+    j = sbatch("-p normal -w c2 -o none --no-requeue --begin=now+3", wrap="srun true", c=c)
     c.kill("munged")
     time.sleep(18)
     c.start_munge()
@@ -145,4 +172,5 @@ def woken_meanwhile():
     same(wait_end(j, 40, c), "COMPLETED", "a node that has come up while slurmctld was away has not failed")
 
 
-main(prolog_is_remembered, *(deferred, silent_step, no_munged, no_slurm_user, partitions, numbers, idle_reservation, woken_meanwhile) * OURS)
+main(prolog_is_remembered, client_has_died,
+     *(deferred, prolog_of_allocation, no_state, silent_step, no_munged, no_slurm_user, partitions, numbers, idle_reservation, woken_meanwhile) * OURS)

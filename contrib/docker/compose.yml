@@ -9,6 +9,7 @@ x-common: &common
   build: { context: ../.., dockerfile: contrib/docker/Dockerfile }
   image: sluice:latest
   restart: unless-stopped
+  logging: { driver: local }    # rotated, which Docker's default is not
   # the folder that all of them see: what jobs write is there
   working_dir: /data
   volumes:

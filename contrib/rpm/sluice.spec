@@ -73,7 +73,7 @@ done
 %{?systemd_post:%systemd_post slurmctld.service}
 %{shared_folders}
 %preun slurmctld
-%{?systemd_preun:%systemd_preun slurmctld.service}
+%{?systemd_preun:%systemd_preun slurmctld.service sluice-engine.service}
 %postun slurmctld
 %{?systemd_postun_with_restart:%systemd_postun_with_restart slurmctld.service}
 %post slurmd

@@ -93,7 +93,7 @@ static bool is_overtaken(const struct send *s)
 	const struct job *j = s->e->type == REQUEST_BATCH_JOB_LAUNCH ?
 			      job_find(s->agent->ctld->core, s->e->job_id) : NULL;
 
-	return s->e->type == REQUEST_BATCH_JOB_LAUNCH && (!j || !job_is_running(j));
+	return s->e->type == REQUEST_BATCH_JOB_LAUNCH && (!j || (!job_is_running(j) && job_base(j) != JOB_SUSPENDED));
 }
 
 static void write_some(struct send *s)

@@ -351,6 +351,7 @@ enum err store_open(const char *dir, bool fresh, struct store **out, struct err_
 		return e;
 	}
 	st->reserve_used = !reserve_make(st);
+	st->script_dels = SWEEP_AFTER - 1;      /* earlier lives may have left some: the first to go takes them along */
 	*out = st;
 	return E_OK;
 }

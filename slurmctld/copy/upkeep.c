@@ -11,6 +11,7 @@
 #include "slurmctld/copy/members.h"
 #include "wire/base/log.h"
 
+#define USUAL_QUOTA (UINT64_C(2048) << 20)      /* etcd's default and ours; an older etcd does not tell its own */
 #define TURN_SEC 5
 #define LIVES_SEC 30            /* since its text changed last */
 #define AWAY_SEC 3600           /* who is away for longer is not waited for with a new layout */
@@ -181,7 +182,7 @@ static void trim(struct upkeep *u, struct engine *e, const struct engine_term *m
 	tell_copies(u, living, now);
 	if (!engine_status(e, &s, ENGINE_MSEC, &why)) {
 		upto = members_trim(v, lives, count, &u->own,
-				    &(struct log_size){ s.bytes, s.quota, u->r->log_bytes }, n == 1);
+				    &(struct log_size){ s.bytes, s.quota ? s.quota : USUAL_QUOTA, u->r->log_bytes }, n == 1);
 		/* The last one stays: the next may be accepted already, with its answer lost, and is asked
 		 * for again, which the engine grants only while the one before it is there. */
 		if (upto >= u->own.applied)

@@ -564,6 +564,9 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_NODE_RESULT:
 		node_result(c, ev, out);
 		break;
+	case EV_CLIENT_MISSED:
+		job_client_missed(c, ev, out);
+		break;
 	case EV_CLIENT_PINGED:
 		inactive_pinged(c, ev, out);
 		break;

@@ -35,6 +35,7 @@ struct engine {
 	char *term;                     /* its key, for all logs of a cluster */
 	struct arena mem;               /* of the last answer */
 	uint32_t read_limit;
+	uint64_t last_seen;             /* of the log: etcd reads all of a range to give its last key */
 };
 
 /* ---- keys and values ----------------------------------------------------- */
@@ -384,7 +385,7 @@ static enum engine_result log_ends(struct engine *e, uint64_t *first, uint64_t *
 	enum engine_result r;
 
 	for (int i = 0; i < 2; i++) {
-		struct kv_op *get = then(&t, KV_GET, key_log(e, 0), key_log_end(e));
+		struct kv_op *get = then(&t, KV_GET, key_log(e, i ? e->last_seen : 0), key_log_end(e));
 
 		get->limit = 1;
 		get->keys_only = true;
@@ -393,8 +394,12 @@ static enum engine_result log_ends(struct engine *e, uint64_t *first, uint64_t *
 	r = run(e, &t, &a, until, why);
 	if (r)
 		return r;
+	if (a.count == 1 && e->last_seen) {     /* a new log, which is shorter */
+		e->last_seen = 0;
+		return log_ends(e, first, last, until, why);
+	}
 	*first = a.count == 2 ? key_number(e, &a.items[0]) : 0;
-	*last = a.count == 2 ? key_number(e, &a.items[1]) : 0;
+	*last = e->last_seen = a.count == 2 ? key_number(e, &a.items[1]) : 0;
 	return ENGINE_DONE;
 }
 

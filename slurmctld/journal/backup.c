@@ -133,12 +133,23 @@ static bool copy_ask(const struct conf *conf, pid_t pid, const char *path)
 	return there;
 }
 
+/* store_open() would make an empty one: where a disk is not mounted, and for root alone. */
+static enum err open_existing(const struct conf *conf, struct store **st, struct err_text *why)
+{
+	char *path = state_file(conf, STORE_FILE_NAME);
+	enum err e = access(path, F_OK) ? err_set(why, E_FAIL, "%s: %s", path, strerror(errno)) :
+		store_open(conf->statesavelocation, false, st, why);
+
+	free(path);
+	return e;
+}
+
 /* Nobody serves: the database is copied here. */
 static bool copy_closed(const struct conf *conf, const char *path)
 {
 	struct err_text why = { "" };
-	struct store *st;
-	enum err e = store_open(conf->statesavelocation, false, &st, &why);
+	struct store *st = NULL;
+	enum err e = open_existing(conf, &st, &why);
 
 	if (e) {
 		backup_fail("no backup", why.text);
@@ -244,7 +255,7 @@ int backup_layout(const struct conf *conf, const char *number)
 
 	if (backup_server(conf))
 		return backup_fail("nothing was changed", "a slurmctld is running, stop it first");
-	e = store_open(conf->statesavelocation, false, &st, &why);
+	e = open_existing(conf, &st, &why);
 	if (!e)         /* who shares the log writes what the newest of them reads */
 		e = copy_leave(st, &why);
 	if (!e)

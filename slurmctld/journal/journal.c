@@ -615,6 +615,8 @@ enum err journal_open(struct ctld *c, const char *dir, bool fresh, struct journa
 		free(j);
 		return e;
 	}
+	if (!c->replicate && !store_reserve_back(j->store))     /* the disk is full: the reserve is made when it is not */
+		j->room_at = clock_mono_usec() + ROOM_SEC * INT64_C(1000000);
 	*out = j;
 	return E_OK;
 }

@@ -36,6 +36,7 @@ struct njob {
 	bool suspended;
 	bool batch;                     /* its script was started */
 	uint32_t restarts;              /* in this run of the job */
+	uint32_t runs;                  /* one more than the most restarts that a request has named; 0: none came */
 };
 
 struct node_jobs {
@@ -265,11 +266,23 @@ static void job_reopen(struct run *r)
 	job_emit(r, NODE_JOB_DO_TIMER, 0, 0);
 }
 
+/* The last run may have ended while the node was DOWN, of which no word comes. */
+static void run_note(struct njob *b, uint32_t restarts)
+{
+	if (restarts < b->runs)
+		return;
+	if (b->runs && b->end == END_NO && !b->running && !b->starting && (b->prolog == PRO_DONE || b->prolog == PRO_FAILED))
+		b->end = END_DONE;
+	b->runs = restarts + 1;
+}
+
 static void on_prolog_asked(struct run *r, const struct node_job_event *ev)
 {
 	struct njob *b = r->b;
 
-	job_reopen(r);
+	run_note(b, ev->restarts);
+	if (!ev->revoked || b->how == HOW_ABORT)        /* an orphan's number may be given anew */
+		job_reopen(r);
 	if (job_leaves(b) && !b->prolog_ref) {
 		b->prolog_ref = ev->ref;
 		return;
@@ -334,6 +347,7 @@ static void on_launch(struct run *r, const struct node_job_event *ev)
 {
 	struct njob *b = r->b;
 
+	run_note(b, ev->restarts);
 	job_reopen(r);
 	if (job_leaves(b)) {
 		if (ev->batch) {

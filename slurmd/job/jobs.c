@@ -15,6 +15,7 @@
 #include "slurmd/job/prolog.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
+#include "wire/proto/cred.h"
 #include "wire/proto/job.h"
 #include "wire/states.h"
 
@@ -280,9 +281,9 @@ static void prolog_report(struct daemon *d, struct req *q, uint32_t code)
 	if (code)
 		cred_cache_revoke(d->creds, q->job_id, time(NULL), time(NULL));
 	if (!(q->site->conf->prologflags & PROLOG_NO_HOLD))
-		ctld_prolog_complete(d, q->job_id, leader_id(q), code);
+		ctld_prolog_complete(d, &q->cred->step_id, leader_id(q), code);
 	else if (code)
-		ctld_launch_failed(d, leader_id(q), code);
+		ctld_launch_failed(d, &q->cred->step_id, leader_id(q), code);
 }
 
 static void reply(struct req *q, uint32_t code)
@@ -291,7 +292,7 @@ static void reply(struct req *q, uint32_t code)
 		req_answer_rc_msg(q, code, q->why);
 		/* Nobody but srun would hear of it. */
 		if (code == E_D_PROLOG_FAILED)
-			ctld_launch_failed(q->d, q->job_id, code);
+			ctld_launch_failed(q->d, &q->cred->step_id, q->job_id, code);
 	} else {
 		req_answer_rc(q, code);
 	}
@@ -349,7 +350,7 @@ static void effect_run(struct daemon *d, const struct node_job_effect *e)
 		break;
 	case NODE_JOB_DO_LAUNCH_FAILED:
 		if (q)
-			ctld_launch_failed(d, leader_id(q), e->code);
+			ctld_launch_failed(d, &q->cred->step_id, leader_id(q), e->code);
 		break;
 	case NODE_JOB_DO_STEPS_SUSPEND:
 		steps_suspend(d, e->job_id, true);

@@ -223,16 +223,17 @@ static void prolog_told(struct ctld_call *c)
 {
 	const struct complete_prolog_msg *m = c->body;
 
-	ctld_launch_failed(c->d, (uint32_t)(uintptr_t)c->arg, m->prolog_rc);
+	ctld_launch_failed(c->d, &m->step_id, (uint32_t)(uintptr_t)c->arg, m->prolog_rc);
 }
 
-void ctld_prolog_complete(struct daemon *d, uint32_t job_id, uint32_t leader_id, uint32_t code)
+void ctld_prolog_complete(struct daemon *d, const struct step_id_members *run, uint32_t leader_id, uint32_t code)
 {
 	struct ctld_call *c = ctld_call_new(d, REQUEST_COMPLETE_PROLOG);
 	struct complete_prolog_msg *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&complete_prolog_msg_desc, m);
-	m->step_id.job_id = job_id;
+	m->step_id.job_id = run->job_id;
+	m->step_id.sluid = run->sluid;
 	m->prolog_rc = code;
 	m->node_name = arena_strdup(&c->mem, d->site->name);
 	c->body = m;
@@ -367,7 +368,7 @@ static void spool_failed(struct daemon *d, uint32_t job_id, const char *reason)
 	ctld_call_start(c);
 }
 
-void ctld_launch_failed(struct daemon *d, uint32_t job_id, uint32_t code)
+void ctld_launch_failed(struct daemon *d, const struct step_id_members *run, uint32_t job_id, uint32_t code)
 {
 	bool nohold = conf_sub_set(d->site->conf, CONF_SUB(schedulerparameters, nohold_on_prolog_fail));
 	struct ctld_call *c;
@@ -391,6 +392,7 @@ void ctld_launch_failed(struct daemon *d, uint32_t job_id, uint32_t code)
 	m = arena_alloc(&c->mem, sizeof *m);
 	wire_init(&job_requeue_msg_desc, m);
 	m->step_id.job_id = job_id;
+	m->step_id.sluid = run->job_id == job_id ? run->sluid : 0;
 	/* controllers of before 24.05 hold it only when they are told to */
 	m->flags = JOB_LAUNCH_FAILED | (nohold ? 0 : JOB_REQUEUE_HOLD);
 	if (code == E_D_SETUP_ENVIRONMENT_ERROR)

@@ -44,10 +44,11 @@ void ctld_job_kill(struct daemon *d, uint32_t job_id, const char *why);
 /* The messages that slurmd owes the controller. */
 /* With a code the job is then given up here, under the number that the controller
  * knows all of it by (leader_id). */
-void ctld_prolog_complete(struct daemon *d, uint32_t job_id, uint32_t leader_id, uint32_t code);
+void ctld_prolog_complete(struct daemon *d, const struct step_id_members *run, uint32_t leader_id, uint32_t code);
 void ctld_epilog_complete(struct daemon *d, uint32_t job_id, uint32_t code);
-/* A job that was accepted cannot run: have it requeued, else ended. */
-void ctld_launch_failed(struct daemon *d, uint32_t job_id, uint32_t code);
+/* A job that was accepted cannot run: have it requeued, else ended.  run: the id of its credential, by which a
+ * report that arrives late is not taken for one of the next run. */
+void ctld_launch_failed(struct daemon *d, const struct step_id_members *run, uint32_t job_id, uint32_t code);
 
 /* What an admin would say of this node with "scontrol update": *m is to be filled, with
  * strings in the call's arena. */

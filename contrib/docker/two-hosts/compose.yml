@@ -12,6 +12,7 @@
 x-common: &common
   image: slurm-docker-cluster:25.05.3-dev
   restart: unless-stopped
+  logging: { driver: local }    # rotated, which Docker's default is not
   network_mode: host
   # what jobs write is there, on the host where they run
   working_dir: /data

@@ -137,7 +137,8 @@ void rpc_complete_batch(struct core *c, const struct core_event *ev, struct effe
 	if (!m->step_id.sluid || m->step_id.sluid == j->sluid)
 		record_own_step_end(c, j, STEP_BATCH, m->job_rc, &m->jobacct);
 	if (job_is_finished(j)) {
-		batch_late(c, j, m->job_rc, out);
+		if (job_find_run(c, &m->step_id))
+			batch_late(c, j, m->job_rc, out);
 		effect_reply_rc(out, ev, E_ALREADY_DONE);
 		return;
 	}
@@ -164,7 +165,7 @@ void rpc_complete_batch(struct core *c, const struct core_event *ev, struct effe
 void rpc_complete_prolog(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct complete_prolog_msg *m = ev->body;
-	struct job *j = job_find(c, m->step_id.job_id);
+	struct job *j = job_find_run(c, &m->step_id);
 	const struct node *n = node_find(c, m->node_name);
 	uint32_t k;
 

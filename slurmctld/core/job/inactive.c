@@ -60,3 +60,20 @@ void inactive_pinged(struct core *c, const struct core_event *ev, struct effects
 	job_reason(c, j, FAIL_INACTIVE_LIMIT, NULL);
 	job_end(c, j, JOB_TIMEOUT, out);
 }
+
+void job_client_missed(struct core *c, const struct core_event *ev, struct effects *out)
+{
+	struct job *j = job_find(c, ev->job_id);
+
+	if (!j || !job_is_running(j) || j->steps)
+		return;
+	/* It may have asked for the allocation itself, and listen at its other port alone. */
+	if (ev->sent_type != SRUN_PING && j->other_port) {
+		job_tell_srun(c, j, SRUN_PING, NULL, out);
+		return;
+	}
+	effect_log(out, 3, "Killing interactive JobId=%u: its srun or salloc is gone", j->id);
+	job_run(j)->exit_code = 1 << 8;
+	job_reason(c, j, FAIL_EXIT_CODE, NULL);
+	het_end(c, j, JOB_FAILED, out);
+}

@@ -82,6 +82,8 @@ void jobs_hold_unlicensed(struct core *c, struct effects *out);
 void inactive_ping(struct core *c, struct effects *out);
 int64_t inactive_period(const struct core *c, int64_t most);
 void inactive_pinged(struct core *c, const struct core_event *ev, struct effects *out);
+/* An allocation whose srun or salloc has died while it waited gives its nodes back. */
+void job_client_missed(struct core *c, const struct core_event *ev, struct effects *out);
 /* jobcomp.c: a run of the job has ended in this state, or goes on with fewer nodes (JOB_RESIZING). */
 void jobcomp_note(struct core *c, struct job *j, uint32_t state, struct effects *out);
 /* Add what an allocation's answer carries of the environment. */

@@ -284,7 +284,7 @@ static enum err steps_kill(struct core *c, struct job *j, const struct job_step_
 void rpc_cancel_step(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_step_kill_msg *m = ev->body;
-	struct job *j = job_find(c, m->step_id.job_id);
+	struct job *j = job_find_run(c, &m->step_id);
 
 	/* Without a step it is about the job. */
 	if (m->step_id.step_id == NO_VAL) {
@@ -378,6 +378,10 @@ void rpc_requeue(struct core *c, const struct core_event *ev, struct effects *ou
 	struct step_id_members id = m->step_id;
 	const struct job *j = m->job_id_str ? NULL : job_find(c, id.job_id), *leader;
 
+	if (j && !job_find_run(c, &id)) {
+		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
+		return;
+	}
 	/* a node daemon may know the component alone that it could not start */
 	leader = j && m->flags & JOB_LAUNCH_FAILED ? het_leader(c, j) : NULL;
 	if (leader && ev->caller.root_or_slurm)

@@ -132,16 +132,17 @@ void job_tell_srun(struct core *c, struct job *j, uint16_t type, const void *bod
 		   struct effects *out)
 {
 	struct effect *e;
+	bool grants = type == RESPONSE_RESOURCE_ALLOCATION || type == RESPONSE_HET_JOB_ALLOCATION;
 	uint16_t port;
 
 	(void)c;
 	if (j->batch || !j->peer.family)
 		return;
-	port = type == RESPONSE_RESOURCE_ALLOCATION || type == RESPONSE_HET_JOB_ALLOCATION ?
-		j->alloc_resp_port : j->other_port;
+	port = grants ? j->alloc_resp_port : j->other_port;
 	if (!port)
 		return;
 	e = effects_add(out, EFF_CLIENT);
+	e->tell_failure = grants || type == SRUN_PING;
 	e->type = type;
 	e->body = body;
 	e->addr = j->peer;

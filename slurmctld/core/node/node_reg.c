@@ -247,13 +247,13 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || j->state & JOB_CONFIGURING)
 		return;
 	/* The order has not arrived, or a daemon at either end was restarted.  Ours take it twice without harm. */
-	prolog_lost = !rebooted && j->alloc->prolog && bitset_test(j->alloc->prolog, n->index) &&
+	prolog_lost = !rebooted && j->alloc->prolog && bitset_test(j->alloc->prolog, alloc_find(j->alloc, n->index)) &&
 		(n->missed_orders || (node_is_ours(n) && (anew || !j->alloc->prolog_sent)));
 	if (prolog_lost)
 		job_launch_prolog(c, j, n, out);
 	if (rebooted) {
 		effect_log(out, 2, "JobId=%u was lost when node %s rebooted", j->id, n->name);
-		node_job_lost(c, j, n, out);
+		(batch_here ? node_job_fail : node_job_lost)(c, j, n, out);     /* --no-kill does not bring a script back */
 	} else if (batch_here && !node_reg_reported(m, j->id, STEP_BATCH)) {
 		if (!j->run->launched && j->sent)
 			return;         /* on its way */

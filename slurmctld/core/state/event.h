@@ -18,6 +18,7 @@ enum event_kind {
 	EV_SCHED,       /* run the scheduler (the shell sends it when core_wants_sched()) */
 	EV_SCHED_SLICE, /* continue a long backfill pass */
 	EV_NODE_RESULT, /* an effect of kind EFF_NODES ended for one node */
+	EV_CLIENT_MISSED,       /* nobody listens where an EFF_CLIENT with tell_failure went: job_id, sent_type */
 	EV_CLIENT_PINGED,       /* result: what has come of an EFF_CLIENT_PING */
 	EV_RECONFIG,    /* new configuration loaded */
 	EV_GROUPS,      /* AllowGroups resolved: uids per partition */
@@ -142,6 +143,7 @@ struct effect {
 	const struct bitset *nodes;     /* over core->node, in the effects' arena */
 	bool no_reply;                  /* do not wait for answers, make no event */
 	bool each_alone;                /* no forwarding tree (bodies differ per node or one node) */
+	bool tell_failure;              /* EFF_CLIENT: EV_CLIENT_MISSED may follow */
 	bool sign_cred;                 /* body holds a cred_signed to be signed for the release sent to */
 	bool add_script;                /* batch launch: script of script_id from the store, and its
 					 * environment before what the body already has */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/state/records.h"
+#include "wire/proto/base.h"
 
 #define HASH_FIRST 1024
 
@@ -153,6 +154,14 @@ void job_table_remove(struct core *c, struct job *j)
 		b = &job_ties(*b)->task_next;
 	if (*b)
 		*b = j->ties->task_next;
+}
+
+struct job *job_find_run(const struct core *c, const struct step_id_members *id)
+{
+	struct job *j = job_find(c, id->job_id);
+
+	/* while it is completing, its nodes still have the last run */
+	return j && id->sluid && id->sluid != j->sluid && j->run->restart_cnt && !job_is_completing(j) && !job_find_sluid(c, id->sluid) ? NULL : j;
 }
 
 void job_ids_settle(struct core *c)

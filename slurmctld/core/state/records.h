@@ -94,6 +94,8 @@ void job_table_remove(struct core *c, struct job *j);
 uint32_t job_next_id(struct core *c);
 /* At a start: the next id is above those of jobs that came after it was stored. */
 void job_ids_settle(struct core *c);
+/* job_find(), but NULL for an id whose SLUID is of a run before a requeue. */
+struct job *job_find_run(const struct core *c, const struct step_id_members *id);
 /* The part of a SLUID that counts milliseconds. */
 #define SLUID_TIME ((UINT64_C(1) << 52) - 1)
 /* The next unique number of a job over all clusters (26.05's SLUID). */

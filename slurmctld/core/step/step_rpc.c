@@ -504,7 +504,7 @@ static void complete_pass_on(struct core *c, const struct job *j, const struct s
 void rpc_step_complete(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct step_complete_msg *m = ev->body;
-	struct job *j = job_find(c, m->step_id.job_id);
+	struct job *j = job_find_run(c, &m->step_id);
 	struct step *s = j ? step_find(j, &m->step_id) : NULL;
 
 	if (!j || (!s && !job_is_completing(j) && !job_is_running(j))) {

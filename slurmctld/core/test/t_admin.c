@@ -3,6 +3,8 @@
  * Changes on request: jobs, nodes, partitions, the configuration. */
 #include <signal.h>
 
+#include <errno.h>
+
 #include "slurmctld/core/test/world.h"
 #include "wire/proto/job.h"
 #include "wire/proto/node.h"

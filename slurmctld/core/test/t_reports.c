@@ -42,11 +42,47 @@ static void clock_is_set(void)
 	begin("");
 	W.slurmd_start_time = W.now;
 	register_all(&W);
-	id = submit(&W, desc(&W, false));
+	id = submit(&W, desc(&W, true));
 	sched(&W);
 	W.now += 6000;
 	register_all(&W);
 	ok(job_is_running(job_find(W.c, id)) && base(&W, "c1") != NODE_STATE_DOWN, "when our clock is set forward no node has rebooted");
+	world_end(&W);
+}
+
+static void of_the_last_run(void)
+{
+	struct job_requeue_msg late = { .flags = JOB_LAUNCH_FAILED | JOB_REQUEUE_HOLD };
+	struct job *j;
+
+	begin("");
+	j = job_find(W.c, submit(&W, desc(&W, true)));
+	sched(&W);
+	step_id_fill(j, NO_VAL, &late.step_id);
+	rpc_as(&W, 0, REQUEST_JOB_REQUEUE, &(struct job_requeue_msg){ .step_id = late.step_id });
+	node_answer(&W, "c1", REQUEST_TERMINATE_JOB, j->id, E_OK, E_D_KILL_JOB_ALREADY_COMPLETE);
+	tick(&W, 125);
+	sched(&W);
+	rpc_as(&W, 0, REQUEST_JOB_REQUEUE, &late);
+	ok(job_is_running(j) && j->run->restart_cnt == 1, "a failure of the last run does not end this one");
+	world_end(&W);
+}
+
+static void script_rebooted(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin("");
+	d = desc(&W, true);
+	d->min_nodes = d->min_cpus = 2;
+	d->kill_on_node_fail = 0;
+	id = submit(&W, d);
+	sched(&W);
+	node_answer(&W, "c1", REQUEST_BATCH_JOB_LAUNCH, id, E_OK, 0);
+	tick(&W, 60);
+	register_node(&W, "c1", 5, NULL, 0);
+	ok(job_find(W.c, id)->run->restart_cnt == 1, "--no-kill: a job is requeued when the node of its script has rebooted");
 	world_end(&W);
 }
 
@@ -160,6 +196,8 @@ int main(void)
 {
 	crashed();
 	clock_is_set();
+	of_the_last_run();
+	script_rebooted();
 	without_timeout();
 	asked_again();
 	without_allocation();

@@ -70,6 +70,17 @@ static void plain(void)
 	is(EV(NODE_JOB_LAUNCH, .ref = 4), "start(4)", "the same job again, requeued");
 }
 
+static void out_of_order(void)
+{
+	fresh(true, false, true, false);
+	EV(NODE_JOB_END, .ref = 1);
+	is(EV(NODE_JOB_PROLOG_ASKED, .ref = 2, .revoked = true), "report(2,0) drop(2)", "no prolog after the job's end");
+	fresh(true, false, false, false);
+	EV(NODE_JOB_LAUNCH, .ref = 1);
+	EV(NODE_JOB_PROLOG_ENDED, .code = 1);
+	is(EV(NODE_JOB_LAUNCH, .ref = 2, .restarts = 1), "prolog(2)", "a new run has its own prolog, though the last one's end was not heard");
+}
+
 static void ending(void)
 {
 	fresh(false, true, false, false);
@@ -229,6 +240,7 @@ static void starting(void)
 int main(void)
 {
 	plain();
+	out_of_order();
 	ending();
 	ending_soon();
 	aborted();
