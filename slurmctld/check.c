@@ -123,7 +123,7 @@ uint32_t check_print(const char *path, FILE *out)
 	};
 	struct conf_problems problems = { 0 };
 	struct conf *conf = NULL;
-	enum err e = dynamic_conf_load(path, &conf, &problems);
+	enum err e = dynamic_conf_load(path, NULL, &conf, &problems);
 	uint32_t errors = conf_problems_print(&problems, out);
 	bool may_look;
 

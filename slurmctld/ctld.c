@@ -111,7 +111,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	struct core_event ev = { .kind = EV_RECONFIG, .quiet = quiet };
 	struct filter *filter = c->filter;
 	struct conf *conf = NULL;
-	enum err e = dynamic_conf_load(c->conf->path, &conf, &problems);
+	enum err e = dynamic_conf_load(c->conf->path, c->conf->statesavelocation, &conf, &problems);
 
 	tell_problems(&problems, why);
 	conf_problems_fini(&problems);

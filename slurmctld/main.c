@@ -193,7 +193,7 @@ static struct conf *slurmctld_load(const char *path)
 {
 	struct conf_problems problems = { 0 };
 	struct conf *conf = NULL;
-	enum err e = dynamic_conf_load(path, &conf, &problems);
+	enum err e = dynamic_conf_load(path, NULL, &conf, &problems);
 
 	for (uint32_t i = 0; i < problems.count; i++) {
 		const struct conf_problem *p = &problems.v[i];

@@ -3,6 +3,7 @@
 """Daemons as services: started by root and told to end, what they finish first, and what systemd hears."""
 # own
 # once
+# takes 60
 import os
 import signal
 import socket
@@ -11,7 +12,7 @@ import threading
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slctlds  # noqa: E402
-from sltest import (OURS, REL, VER, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
+from sltest import (OURS, REL, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
                     wait_nodes)
 
 SLOW = "echo >began; sleep 3; echo talks; echo done >ended"
@@ -33,7 +34,7 @@ def as_root(c):
 
 
 def token_directory():
-    if not OURS or VER < (23, 11):
+    if not OURS:
         return
     c = new_cluster(start=False, auth="slurm")
     c.start(nodes=[], wait=0)

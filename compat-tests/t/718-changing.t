@@ -3,6 +3,7 @@
 """Settings that change while daemons and steps run."""
 # own
 # once
+# takes 60
 import os
 import sys
 import time
@@ -69,10 +70,10 @@ def moved():
 
 
 def audit():
-    if VER < (24, 11) or not OURS:
+    if not OURS:
         return
     c, _ = with_job()
-    c.write_conf(DebugFlags="AuditRPCs")
+    c.add_conf("ours", DebugFlags="AuditRPCs,NO_CONF_HASH")     # older clients do not know the word
     run("scontrol reconfigure", c=c)
     time.sleep(2)
     run("srun -p normal -w c1 true", c=c, user="alice")

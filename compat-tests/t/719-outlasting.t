@@ -3,6 +3,7 @@
 """What must outlast a restart of either daemon, and times without munged or a directory service."""
 # own
 # once
+# takes 150
 import os
 import signal
 import sys
@@ -102,12 +103,15 @@ def silent_step():
 
 
 def no_munged():
-    c = begin(PrologFlags="Alloc")
-    j = sbatch("-p normal -w c2 -o none --no-requeue --begin=now+3", wrap="srun true", c=c)
-    c.kill("munged")
+    cases = []
+    for flags in ("Alloc", "Alloc,NoHold"):
+        c = begin(PrologFlags=flags)
+        cases.append((flags, c, sbatch("-p normal -w c2 -o none --no-requeue --begin=now+3", wrap="srun true", c=c)))
+        c.kill("munged")
     time.sleep(18)
-    c.start_munge()
-    same(wait_end(j, 60, c), "COMPLETED", "a job whose time comes while munged is away runs when that is back")
+    for flags, c, j in cases:
+        c.start_munge()
+        same(wait_end(j, 60, c), "COMPLETED", f"{flags}: a job whose time comes while munged is away runs when that is back")
 
 
 def no_slurm_user():

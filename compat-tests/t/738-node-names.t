@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Names that stand for nodes (feature{}, switch{}), and how a slurmd finds out which node it is."""
 # own
-# once
 import os
 import sys
 
@@ -36,7 +35,7 @@ def functions():
     j = sbatch("-p normal -N2 -x switch{s1} -o none", wrap="true", c=c)
     wait_end(j, c=c)
     same(job(j, c)["NodeList"], "c[3-4]", "what a job excludes")
-    for text in ("switch{none}", "other{s1}", "switch{s1", "feature{f[0-300]}") * OURS:
+    for text in ("switch{none}", "feature{none}", "other{s1}", "switch{s1", "feature{f[0-300]}") * OURS:
         check(f"scontrol create partitionname=bad nodes={text}", text + " is refused", rc=1, err=rx("Invalid node name"), c=c)
 
 

@@ -175,7 +175,7 @@ static void lines_join(const char *path, char *lines, struct conf **conf)
 	free(sound);
 }
 
-enum err dynamic_conf_load(const char *path, struct conf **out, struct conf_problems *problems)
+enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out, struct conf_problems *problems)
 {
 	enum err e = conf_load(path, out, problems);
 	char *lines;
@@ -189,6 +189,8 @@ enum err dynamic_conf_load(const char *path, struct conf **out, struct conf_prob
 		return e;
 	}
 	config_files_check(*out, problems);
+	if (state_dir)
+		(*out)->statesavelocation = arena_strdup(&(*out)->mem, state_dir);
 	lines = lines_read(*out);
 	if (*lines)
 		lines_join(path, lines, out);

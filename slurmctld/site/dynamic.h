@@ -10,8 +10,9 @@
 
 #include "slurmctld/ctld.h"
 
-/* conf_load, and the lines kept in its StateSaveLocation. */
-enum err dynamic_conf_load(const char *path, struct conf **out,
+/* conf_load, and the lines kept in its StateSaveLocation.
+ * state_dir: where they are kept, if not in the file's StateSaveLocation; or NULL. */
+enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out,
 			   struct conf_problems *problems);
 
 /* conf with more nodes, for commands that move a state: a reference of its own.  lines may be NULL. */

@@ -292,6 +292,8 @@ static void on_prolog_asked(struct run *r, const struct node_job_event *ev)
 		job_emit(r, NODE_JOB_DO_DROP, ev->ref, 0);
 		return;
 	}
+	if (b->prolog == PRO_NONE && ev->prepared)
+		b->prolog = PRO_DONE;
 	switch (b->prolog) {
 	case PRO_AWAITED:
 		job_do_timer(r, 0);

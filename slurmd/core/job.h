@@ -53,7 +53,7 @@ struct node_job_event {
 	bool batch;             /* NODE_JOB_LAUNCH: answered at once, fails later */
 	uint32_t restarts;      /* likewise, and NODE_JOB_PROLOG_ASKED: how often the job was requeued */
 	bool prepared;          /* likewise: its prolog has run under an earlier slurmd */
-	bool unallocated;       /* likewise: no controller knows the job, or will ask for its prolog */
+	bool unallocated;       /* NODE_JOB_LAUNCH: no controller knows the job, or will ask for its prolog */
 	bool revoked;           /* NODE_JOB_PROLOG_ASKED: the order to end this run has overtaken it */
 };
 

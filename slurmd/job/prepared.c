@@ -25,7 +25,7 @@ static const char *note_path(const struct daemon *d, uint32_t job_id, char path[
 
 static const char *note_text(const struct cred *c, char text[TEXT_SIZE])
 {
-	snprintf(text, TEXT_SIZE, "%s %u %u", boot_id, c->id.uid, c->job_restart_cnt);
+	snprintf(text, TEXT_SIZE, "%s %u %u", boot_id, c->id.uid, (unsigned)c->job_restart_cnt);
 	return text;
 }
 

@@ -235,13 +235,17 @@ static void on_answer(evutil_socket_t fd, short what, void *arg)
 static struct timeval fwd_patience(const struct branch *b)
 {
 	uint32_t hop = b->q->site->conf->messagetimeout * 1000u;
-	uint64_t ms;
+	const struct wire_header *in = &b->q->frame.header;
+	uint64_t ms, allowed = in->fwd_timeout_ms;
 
+	/* a sender that tells the tree's depth waits just so long for all of it */
+	if (in->fwd_tree_depth > b->depth + 1u)
+		allowed = allowed * (b->depth + 1u) / in->fwd_tree_depth;
 	if (hop < 1000)
 		hop = 10000;
 	ms = (uint64_t)hop * (b->depth + 1u);
-	if (ms < b->q->frame.header.fwd_timeout_ms)
-		ms = b->q->frame.header.fwd_timeout_ms;
+	if (ms < allowed)
+		ms = allowed;
 	if (ms > PATIENCE_MAX_MS)
 		ms = PATIENCE_MAX_MS;
 	return (struct timeval){ .tv_sec = (time_t)(ms / 1000), .tv_usec = 0 };
@@ -296,7 +300,7 @@ static void header_make(struct branch *b, struct wire_header *h)
 	h->fwd_tree_width = b->width == SPLIT_NO_TREE ? in->fwd_tree_width : b->width;
 	h->fwd_tree_depth = b->depth;
 	h->fwd_timeout_ms = (uint32_t)((uint64_t)in->fwd_timeout_ms * b->depth /
-				       (b->depth + 1u));
+				       (in->fwd_tree_depth > b->depth ? in->fwd_tree_depth : b->depth + 1u));
 	if (h->fwd_cnt) {
 		char *text = hostlist_compress((const char *const *)b->names + 1,
 					       b->count - 1);

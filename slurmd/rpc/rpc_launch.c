@@ -173,15 +173,8 @@ void node_rpc_launch(struct req *q)
 		.batch = q->frame.header.type == REQUEST_BATCH_JOB_LAUNCH,
 		.restarts = q->cred->job_restart_cnt, .unallocated = is_unallocated(q), .prepared = prepared_is(q),
 	};
-	const struct step *there = steps_find(d, q->job_id, q->step_id, q->het_comp);
 
-	if (there && !node_job_leaves(d->jobs, q->job_id)) {
-		/* The script of an earlier run, of whose end the node has not heard: this one is to be tried again. */
-		if (ev.batch && there->sluid && q->cred->step_id.sluid && there->sluid != q->cred->step_id.sluid) {
-			rpc_launch_refuse(q, E_D_CREDENTIAL_REVOKED);
-			d->above->show_up(d, 0, false);
-			return;
-		}
+	if (steps_find(d, q->job_id, q->step_id, q->het_comp) && !node_job_leaves(d->jobs, q->job_id)) {
 		if (ev.batch)
 			log_error("Job %u already running, do not launch second copy",
 				  q->job_id);
@@ -206,6 +199,7 @@ void node_rpc_prolog(struct req *q)
 {
 	struct node_job_event ev = { .type = NODE_JOB_PROLOG_ASKED, .job_id = q->job_id, .ref = q->ref, .restarts = q->cred->job_restart_cnt };
 
+	ev.prepared = prepared_is(q);
 	/* a later run may begin in the second in which the last has ended */
 	ev.revoked = cred_cache_revoked(q->d->creds, q->job_id, q->cred->ctime + (ev.restarts > 0));
 	/* it may run longer than anyone would wait */

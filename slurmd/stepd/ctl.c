@@ -119,7 +119,8 @@ static enum err do_signal(struct step *s, const struct stepd_request *q)
 			s->tasks[0].killed_by_cmd = !s->tasks[0].exited;
 		return rc == 0 ? E_OK : (enum err)errno;
 	}
-	rc = life_signal(s, (int)sig, true);
+	/* a warning to the job's steps does not end the extern step, which may be their manager */
+	rc = life_signal(s, (int)sig, s->kind != KIND_EXTERN || !(q->flags & KILL_STEPS_ONLY));
 	return rc == 0 || rc == ESRCH ? E_OK : (enum err)rc;
 }
 

@@ -204,6 +204,7 @@ static void on_kill_timer(evutil_socket_t fd, short what, void *arg)
 void life_terminate(struct step *s, bool at_once)
 {
 	s->suspended = false;
+	report_suspended(s);
 	if (at_once) {
 		kill_now(s);
 		return;
@@ -229,6 +230,7 @@ enum err life_suspend(struct step *s)
 	if (s->suspended)
 		return E_D_STEP_SUSPENDED;
 	s->suspended = true;
+	report_suspended(s);
 	(void)proc_signal(SIGTSTP, s->conf->cgroup.signalchildrenprocesses);
 	timer_set(life.stop_timer, (long)conf_sub_number(s->conf, CONF_SUB(preemptparameters,
 									  suspend_grace_time)) * 1000);
@@ -240,6 +242,7 @@ enum err life_resume(struct step *s)
 	if (!s->suspended)
 		return E_D_STEP_NOTSUSPENDED;
 	s->suspended = false;
+	report_suspended(s);
 	event_del(life.stop_timer);
 	(void)proc_signal(SIGCONT, s->conf->cgroup.signalchildrenprocesses);
 	return E_OK;
@@ -476,9 +479,11 @@ static void on_exits(evutil_socket_t fd, short what, void *arg)
 	struct step *s = arg;
 
 	(void)fd, (void)what;
-	/* The last ones are reported at the end of the step. */
-	if (s->task_alive)
+	/* The last ones are reported at the end of the step.  While srun does not take one message, the next gathers more. */
+	if (s->task_alive && report_idle(s->reporter))
 		report_exits(s);
+	else if (s->task_alive)
+		timer_set(life.exits, EXIT_GROUP_MS);
 }
 
 /* JobAcctGatherParams=OverMemoryKill, where no cgroup keeps the limit. */

@@ -219,7 +219,7 @@ static void to_accounting(struct manage *m, const struct effect *e)
 	wire_init(&dbd_relay_desc, &relay);
 	relay.msg_type = (uint16_t)(e->image[2] << 8 | e->image[3]);
 	relay.data = (struct wire_mem){ e->image + 4, (uint32_t)e->image_len - 4 };
-	courier_send(m->records, &(struct courier_to){ .host = conf_callers(conf)[0], .addr.port = conf->slurmctldport }, 1,
+	courier_send(m->records, &(struct courier_to){ .addr.port = conf->slurmctldport }, 1,
 		     WIRE_VERSION_KEPT, conf->slurm_uid, REQUEST_DBD_RELAY, &relay);
 }
 
@@ -400,6 +400,8 @@ enum err manage_start(const struct manage_config *cfg, struct err_text *why)
 	by.misses = m->misses[1];
 	m->courier = courier_new(&by);
 	by.in_order = true;
+	by.hosts = conf_callers(cfg->conf);
+	by.host_count = conf_caller_count(cfg->conf);
 	m->records = courier_new(&by);
 	m->missed = event_new(cfg->base, m->misses[0], EV_READ | EV_PERSIST, on_missed, m);
 	event_add(m->missed, NULL);

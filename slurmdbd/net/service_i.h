@@ -42,6 +42,8 @@ struct service {
 	int asked_fd;                   /* eventfd: a client wants it to */
 	pthread_t accept_thread, clock_thread;
 	int64_t started;
+	int64_t purged_at;                      /* the clock thread's: its last purge, */
+	const struct settings *purged_by;       /* and by which settings; NULL: it failed */
 
 	pthread_mutex_t lock;
 	pthread_cond_t changed;

@@ -82,12 +82,16 @@ static void archive_begin(struct archive *a)
 /* What is old goes after it was counted. */
 static void clock_purge(struct service *s, struct session *me, int64_t now)
 {
+	const struct settings *set = s->set;
 	struct slurmdb_archive_cond c;
+	struct purge p = { &c, now, set->max_purge_limit, clock_turn, me, set == s->purged_by ? s->purged_at : 0 };
 
 	if (!service_writer_take(s, me))
 		return;
-	purge_from_settings(s->set, &c);
-	if (purge_run(s->write_db, &(struct purge){ &c, now, s->set->max_purge_limit, clock_turn, me }))
+	purge_from_settings(set, &c);
+	s->purged_by = purge_run(s->write_db, &p) ? NULL : set;
+	s->purged_at = now;
+	if (!s->purged_by)
 		log_error("old records could not be purged");
 	service_writer_give(s, me);
 }

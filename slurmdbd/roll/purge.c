@@ -25,9 +25,7 @@ static const struct kind {
 	size_t age, or_age;
 } kinds[] = {
 #define AGE(m) offsetof(struct slurmdb_archive_cond, purge_##m)
-	{ "step", "step", "db_index, step_id, het_comp",
-	  "end>0 AND end<?1 AND start<?1 AND db_index IN (SELECT db_index FROM job WHERE submit<?1)",
-	  AGE(step), 0 },
+	{ "step", "step", "db_index, step_id, het_comp", "end>0 AND end<?1 AND start<?1", AGE(step), 0 },
 	{ "suspend", "suspend", "db_index, start", "end>0 AND end<?1 AND start<?1", AGE(suspend), 0 },
 	{ "job", "job", "db_index", "end>0 AND end<?1 AND submit<?1", AGE(job), 0 },
 	{ "event", "event", "cl, node_name, period_start", "period_end>0 AND period_end<?1 AND period_start<?1", AGE(event), 0 },
@@ -82,15 +80,19 @@ void purge_from_settings(const struct settings *set, struct slurmdb_archive_cond
 /* " AND cl IN (...)" for tables that know their cluster by number. */
 static void cluster_add(struct query *q, const struct kind *k, const struct slurmdb_job_cond *c)
 {
-	if (!c->cluster_list_count || !strcmp(k->table, "step") || !strcmp(k->table, "suspend"))
+	bool of_job = !strcmp(k->table, "step") || !strcmp(k->table, "suspend");
+
+	if (!c->cluster_list_count)
 		return;
 	if (!strcmp(k->table, "txn")) {
 		query_in(q, "cluster", (const char *const *)c->cluster_list, c->cluster_list_count);
 		return;
 	}
+	if (of_job)
+		query_add(q, " AND db_index IN (SELECT db_index FROM main.job WHERE 1");
 	query_add(q, " AND cl IN (SELECT id FROM cluster WHERE 1");
 	query_in(q, "name", (const char *const *)c->cluster_list, c->cluster_list_count);
-	query_add(q, ")");
+	query_add(q, of_job ? "))" : ")");
 }
 
 /* The next old rows, as many as are taken at once; q ends in front of the columns. */
@@ -189,7 +191,7 @@ static enum err kind_purge(struct db *db, const struct kind *k, const struct pur
 	int gone = 0;
 	enum err e;
 
-	if (!before)
+	if (!before || (p->last && before == purge_time(p->last, age)))
 		return E_OK;
 	do {
 		struct query q;

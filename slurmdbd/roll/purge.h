@@ -21,6 +21,7 @@ struct purge {
 	uint32_t most;                  /* rows at once (MaxPurgeLimit); 0: all */
 	bool (*turn)(void *arg);        /* lets others write; false: end here.  May be NULL */
 	void *arg;
+	int64_t last;                   /* when these ages were last purged, or 0: a table is read through only if its limit has moved */
 };
 
 /* Remove what the condition's ages say, of every cluster or of those named.  What is to

@@ -30,6 +30,7 @@ static int64_t period_next(int64_t start, enum roll_period p)
 	struct tm tm;
 
 	localtime_r(&at, &tm);
+	tm.tm_hour = tm.tm_min = 0;     /* where summer time begins at midnight, that day began at one */
 	if (p == ROLL_DAY)
 		tm.tm_mday++;
 	else

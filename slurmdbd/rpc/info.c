@@ -382,7 +382,7 @@ enum err archive_dump(struct request *r)
 		e = archive_by_script(r, &c);
 	else
 		e = purge_run(r->db, &(struct purge){ &c, r->now, r->set->max_purge_limit,
-						      archive_turn, r->s });
+						      archive_turn, r->s, 0 });
 	r->comment = e == (enum err)EACCES ? "Problem accessing file."
 		     : e                   ? "Error with request."
 					   : "SUCCESS";

@@ -350,6 +350,13 @@ enum err job_pauses(struct request *r)
 	inx = record_job_find(r, cl, m->db_index, m->job_id, m->submit_time);
 	if (!inx)
 		return E_FAIL;
+	/* a record comes again when its answer was lost */
+	query_begin(&q, r->db, stops ? "SELECT count(*) FROM suspend WHERE db_index=?1 AND start=?2 AND end<>?2" :
+		    "SELECT max(end=?2) AND NOT max(end=0 AND start<=?2) FROM suspend WHERE db_index=?1");
+	query_int(&q, NULL, inx);
+	query_int(&q, NULL, m->suspend_time);
+	if (query_value(&q, 0))
+		return E_OK;
 	/* while it is suspended the column holds since when, else for how long */
 	query_begin(&q, r->db, "UPDATE job SET time_suspended=");
 	query_int(&q, "", m->suspend_time);

@@ -210,7 +210,7 @@ void jobs_cond_add(struct query *q, struct request *r, const struct slurmdb_job_
 	if (own)
 		who_sees_add(q, r);
 	if (c->flags & JOBCOND_RUNAWAY) {
-		query_add(q, " AND j.end=0");
+		query_add(q, " AND " JOB_UNTIL "=4294967296000");
 		return;
 	}
 	if (c->step_list_count)
@@ -236,6 +236,8 @@ void jobs_cond_add(struct query *q, struct request *r, const struct slurmdb_job_
 		query_add(q, ")");
 	else
 		span_add(q, c);
+	if (c->state_list_count && c->usage_start)      /* says nothing more, but has an index */
+		query_int(q, " AND " JOB_UNTIL ">=", c->usage_start);
 	if (!(c->flags & JOBCOND_DUP)) /* of a sibling in a federation */
 		query_int(q, " AND j.state<>", JOB_REVOKED);
 }

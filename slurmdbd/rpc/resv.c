@@ -122,7 +122,8 @@ static void resv_usage(struct request *r, int64_t cl, struct slurmdb_reservation
 	    " min(iif(j.end, j.end, ?1), ?1) - max(j.start, ?2)) * CAST(substr(j.tres_alloc_str,"
 	    " instr(',' || j.tres_alloc_str, ',' || t.id || '=') + length(t.id) + 1) AS INT)) AS"
 	    " alloc_secs FROM job j JOIN tres t ON instr(',' || j.tres_alloc_str, ',' || t.id ||"
-	    " '=') WHERE j.cl=?3 AND j.resvid=?4 AND j.start>0 GROUP BY t.id HAVING alloc_secs>0");
+	    " '=') WHERE j.cl=?3 AND j.resvid=?4 AND j.start>0 AND " JOB_UNTIL ">?2"
+	    " GROUP BY t.id HAVING alloc_secs>0");
 	query_int(&q, NULL, rec->time_end && rec->time_end < r->now ? rec->time_end : r->now);
 	query_int(&q, NULL, rec->time_start);
 	query_int(&q, NULL, cl);

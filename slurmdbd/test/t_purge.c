@@ -97,6 +97,13 @@ static void kind_purged(struct db *db, size_t k)
 
 	settings_of(&s, k);
 	purge_from_settings(&s, &c);
+	c.job_cond.cluster_list = (const char *[]){ "another" };
+	c.job_cond.cluster_list_count = 1;
+	ok(!purge_run(db, &p) && rows_of(db, kinds[k].table) == 4, "%s: none goes with those of another cluster", kinds[k].table);
+	c.job_cond.cluster_list_count = 0;
+	p.last = NOW - 1;
+	ok(!purge_run(db, &p) && rows_of(db, kinds[k].table) == 4, "nor while the limit has not moved");
+	p.last = 0;
 	ok(!purge_run(db, &p), "%s: purged", kinds[k].table);
 	ok(rows_of(db, kinds[k].table) == 2, "two of %s are old", kinds[k].table);
 	for (size_t i = 0; i < KINDS; i++)

@@ -463,8 +463,10 @@ static void sums_keep(struct core *c, struct accounts *old)
 	for (uint32_t i = 0; old && i < old->assoc_count; i++) {
 		struct assoc *s = assoc_find(c, old->assoc[i].rec->id);
 
-		if (!s)
+		if (!s) {       /* its number comes again with its name */
+			core_row_gone(c, TAB_ACCOUNTS, ROW_SUM + old->assoc[i].rec->id);
 			continue;
+		}
 		s->sum = old->assoc[i].sum;
 		old->assoc[i].sum.tres = NULL;
 	}
@@ -473,8 +475,10 @@ static void sums_keep(struct core *c, struct accounts *old)
 	for (uint32_t i = 0; old && i < old->qos_count; i++) {
 		struct qos *q = qos_find(c, old->qos[i].rec->id);
 
-		if (!q)
+		if (!q) {
+			core_row_gone(c, TAB_ACCOUNTS, ROW_QOS_SUM + old->qos[i].rec->id);
 			continue;
+		}
 		q->sum = old->qos[i].sum;
 		old->qos[i].sum.tres = NULL;
 	}

@@ -264,7 +264,8 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 		effects_hostlist(c, out, nodes);
 	cr = &r->cred.cred;
 	cr->ctime = c->now;
-	cr->expiration = j->run->end_time;
+	/* a step manager does not hear of a new time limit or a suspension's length; it ends with its job */
+	cr->expiration = c->stepmgr && j->run->end_time < c->now + 3600 ? c->now + 3600 : j->run->end_time;
 	step_id_fill(j, id->step_id, &cr->step_id);
 	cr->het_job_id = j->rare->het_job_id;
 	cr->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), &out->mem);

@@ -2,12 +2,13 @@
  *
  * What becomes of a job's steps: they end, run out of time, lose a node, and
  * those that wait for room are told to ask again. */
+#include "conf/suboptions.h"
 #include "slurmctld/core/job/jobs.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
 
-/* An srun that found no room waits at its port to be told to ask again. */
-void steps_wake(struct job *j, struct effects *out)
+/* An srun that found no room waits at its port to be told to ask again: so many are, and all that wait since old. */
+static void steps_wake_some(struct job *j, int64_t count, int64_t old, struct effects *out)
 {
 	struct step **p = &j->steps;
 
@@ -15,7 +16,7 @@ void steps_wake(struct job *j, struct effects *out)
 		struct step *s = *p;
 		struct job_step_kill_msg *m;
 
-		if (s->id != STEP_PENDING) {
+		if (s->id != STEP_PENDING || (count-- <= 0 && s->start_time > old)) {
 			p = &s->next;
 			continue;
 		}
@@ -27,15 +28,22 @@ void steps_wake(struct job *j, struct effects *out)
 	}
 }
 
+void steps_wake(struct job *j, struct effects *out)
+{
+	steps_wake_some(j, INT64_MAX, 0, out);
+}
+
 void step_ended(struct core *c, struct job *j, struct step *s, struct effects *out)
 {
+	int64_t count = s->cpu_count + conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_count));
 	uint32_t code = s->exit_code == NO_VAL ? 0 : s->exit_code;
 
 	if (s->id < STEP_MAX_NORMAL && (code == SIG_OOM || code > j->run->derived_ec))
 		job_run(j)->derived_ec = code;
 	j->time_last_active = c->now;
 	step_remove(c, j, s);
-	steps_wake(j, out);
+	/* thousands may wait, and each would ask again at every end */
+	steps_wake_some(j, count, c->now - conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_time)), out);
 }
 
 static void step_limit_kill(struct core *c, struct job *j, struct step *s, struct effects *out)

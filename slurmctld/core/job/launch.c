@@ -167,12 +167,6 @@ void job_notify_alloc(struct core *c, struct job *j, struct effects *out)
 
 /* ---- prolog and batch script ------------------------------------------- */
 
-static void all_nodes(struct core *c, const struct job *j, struct effect *e)
-{
-	bitset_foreach(i, j->alloc->nodes)
-		effect_node_add(e, c->node[i]);
-}
-
 /* The controller's own machine, for others: srun there came from an address that means
  * another machine everywhere else. */
 static bool addr_is_loopback(const struct wire_addr *a)
@@ -201,7 +195,7 @@ static void x11_fill(struct core *c, struct effects *out, const struct job *j,
 	m->x11_alloc_host = arena_strdup(&out->mem, m->x11_alloc_host);
 }
 
-void job_launch_prolog(struct core *c, struct job *j, const struct node *only, struct effects *out)
+static void prolog_send(struct core *c, struct job *j, const struct bitset *nodes, struct effects *out)
 {
 	struct prolog_launch_msg *m = effects_body(out, REQUEST_LAUNCH_PROLOG);
 	struct effect *e;
@@ -225,16 +219,39 @@ void job_launch_prolog(struct core *c, struct job *j, const struct node *only, s
 	e = effect_nodes(c, out, REQUEST_LAUNCH_PROLOG, m);
 	if (j->rare->x11)                     /* the nodes will speak with srun */
 		e->client_version = j->start_protocol;
-	if (only)
-		effect_node_add(e, only);
-	else
-		all_nodes(c, j, e);
-	j->alloc->prolog_sent |= !only;
+	bitset_foreach(i, nodes)
+		effect_node_add(e, c->node[i]);
+	j->alloc->prolog_order = ORDER_SENT;
 	e->sign_cred = true;
 	e->job_id = j->id;
 	e->step_id = STEP_EXTERN;
 	if (c->conf->prologflags & PROLOG_FLAG_CONTAIN)
 		record_own_step_start(c, j, STEP_EXTERN);
+}
+
+void job_prolog_again(struct core *c, struct job *j, const struct node *n, bool restarted, struct effects *out)
+{
+	const struct job_alloc *a = j->alloc;
+	/* no node has got it, or we stopped between deciding and sending */
+	bool lost = a->prolog_order == ORDER_UNSENT ||
+		(a->prolog_order == ORDER_UNKNOWN && j->batch && !het_is_part(j) && !j->run->launched && !j->sent);
+	/* our node daemons take the order twice without harm, Slurm's do not */
+	bool doubt = a->prolog_order == ORDER_UNKNOWN && node_is_ours(n);
+	struct bitset *nodes;
+
+	if (a->prolog ? !bitset_test(a->prolog, alloc_find(a, n->index)) : !lost || !(c->conf->prologflags & PROLOG_FLAG_NOHOLD))
+		return;
+	if (!lost && !doubt && !n->missed_orders && !(restarted && node_is_ours(n)))
+		return;
+	nodes = effects_bitset(out, c->node_count);
+	bitset_set(nodes, n->index);
+	for (uint32_t k = 0; k < a->node_count && (lost || doubt); k++) {
+		const struct node *other = c->node[a->share[k].node];
+
+		if ((!a->prolog || bitset_test(a->prolog, k)) && (lost || !other->version_text || node_is_ours(other)))
+			bitset_set(nodes, other->index);
+	}
+	prolog_send(c, j, nodes, out);
 }
 
 static void batch_resources(struct core *c, struct job *j, struct effects *out,
@@ -433,7 +450,7 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 			bitset_set_all(j->alloc->prolog);
 			job_reason(c, j, WAIT_PROLOG, NULL);
 		}
-		job_launch_prolog(c, j, NULL, out);
+		prolog_send(c, j, j->alloc->nodes, out);
 	}
 	if (j->rare->het_job_id)
 		het_launch(c, j, out);

@@ -84,10 +84,12 @@ static void prolog_configured(struct core *c, struct job *j, struct effects *out
 {
 	int64_t took = c->now - j->start_time;
 
-	if (j->state & JOB_POWER_UP_NODE)
+	if (j->state & JOB_POWER_UP_NODE) {
 		j->start_time = c->now;
-	else
+		j->updated = true;      /* the accounts do not charge the boot either */
+	} else {
 		job_run(j)->tot_sus_sec = took;
+	}
 	limits_begin(c, j);
 	if (took)
 		effect_log(out, 3, "Configuration for JobId=%u is complete, after %lld seconds",

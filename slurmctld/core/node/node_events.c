@@ -24,6 +24,7 @@
 #define HEALTH_CYCLE 0x0100u
 #define HEALTH_NOT_BY_US 0x0600u        /* when the node daemon starts, at boot */
 #define HEALTH_PARTS 10u
+#define SIGN_AGAIN_SEC 300      /* so long after its start, a job's launch that cannot be signed is tried again */
 #define SILENT_RETRY_SEC 5      /* until a node that fell silent is asked again */
 #define KILL_JOB_ALREADY_COMPLETE 4002
 #define SILENT_SAY_SEC 2        /* without another that falls silent: then they are named */
@@ -536,6 +537,8 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 			job_run(j)->launched = true;
 			job_dirty(c, j);
 		}
+		if (code && j->run->restart_cnt)        /* what is there may be the last run's, on its way out */
+			node_ask_later(c, n, c->now + c->conf->batchstarttimeout);
 		job_suspension_known(c, j, n, RESUME_JOB, out);
 		return;
 	}
@@ -578,6 +581,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 	struct node *n = ev->node < c->node_count ? c->node[ev->node] : NULL;
 	bool silent = ev->result != E_OK && !ev->reply_type;
 	struct job *j = job_find(c, ev->job_id);
+	bool sign_again = ev->unsent && j && j->alloc && c->now - j->start_time < SIGN_AGAIN_SEC;
 	uint32_t code = answer_code(ev);
 
 	if (!n)
@@ -603,7 +607,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		}
 	}
 	if ((silent || ev->unsent) && (ev->sent_type == REQUEST_SUSPEND_INT || ev->sent_type == REQUEST_TERMINATE_TASKS ||
-				       ev->sent_type == REQUEST_LAUNCH_PROLOG ||
+				       (ev->sent_type == REQUEST_LAUNCH_PROLOG && !ev->unsent) ||
 				       (ev->sent_type == REQUEST_KILL_TIMELIMIT && ev->step_id != NO_VAL))) {
 		n->missed_orders = true;
 		node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
@@ -617,7 +621,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		break;
 	case REQUEST_BATCH_JOB_LAUNCH:
 		if (j)
-			batch_answer(c, j, n, code, silent, ev->unsent, out);
+			batch_answer(c, j, n, code, silent, sign_again, out);
 		break;
 	case REQUEST_JOB_MEM_USAGE:
 	case REQUEST_UPDATE_JOB_MEM:
@@ -629,6 +633,10 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 			job_suspension_known(c, j, n, ev->step_id, out);
 		break;
 	case REQUEST_LAUNCH_PROLOG:
+		if (sign_again) {
+			j->alloc->prolog_order = ORDER_UNSENT;
+			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
+		}
 		/* An allocation would wait for its prolog until the node is DOWN. */
 		if (j && !j->batch && job_is_running(j) && j->alloc->prolog && !ev->unsent &&
 		    ev->result == E_COMMUNICATIONS_CONNECTION_ERROR && !ev->reply_type)

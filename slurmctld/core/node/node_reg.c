@@ -230,7 +230,6 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 {
 	bool batch_here = j->batch && !het_is_part(j) && job_batch_node(c, j) == n->index;
 	bool rebooted = anew && n->boot_time > j->start_time + 2 && !node_reg_reported(m, j->id, NO_VAL);
-	bool prolog_lost;
 
 	if (job_is_completing(j)) {
 		if (!bitset_test(j->alloc->completing, n->index) ||
@@ -246,11 +245,8 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 	}
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || j->state & JOB_CONFIGURING)
 		return;
-	/* The order has not arrived, or a daemon at either end was restarted.  Ours take it twice without harm. */
-	prolog_lost = !rebooted && j->alloc->prolog && bitset_test(j->alloc->prolog, alloc_find(j->alloc, n->index)) &&
-		(n->missed_orders || (node_is_ours(n) && (anew || !j->alloc->prolog_sent)));
-	if (prolog_lost)
-		job_launch_prolog(c, j, n, out);
+	if (!rebooted)
+		job_prolog_again(c, j, n, m->slurmd_start_time >= j->start_time, out);
 	if (rebooted) {
 		effect_log(out, 2, "JobId=%u was lost when node %s rebooted", j->id, n->name);
 		(batch_here ? node_job_fail : node_job_lost)(c, j, n, out);     /* --no-kill does not bring a script back */
@@ -259,8 +255,6 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 			return;         /* on its way */
 		if (!j->run->launched) {
 			/* We stopped between deciding and sending. */
-			if (j->alloc->prolog && !prolog_lost && !j->alloc->prolog_sent)
-				job_launch_prolog(c, j, NULL, out);
 			if (j->alloc->prolog && c->conf->prologflags & PROLOG_FLAG_DEFER_BATCH)
 				return;
 			if (j->rare->het_job_id)

@@ -74,7 +74,7 @@ struct job_alloc {
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
 	int64_t cred_from;              /* nodes refuse credentials up to the second in which they set that limit */
 	bool mem_failed, mem_looked;
-	bool prolog_sent;               /* to all nodes, since slurmctld started */
+	enum { ORDER_UNKNOWN, ORDER_SENT, ORDER_UNSENT } prolog_order;  /* unknown after a start; unsent: it could not be signed */
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */

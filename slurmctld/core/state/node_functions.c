@@ -72,5 +72,5 @@ enum err node_functions_expand(const struct core *c, const char *text, struct ar
 		all[n++] = arena_strdup(mem, c->node[i]->name);
 	*names = all;
 	*count = n;
-	return E_OK;
+	return n ? E_OK : err_set(why, E_INVALID_NODE_NAME, "Invalid node name specified: %s has no node", text);
 }

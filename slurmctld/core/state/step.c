@@ -35,7 +35,7 @@ void step_add(struct job *j, struct step *s)
 {
 	struct step **p = &j->steps;
 
-	while (*p && ((*p)->id < s->id || ((*p)->id == s->id && (*p)->het_comp < s->het_comp)))
+	while (*p && ((*p)->id < s->id || ((*p)->id == s->id && (*p)->het_comp <= s->het_comp)))
 		p = &(*p)->next;
 	s->next = *p;
 	*p = s;

@@ -16,6 +16,7 @@
 #include <errno.h>
 #include <event2/event.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <pmix.h>
 #include <pmix_server.h>
 #include <stdatomic.h>
@@ -385,7 +386,7 @@ static pmix_info_t *info_add(struct infos *l, const char *key)
 	pmix_info_t *i;
 
 	if (l->n == l->cap) {
-		l->cap = l->cap ? 2 * l->cap : 16;
+		l->cap = l->cap ? 2 * l->cap : 9;       /* what a rank has */
 		l->v = mem_realloc(l->v, l->cap * sizeof *l->v);
 	}
 	i = &l->v[l->n++];
@@ -422,6 +423,20 @@ static void info_array(struct infos *l, const char *key, const struct infos *inn
 	a->array = inner->v;
 	i->value.type = PMIX_DATA_ARRAY;
 	i->value.data.darray = a;
+}
+
+/* The library has its own copy once the registration is over: some kilobytes for each rank of the whole step. */
+static void infos_free(pmix_info_t *v, size_t n)
+{
+	for (pmix_info_t *i = v; i < v + n; i++) {
+		if (i->value.type == PMIX_STRING)
+			free(i->value.data.string);
+		if (i->value.type != PMIX_DATA_ARRAY)
+			continue;
+		infos_free(i->value.data.darray->array, i->value.data.darray->size);
+		free(i->value.data.darray);
+	}
+	free(v);
 }
 
 static void program_sizes(struct infos *l)
@@ -560,7 +575,11 @@ static enum err program_tell(struct err_text *why)
 	for (uint32_t n = 0; n < w->node_count; n++)
 		for (uint32_t i = 0; i < w->tasks[n]; i++)
 			program_rank(&l, w->ranks[n][i], n, i);
-	return e ? e : program_register(&l, why);
+	if (!e)
+		e = program_register(&l, why);
+	infos_free(l.v, l.n);
+	(void)malloc_trim(0);
+	return e;
 }
 
 /* --- begin and end --- */

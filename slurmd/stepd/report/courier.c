@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "wire/base/log.h"
 #include "wire/proto/step.h"
@@ -39,7 +40,8 @@ struct courier {
 	pthread_cond_t wake, quiet;
 	struct parcel *first, **last;
 	unsigned waiting, busy;
-	bool stop;
+	atomic_bool stop;
+	atomic_uint failures;           /* says which of cfg.hosts is next */
 	pthread_t threads[THREADS_MAX];
 	unsigned thread_count;
 };
@@ -65,7 +67,8 @@ static void parcel_free(struct parcel *p)
 	free(p);
 }
 
-static void courier_deliver(struct courier *c, struct parcel *p)
+/* False: nobody is there to take it, which may be otherwise later or elsewhere. */
+static bool courier_deliver(struct courier *c, struct parcel *p)
 {
 	const struct cargo *m = p->cargo;
 	struct rpc_reply reply = { 0 };
@@ -74,6 +77,8 @@ static void courier_deliver(struct courier *c, struct parcel *p)
 	const struct launch_tasks_request_msg *launch = m->type == REQUEST_LAUNCH_TASKS ? m->body : NULL;
 	enum err e = E_OK;
 
+	if (c->cfg.host_count)
+		p->to.host = c->cfg.hosts[c->failures % c->cfg.host_count];
 	if (p->to.host)
 		e = rpc_resolve(p->to.host, p->to.addr.port, &p->to.addr);
 	if (!e)
@@ -92,6 +97,7 @@ static void courier_deliver(struct courier *c, struct parcel *p)
 
 		(void)!send(c->cfg.misses, &miss, sizeof miss, MSG_NOSIGNAL);
 	}
+	return e != E_COMMUNICATIONS_CONNECTION_ERROR && e != E_UNKNOWN_FORWARD_ADDR && e != E_IN_STANDBY_MODE && e != E_IN_STANDBY_USE_BACKUP;
 }
 
 static void *courier_main(void *arg)
@@ -112,7 +118,9 @@ static void *courier_main(void *arg)
 		c->waiting--;
 		c->busy++;
 		pthread_mutex_unlock(&c->lock);
-		courier_deliver(c, p);
+		while (!courier_deliver(c, p) && c->cfg.host_count && !c->stop)
+			if (++c->failures % c->cfg.host_count == 0)
+				sleep(1);
 		parcel_free(p);
 		pthread_mutex_lock(&c->lock);
 		if (!--c->busy && !c->first)

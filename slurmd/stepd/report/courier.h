@@ -26,6 +26,8 @@ struct courier_config {
 	int timeout_ms, launch_ms;
 	int misses;                     /* a socket that gets each courier_miss as a packet */
 	bool in_order;                  /* no message passes another */
+	char **hosts;                   /* where there are any: a message goes to these in turn, until one takes it */
+	uint32_t host_count;
 };
 
 struct courier *courier_new(const struct courier_config *cfg);

@@ -72,6 +72,7 @@ struct reporter {
 	struct lane peers, ctld_lane;
 	atomic_uint pending;
 	atomic_bool job_over;           /* a step manager needs to know nothing more */
+	atomic_bool suspended;
 	/* constant for the thread */
 	struct auth *auth;
 	struct rpc_ctld ctld;
@@ -163,6 +164,10 @@ static void send_peer(struct reporter *r, const struct message *m)
 		e = send_once(r, &m->addr, m->version, m->uid, m);
 		if (e == E_OK)
 			return;
+		for (; e == E_COMMUNICATIONS_READ_TIMEOUT && r->suspended && !r->job_over; i = 0)
+			sleep(1);
+		if (e == E_COMMUNICATIONS_READ_TIMEOUT && r->job_over)  /* a stopped srun does not keep the node */
+			break;
 		if (i >= tries && (e != E_PROTOCOL_AUTHENTICATION_ERROR || clock_mono_sec() >= end))
 			break;
 		usleep(delay);
@@ -381,6 +386,12 @@ struct reporter *report_new(struct step *s, void (*idle)(struct step *s))
 	r->ev = event_new(s->base, r->fd, EV_READ | EV_PERSIST, on_idle, r);
 	event_add(r->ev, NULL);
 	return r;
+}
+
+void report_suspended(const struct step *s)
+{
+	if (s->reporter)
+		s->reporter->suspended = s->suspended;
 }
 
 void report_job_over(struct reporter *r)

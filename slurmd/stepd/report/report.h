@@ -13,6 +13,8 @@ struct reporter *report_new(struct step *s, void (*idle)(struct step *s));
 bool report_idle(const struct reporter *r);
 /* The job ends: a step manager that does not answer is not waited for. */
 void report_job_over(struct reporter *r);
+/* The step was suspended or resumed.  An srun in the job's script stands still with it, and is waited for. */
+void report_suspended(const struct step *s);
 /* Ends the thread; pending messages are lost.  NULL is a no-op. */
 void report_free(struct reporter *r);
 

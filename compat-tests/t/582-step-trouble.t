@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Steps beside trouble: an srun that stands still, a warning signal, a controller that is away, very many that wait."""
+# own
+import os
+import signal
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sldbd  # noqa: E402
+from sltest import (OURS, VER, job, main, new_cluster, ok, popen, run, same, sbatch, shared, site_program, slurp, wait_end,  # noqa: E402
+                    wait_for, wait_nodes, wait_state)
+
+MANAGED = {"SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain"}
+
+
+def begin(**conf):
+    c = new_cluster(start=False, conf=conf)
+    c.start(nodes=["c1"], wait=0)
+    wait_nodes({"c1": "idle"}, 30, c)
+    return c
+
+
+def stopped_srun():
+    c = begin(MessageTimeout="2", KillWait="2")
+    task = site_program("task", "echo $SLURM_JOB_ID >began; sleep $((1 + SLURM_PROCID / 3)).$((SLURM_PROCID % 3 * 3))", c)
+    p = popen(f"srun -p normal -w c1 -O -n18 {task}", c=c)
+    j = slurp(shared("began", c), 20).strip()
+    p.send_signal(signal.SIGSTOP)
+    time.sleep(8)
+    run(f"scancel {j}", c=c)
+    same(wait_nodes({"c1": "idle"}, 25, c), True, "the ends of tasks that a stopped srun does not hear do not keep the node")
+    p.kill()
+
+
+def many_wait():
+    c = begin(SchedulerParameters="step_retry_count=1")
+    j = sbatch("-p normal -w c1 -n1 -o out", wrap="for i in $(seq 12); do srun -Q -n1 --exact sh -c 'sleep .2; echo ran' & done; wait", c=c)
+    same((wait_end(j, 30, c), slurp(shared("out", c))), ("COMPLETED", "ran\n" * 12), "step_retry_count: each that waits has its turn")
+
+
+def warned():
+    c = begin(**MANAGED)
+    task = site_program("task", "trap 'sleep 3; echo saved; exit' TERM; while :; do sleep 1 & wait; done", c)
+    p = popen(f"salloc -p normal -w c1 -t2 --signal=TERM@114 sh -c 'srun {task}; srun echo next'", c=c)
+    out, err = p.communicate(timeout=90)
+    same(out, "saved\nnext\n", "SIGTERM to a job's steps leaves their manager", err)
+
+
+def records():
+    c = begin(**MANAGED, **sldbd.ACCT)
+    j = sbatch("-p normal -w c1 -o none", wrap="echo >runs; sleep 200", c=c)
+    slurp(shared("runs", c), 20)
+    p = popen(f"srun --jobid {j} sh -c 'echo >began; sleep 3'", c=c)
+    slurp(shared("began", c), 20)
+    c.kill("slurmctld")
+    p.communicate(timeout=30)
+    time.sleep(1)
+    c.start_ctld()
+    ok(wait_for(lambda: "COMPLETED" in run(f"sacct -n -j {j}.0 -o state", c=c).out), "a managed step that ends while slurmctld is away is accounted")
+
+
+def boot_is_free():
+    c = begin(**sldbd.ACCT, SuspendProgram="/bin/true", ResumeProgram="/bin/true", SuspendTime="600", SuspendTimeout="1",
+              SlurmctldParameters="power_save_interval=1")
+    run("scontrol update nodename=c1 state=power_down", c=c)
+    c.kill("c1")
+    wait_nodes({"c1": "idle~"}, 40, c)
+    j = sbatch("-p normal -w c1 -o none", wrap="true", c=c)
+    wait_state(j, "CONFIGURING", c=c)
+    time.sleep(3)
+    c.start_node("c1", "-b")
+    wait_for(lambda: "COMPLETED" in run(f"sacct -Xn -j {j} -o state", c=c).out, 40)
+    same(run(f"sacct -XnP -j {j} -o start", c=c).out.strip(), job(j, c)["StartTime"], "the time in which its node boots is not a job's")
+
+
+main(many_wait, *(stopped_srun, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
