@@ -9,6 +9,7 @@
 static const struct service_above above = {
 	.serve = rpc_serve,
 	.ctld_gone = rpc_ctld_gone,
+	.reread = settings_reread,
 	.clock = clock_main,
 };
 

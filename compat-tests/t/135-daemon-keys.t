@@ -35,10 +35,11 @@ def connects(c, address, port):
 
 
 def addresses():
-    for word, own, other in (("NoCtldInAddrAny", 6817, 6818), ("NoInAddrAny", 6818, 6817)):
-        c = one_node(new_cluster(start=False, resolve=True, conf={"CommunicationParameters": word}))
+    keys = ["CommunicationParameters"] + ([] if STOCK else ["TopologyParam"])
+    for key, (word, own, other) in ((k, w) for k in keys for w in (("NoCtldInAddrAny", 6817, 6818), ("NoInAddrAny", 6818, 6817))):
+        c = one_node(new_cluster(start=False, resolve=True, conf={key: word}))
         same([connects(c, slcluster.ADDR["a"], own), connects(c, "127.0.0.1", own), connects(c, "127.0.0.1", other)], [True, False, True],
-             f"{word}: port {own} alone is closed on other addresses")
+             f"{key}={word}: port {own} alone is closed on other addresses")
         check("srun -p normal -w c1 hostname", f"{word}: jobs run", out="c1\n", c=c)
 
 

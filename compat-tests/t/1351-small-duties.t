@@ -39,6 +39,13 @@ def open_files():
     ok(int(r.out) >= min(hard, 4096), "a task is not left with the 1,024 files of the shell that started slurmd", r)
 
 
+def all_limits_but():
+    c = new_cluster(start=False, conf={"PropagateResourceLimitsExcept": "NOFILE"})
+    c.start(nodes=["c1"], clients=[REL])
+    r = run(["bash", "-c", "ulimit -Sn 300 -St 7000; srun -p normal -w c1 bash -c 'ulimit -n; ulimit -t'"], c=c)
+    ok(r.out.split()[0] != "300" and r.out.split()[1] == "7000", "PropagateResourceLimitsExcept keeps one limit from a task", r)
+
+
 def silent_node():
     if not OURS:
         return
@@ -54,4 +61,4 @@ def silent_node():
     ok(slurp(shared("rebooted", c), 30), "it hears of its reboot when it is back")
 
 
-main(reservation_prolog, split_group, open_files, silent_node)
+main(reservation_prolog, split_group, open_files, all_limits_but, silent_node)

@@ -93,5 +93,5 @@ if "ours" in DAEMONS.split(",")[-1]:
     d.start(nodes=["c1"])
     subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "sh", "-c", READ_ONLY])
     r = run("srun -p normal -w c1 echo runs", c=d, user="alice", timeout=60)
-    ok(r.rc and not r.out, "and a step whose groups cannot be made later does not run without them", r)
+    ok(not r.out and "no control groups" in r.err, "and a step whose groups cannot be made later does not run without them", r)
 done()

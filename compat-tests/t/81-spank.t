@@ -191,7 +191,17 @@ def stops():
         same(wait_nodes({"c2": "drained"}, c=C), True, "a required plugin that fails in slurmd keeps jobs from the node")
 
 
+def elsewhere():
+    c = new_cluster(start=False)
+    with open(shared("stack.conf", c), "w") as f:
+        f.write(f"optional {shared('words.so', C)} {shared('words.log', c)}\n")
+    c.write_conf(PlugStackConfig=shared("stack.conf", c))
+    c.start(nodes=["c1"])
+    run("srun -p normal -w c1 true", c=c)
+    like(slurp(shared("words.log", c)), "task_init 2 ", "PlugStackConfig names the file that a node reads")
+
+
 if REL != "22.05":
     print("1..0 # SKIP the headers here are those of 22.05")
     sys.exit(0)
-main(setup, step, items, user, batch, before_files, fails, batch_fails, twice, stops)
+main(setup, step, items, user, batch, before_files, fails, batch_fails, twice, stops, elsewhere)

@@ -208,6 +208,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	c->now = now;
 	c->now_usec = now * 1000000;
 	c->start_time = now;
+	c->features_changed = true;
 	parts_settle(c);
 	topo_build_all(c);
 	layers_build(c);
@@ -512,6 +513,8 @@ static void possible_forget(struct core *c)
 static void time_limits_follow(struct core *c)
 {
 	for (struct job *j = c->job_first; j; j = j->next) {
+		if (c->parts_changed && !job_is_pending(j))     /* OverTimeLimit, MinJobAge */
+			timer_set(c, j);
 		if (!assoc_time_follow(c, j))
 			continue;
 		j->updated = true;
@@ -609,6 +612,9 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		remark_take(c, ev);
 		break;
 	}
+	if (c->parts_changed)
+		time_limits_follow(c);
+	c->parts_changed = false;
 	if (c->job_reboots)
 		reboot_for_jobs(c, out);
 	/* an update or a registration may have set a node's state anew */

@@ -373,9 +373,7 @@ static void timers_follow(struct core *c, const struct conf *old)
 		c->ping_at = c->sweep_at = c->now;
 	if (old->groupupdatetime != c->conf->groupupdatetime)
 		c->groups_at = c->now;
-	for (struct job *j = c->job_first; j; j = j->next)
-		if (!job_is_pending(j))
-			timer_set(c, j);
+	c->parts_changed = c->features_changed = true;
 }
 
 void nodes_reconfigure(struct core *c, uint32_t count, struct effects *out)

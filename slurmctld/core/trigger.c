@@ -119,7 +119,7 @@ static void test_node(struct core *c, struct effects *out, struct trigger *t)
 		if (t->trig_type & trigger_node_event[e] &&
 		    node_fires(c, out, t, trigger_happened(c, trigger_node_event[e]), offset(t)))
 			return;
-	if (t->trig_type & TRIGGER_IDLE && node_fires(c, out, t, idle_nodes(c, out, t), 0))
+	if (t->trig_type & TRIGGER_IDLE && c->now >= c->idle_look_at && node_fires(c, out, t, idle_nodes(c, out, t), 0))
 		return;
 	if (t->trig_type & c->trig_any & TRIGGER_RECONFIG)
 		go_off(c, out, t, "reconfig", offset(t));
@@ -166,6 +166,9 @@ static void test_other(struct core *c, struct effects *out, struct trigger *t)
 		}
 }
 
+#define PROGRAM_SEC 300         /* then a trigger's program is killed */
+#define IDLE_SEC 15             /* between two programs for nodes that stay idle */
+
 /* The words of the program, then what it is about. */
 static void start(struct effects *out, const struct trigger *t)
 {
@@ -182,6 +185,7 @@ static void start(struct effects *out, const struct trigger *t)
 	e = effects_add(out, EFF_RUN);
 	e->argv = argv;
 	e->uid = t->uid;
+	e->timeout_sec = PROGRAM_SEC;
 	effect_log(out, 3, "trigger[%u]: uid=%u program=%s arg=%s", t->id, t->uid, argv[0],
 		   t->arg);
 }
@@ -189,6 +193,7 @@ static void start(struct effects *out, const struct trigger *t)
 void trigger_run(struct core *c, struct effects *out)
 {
 	struct trigger *next;
+	bool idle = false;
 
 	for (struct trigger *t = c->trig_first; t; t = next) {
 		next = t->next;
@@ -205,6 +210,7 @@ void trigger_run(struct core *c, struct effects *out)
 		if (!t->arg || t->due > c->now)
 			continue;
 		start(out, t);
+		idle |= t->trig_type & TRIGGER_IDLE;
 		if (t->flags & TRIGGER_PERM && t->res_type != TRIGGER_RES_JOB) {
 			free(t->arg);
 			t->arg = NULL;
@@ -218,6 +224,8 @@ void trigger_run(struct core *c, struct effects *out)
 		c->trig_nodes[e] = NULL;
 	}
 	c->trig_any = 0;
+	if (idle)
+		c->idle_look_at = c->now + IDLE_SEC;
 }
 
 /* Idle nodes and jobs near their limit make no event: looked at now and then. */

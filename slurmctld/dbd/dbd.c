@@ -16,6 +16,7 @@
 #include "auth/rpc.h"
 #include "slurmctld/core/job/show.h"
 #include "slurmctld/core/state/tres.h"
+#include "slurmctld/core/state/trigger.h"
 #include "slurmctld/dbd/dbd_i.h"
 #include "slurmctld/dbd/home.h"
 #include "slurmctld/dbd/ledger.h"
@@ -628,11 +629,14 @@ static void *dbd_main(void *arg)
 		if (open_any(d, &k)) {
 			int64_t since = clock_mono_usec();
 
+			d->missed = false;
 			dbd_serve(d, &k);
 			dbd_conn_close(&k);
 			attempt = clock_mono_usec() - since > 60000000 ? 0 : attempt;
 		} else if (home_consider(d)) {
 			continue;
+		} else {
+			d->missed = true;
 		}
 		if (!is_ending(d))
 			dbd_wait(d, -1, dbd_pause_sec(++attempt));
@@ -846,6 +850,12 @@ static void on_look(void *arg, short what)
 
 	(void)what;
 	dbd_follow_conf(d);
+	if (d->missed != d->missed_told) {
+		d->missed_told = !d->missed_told;
+		commit_run(d->ctld, &(struct core_event){
+			.kind = EV_TOLD, .triggers = d->missed_told ? TRIGGER_PRI_DBD_FAIL : TRIGGER_PRI_DBD_RES_OP }, NULL);
+		commit_flush(d->ctld);
+	}
 	if (clock_mono_usec() - d->refreshed > REFRESH_SEC * INT64_C(1000000))
 		accounts_refresh(d);
 	if (d->changes)         /* the service waits, but does not tell us what: no longer */

@@ -61,6 +61,8 @@ struct dbd {
 	struct outbox *box;
 	int64_t begun;                  /* monotonic */
 	int64_t refreshed;              /* the main thread's: when it last had the accounts read unasked */
+	_Atomic bool missed;            /* the last try has reached no service */
+	bool missed_told;               /* the main thread's: as triggers know it */
 	struct change *changes;         /* main thread: who waits for the accounts to be read again */
 };
 

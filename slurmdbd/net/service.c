@@ -368,7 +368,7 @@ static struct db *database_open(const struct settings *set, struct err_text *why
 
 enum err service_reread(struct service *s)
 {
-	return settings_reread(&s->set);
+	return s->above->reread(&s->set);
 }
 
 int service_end_fd(struct service *s)

@@ -26,6 +26,7 @@ struct service_above {
 	enum rpc_after (*serve)(struct session *k, const uint8_t *bytes, size_t len,
 				struct arena *mem, struct spool *out, bool again);
 	void (*ctld_gone)(struct session *k);
+	enum err (*reread)(const struct settings *_Atomic *in_force);
 	void *(*clock)(void *service);          /* a thread of its own */
 };
 

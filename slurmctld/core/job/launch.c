@@ -525,7 +525,7 @@ static void op_start(struct core *c, struct job *j, const struct placement *p, b
 }
 
 /* No node of its partition will ever do: it is held until somebody changes or releases
- * it.  One of several partitions may yet have others. */
+ * it, or nodes get other features.  One of several partitions may yet have others. */
 static void hold_impossible(struct core *c, struct job *j)
 {
 	if (job_str(j, JS_RESERVATION) || strchr(job_str(j, JS_PARTITION), ','))

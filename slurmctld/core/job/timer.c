@@ -3,9 +3,11 @@
  * When does which job need a look?  A heap of (time, job id), filled lazily:
  * an entry counts only while it is the job's own idea of its next time, so
  * nothing is ever searched for or removed. */
+#include <signal.h>
 #include <stdlib.h>
 
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/proto/step.h"
 
@@ -176,6 +178,8 @@ static void running_warn(struct core *c, struct job *j, struct effects *out)
 		return;
 	job_run(j)->warned = 1;
 	job_dirty(c, j);
+	if (j->alloc && !(j->rare->warn_flags & 1))     /* a stopped program does not hear */
+		effect_signal(c, out, j, NO_VAL, SIGCONT, KILL_STEPS_ONLY, j->alloc->nodes);
 	m = effects_body(out, REQUEST_SIGNAL_TASKS);
 	step_id_fill(j, NO_VAL, &m->step_id);
 	m->signal = j->rare->warn_signal;

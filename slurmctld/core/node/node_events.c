@@ -11,6 +11,8 @@
 #include "conf/names.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/resv.h"
+#include "slurmctld/core/state/trigger.h"
+#include "slurmctld/core/submit/submit.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
 
@@ -44,7 +46,7 @@ static bool never_woke(const struct core *c, const struct job *j, const struct n
 		conf_sub_set(c->conf, CONF_SUB(schedulerparameters, requeue_on_resume_failure));
 }
 
-void node_job_fail(struct core *c, struct job *j, const struct node *n, struct effects *out)
+void node_job_fail(struct core *c, struct job *j, const struct node *n, bool vanished, struct effects *out)
 {
 	struct job *l = het_leader(c, j);
 
@@ -59,7 +61,11 @@ void node_job_fail(struct core *c, struct job *j, const struct node *n, struct e
 		effect_log(out, 3, "requeue job JobId=%u due to failure of node %s", j->id,
 			   n->name);
 		job_note_node_fault(c, j);
-		het_requeue(c, j, j->bitflags & EXPEDITED_REQUEUE ? JOB_EXPEDITING : 0, job_requeue_delay(c), out);
+		/* a job that crashes each node that it runs on comes to an end; a cloud takes machines away by itself */
+		if (vanished && !(n->state & NODE_STATE_CLOUD) && !(j->bitflags & EXPEDITED_REQUEUE))
+			job_launch_again(c, j, job_requeue_delay(c), out);
+		else
+			het_requeue(c, j, j->bitflags & EXPEDITED_REQUEUE ? JOB_EXPEDITING : 0, job_requeue_delay(c), out);
 		return;
 	}
 	effect_log(out, 3, "Killing JobId=%u on failed node %s", j->id, n->name);
@@ -81,7 +87,7 @@ void node_job_lost(struct core *c, struct job *j, const struct node *n, struct e
 		bitset_free(gone);
 		return;
 	}
-	node_job_fail(c, j, n, out);
+	node_job_fail(c, j, n, false, out);
 }
 
 static void job_lost_node(struct core *c, struct job *j, struct node *n, struct effects *out)
@@ -318,6 +324,7 @@ static int64_t ask_again(struct core *c, struct effects *out)
 		if (resume) {
 			n->resume_after = 0;
 			node_resume(c, n);
+			trigger_node_resumed(c, n);
 		}
 		if (resume || time_due(n->ask_at, c->now)) {
 			n->ask_at = 0;
@@ -483,6 +490,9 @@ void sweep_run(struct core *c, struct effects *out)
 	c->sweep_at = c->now + inactive_period(c, SWEEP_SEC);
 	reboot_overdue(c, out);
 	inactive_ping(c, out);
+	if (c->features_changed)
+		jobs_release_impossible(c);
+	c->features_changed = false;
 	if (!c->conf->groupupdatetime || c->now < c->groups_at)
 		return;
 	c->groups_at = c->now + c->conf->groupupdatetime;
@@ -570,6 +580,14 @@ static void ping_answer(struct core *c, struct node *n, const struct core_event 
 	node_touch(c, n);
 }
 
+/* A cloud gives the address of a machine that is gone to the next one. */
+static bool is_from_another(const struct core_event *ev, const struct node *n)
+{
+	const struct ping_slurmd_resp *p = ev->reply_type == RESPONSE_PING_SLURMD ? ev->reply : NULL;
+
+	return p && p->node_name && !streq(p->node_name, n->name);
+}
+
 static bool ends_job(uint16_t type)
 {
 	return type == REQUEST_TERMINATE_JOB || type == REQUEST_KILL_TIMELIMIT || type == REQUEST_KILL_PREEMPTED ||
@@ -588,6 +606,10 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		return;
 	/* It does not know us: its key or its clock is another.  No good to us. */
 	silent |= code == E_PROTOCOL_AUTHENTICATION_ERROR || code == E_D_CREDENTIAL_EXPIRED;
+	if (is_from_another(ev, n)) {
+		effect_log(out, 2, "Another node answers at the address of %s", n->name);
+		silent = true;
+	}
 	if (ev->unsent) {
 		/* Our munged is away: that says nothing about the node. */
 		c->mute_at = c->now;

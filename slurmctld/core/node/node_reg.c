@@ -249,7 +249,10 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 		job_prolog_again(c, j, n, m->slurmd_start_time >= j->start_time, out);
 	if (rebooted) {
 		effect_log(out, 2, "JobId=%u was lost when node %s rebooted", j->id, n->name);
-		(batch_here ? node_job_fail : node_job_lost)(c, j, n, out);     /* --no-kill does not bring a script back */
+		if (batch_here)         /* --no-kill does not bring a script back */
+			node_job_fail(c, j, n, true, out);
+		else
+			node_job_lost(c, j, n, out);
 	} else if (batch_here && !node_reg_reported(m, j->id, STEP_BATCH)) {
 		if (!j->run->launched && j->sent)
 			return;         /* on its way */
@@ -268,7 +271,7 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 			return;
 		}
 		effect_log(out, 2, "Batch JobId=%u missing from batch node %s", j->id, n->name);
-		node_job_fail(c, j, n, out);
+		node_job_fail(c, j, n, true, out);
 	}
 }
 
@@ -520,6 +523,7 @@ static bool note_modes(struct core *c, struct node *n, const registration *m)
 	modes_put(c, &n->features, m->features_avail);
 	if (told)
 		modes_put(c, &n->features_active, m->features_active);
+	c->features_changed = true;
 	sched_nodes_changed(c);
 	node_dirty(c, n);
 	return as_ordered || !(n->state & NODE_POWER_AWAY) || !n->run_jobs;

@@ -96,7 +96,7 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 		break;
 	case NODE_STATE_FUTURE:
 		node_down(c, n, NULL, out);
-		node_move(c, n, NODE_STATE_FUTURE);
+		node_move(c, n, NODE_STATE_FUTURE | (n->state & NODE_STATE_DYNAMIC_NORM));
 		break;
 	case NODE_STATE_DRAIN:
 	case NODE_STATE_FAIL:
@@ -114,6 +114,8 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 	case NODE_RESUME:
 	case NODE_STATE_IDLE:
 		node_resume(c, n);
+		if (want == NODE_RESUME)
+			trigger_node_resumed(c, n);
 		if (node_worth_asking(n))
 			bitset_set(ask, n->index);
 		break;
@@ -163,6 +165,7 @@ static enum err change_features(struct core *c, struct node *n,
 	if (!m->features_act)
 		modes_put(c, &n->features_active, before);
 	free(before);
+	c->features_changed = true;
 	sched_nodes_changed(c);
 	node_dirty(c, n);
 	return E_OK;

@@ -285,6 +285,7 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 	if (m->topology_name)
 		node_set_str(&p->topology, m->topology_name);
 	part_dirty(c, p);
+	c->parts_changed = true;
 	if (m->qos_char)
 		assoc_parts_follow(c);
 	if (m->allow_groups) {

@@ -56,6 +56,7 @@ static uint64_t hash_request(const struct core *c, const struct job *j, bool siz
 		j->batch ? 0 : j->start_protocol, j->rare->het_job_id,
 		j->rare->segment_size, j->rare->req_switch, j->rare->wait4switch, j->assoc_id, j->qos_id,
 		j->rare->resv_port_cnt, (uint64_t)j->rare->deadline,
+		(uint64_t)j->gid << 16 | (j->rare->warn_flags & KILL_JOB_RESV ? j->rare->warn_time : 0),
 		j->bitflags & (SPREAD_SEGMENTS | CONSOLIDATE_SEGMENTS | SPREAD_JOB | USE_MIN_NODES | JOB_NTASKS_SET | JOB_CPUS_SET | JOB_MEM_SET |
 			       GRES_ENFORCE_BIND | GRES_DISABLE_BIND | GRES_ONE_TASK_PER_SHARING |
 			       JOB_NOTES),

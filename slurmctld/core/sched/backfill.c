@@ -322,9 +322,10 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	/* The nodes that are free may be more than it may have. */
 	group_note_wait(c, ops, e->group, told ? told : b->plan.refused);
 	if (none) {
+		bool by_limit = b->plan.refused;        /* MinTRES says nothing of larger jobs */
 		enum outcome room = make_room(c, b, ops, out, e);
 
-		if (room == BF_WAITS && group_of_job(j))
+		if (room == BF_WAITS && group_of_job(j) && !by_limit)
 			misses_add(c, &b->misses, group_of_job(j), j);
 		return room;
 	}

@@ -106,6 +106,7 @@ struct node {
 	uint32_t not_responding_logged;
 	struct conf *keep;              /* owner of conf when that is no longer core->conf */
 	struct bitset *parts;           /* over core->part */
+	uint32_t record_reason;         /* a hash of the reason that the accounting service has */
 	uint32_t record_state;          /* the accounting service was told that it is lost ... */
 	bool record_lost;               /* ... in this state */
 	bool dirty;

@@ -685,10 +685,12 @@ void record_node(struct core *c, const struct node *n)
 	struct node *own = c->node[n->index];
 	struct dbd_node_state m;
 	bool lost = node_is_lost(n);
+	uint32_t reason = lost && n->reason ? (uint32_t)name_key(n->reason) : 0;
 
 	if (!c->records || (n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE ||
-	    (lost == own->record_lost && !(lost && own->record_state != n->state)))
+	    (lost == own->record_lost && !(lost && (own->record_state != n->state || own->record_reason != reason))))
 		return;
+	own->record_reason = reason;
 	own->record_lost = lost;
 	own->record_state = n->state;
 	if (!c->started)

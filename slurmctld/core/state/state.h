@@ -212,6 +212,9 @@ struct core {
 	uint32_t looks;                 /* walks over jobs that mark those they met */
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	uint32_t aging_next;            /* id of the job to go on with */
+	bool features_changed;          /* since the last sweep: jobs that were held as impossible get another look */
+	bool parts_changed;             /* in this event: time limits and timers of jobs follow */
+	int64_t idle_look_at;           /* triggers for idle nodes are not tested before */
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */
 	bool reboot_due;                /* such a node has no jobs any more, or may answer again */
 	bool job_reboots;               /* a job has just got nodes that are to reboot for it */

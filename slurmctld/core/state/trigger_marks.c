@@ -49,7 +49,11 @@ void trigger_node(struct core *c, const struct node *n, uint32_t old)
 		note_node(c, TRIGGER_DRAINED, n);
 	if (set & NODE_STATE_FAIL)
 		note_node(c, TRIGGER_FAIL, n);
-	if (cleared & (NODE_STATE_DRAIN | NODE_STATE_FAIL))
+}
+
+void trigger_node_resumed(struct core *c, const struct node *n)
+{
+	if (c->trig_first)
 		note_node(c, TRIGGER_RESUME, n);
 }
 

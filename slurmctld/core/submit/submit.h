@@ -44,6 +44,8 @@ enum err submit_valid_id(const struct core_event *ev, const struct job_desc_msg 
 
 core_rpc rpc_submit_batch, rpc_alloc, rpc_will_run, rpc_submit_het, rpc_alloc_het;
 core_rpc rpc_update_job, rpc_top_job;
+/* Jobs that were held with BadConstraints wait again. */
+void jobs_release_impossible(struct core *c);
 core_rpc rpc_crontab, rpc_update_crontab;
 
 #endif

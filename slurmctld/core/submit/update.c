@@ -552,7 +552,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (j->listed)
 		sched_job_changed(c, j);
 	c->wants_sched = true;
-	if (rc == E_OK && job_str(j, JS_DEPENDENCY))
+	if (job_str(j, JS_DEPENDENCY))          /* also after an error: what came before it has been done */
 		depend_refresh(c, j, out);
 	return rc;
 }

@@ -55,12 +55,29 @@ static void others_follow(struct core *c, struct job *j, const struct change *k)
 	}
 }
 
+static bool held_as_impossible(const struct job *j)
+{
+	return job_is_pending(j) && !j->priority && j->reason == FAIL_BAD_CONSTRAINTS;
+}
+
+void jobs_release_impossible(struct core *c)
+{
+	for (struct job *j = c->job_first; j; j = j->next) {
+		if (!held_as_impossible(j))
+			continue;
+		update_release(c, j);
+		job_dirty(c, j);
+		if (j->listed)
+			sched_job_changed(c, j);
+		c->wants_sched = true;
+	}
+}
+
 enum err update_priority(struct core *c, struct job *j, const struct change *k)
 {
 	uint32_t want = k->d->priority;
 
-	/* held as impossible: it may be possible now */
-	if (want == NO_VAL && job_is_pending(j) && !j->priority && j->reason == FAIL_BAD_CONSTRAINTS)
+	if (want == NO_VAL && held_as_impossible(j))    /* it may be possible now */
 		update_release(c, j);
 	if (want == NO_VAL)
 		return E_OK;

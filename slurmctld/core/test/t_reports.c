@@ -73,7 +73,7 @@ static void script_rebooted(void)
 	struct job_desc_msg *d;
 	uint32_t id;
 
-	begin("");
+	begin("MaxBatchRequeue=1\n");
 	d = desc(&W, true);
 	d->min_nodes = d->min_cpus = 2;
 	d->kill_on_node_fail = 0;
@@ -83,6 +83,44 @@ static void script_rebooted(void)
 	tick(&W, 60);
 	register_node(&W, "c1", 5, NULL, 0);
 	ok(job_find(W.c, id)->run->restart_cnt == 1, "--no-kill: a job is requeued when the node of its script has rebooted");
+	ok(job_find(W.c, id)->reason == WAIT_MAX_REQUEUE, "which counts for MaxBatchRequeue");
+	world_end(&W);
+}
+
+/* Of ten sruns that have waited so many seconds for the only CPU: how many hear that its step has ended? */
+static unsigned sruns_woken(int64_t waited)
+{
+	struct job_step_create_request_msg *m;
+	struct step_complete_msg end;
+	unsigned left = 0;
+	uint32_t id;
+
+	begin("SchedulerParameters=step_retry_count=2,step_retry_time=20\n");
+	id = submit(&W, desc(&W, true));
+	sched(&W);
+	m = step_desc(&W, id);
+	m->min_nodes = m->max_nodes = m->cpu_count = m->num_tasks = 1;
+	m->flags = SSF_EXCLUSIVE;
+	m->host = "login";
+	for (m->port = 7000; m->port <= 7010; m->port++)
+		rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, m);
+	W.now += waited;
+	wire_init(&step_complete_msg_desc, &end);
+	end.step_id.job_id = id;
+	end.step_id.step_id = end.range_first = end.range_last = 0;
+	rpc_as(&W, 0, REQUEST_STEP_COMPLETE, &end);
+	for (const struct step *s = job_find(W.c, id)->steps; s; s = s->next)
+		left += s->id == STEP_PENDING;
+	world_end(&W);
+	return 10 - left;
+}
+
+static void another_answers(void)
+{
+	begin("");
+	step(&W, &(struct core_event){ .kind = EV_NODE_RESULT, .sent_type = REQUEST_PING, .reply_type = RESPONSE_PING_SLURMD,
+				       .reply = &(struct ping_slurmd_resp){ .node_name = "c2" } });
+	ok(node_find(W.c, "c1")->state & NODE_STATE_NO_RESPOND, "a ping that another node answers is no sign of life");
 	world_end(&W);
 }
 
@@ -198,6 +236,9 @@ int main(void)
 	clock_is_set();
 	of_the_last_run();
 	script_rebooted();
+	another_answers();
+	ok(sruns_woken(5) == 3, "step_retry_count: so many more sruns ask again than CPUs became free");
+	ok(sruns_woken(25) == 10, "step_retry_time: and all that have waited longer");
 	without_timeout();
 	asked_again();
 	without_allocation();
