@@ -361,14 +361,14 @@ static uint32_t number(const uint8_t *p, int bytes)
 }
 
 /* srun of 26.11 compares the key's K12 in hexadecimal, earlier ones the key. */
-static bool key_is(size_t len, const char *got, uint16_t version)
+static bool key_is(size_t len, const char *got, uint16_t version, bool sha3)
 {
 	char hex[65];
 	uint8_t sum[32];
 
 	if (version < wire_version_number(V26_11))
 		return len == sizeof KEY && !memcmp(got, KEY, sizeof KEY);
-	auth_k12(KEY, sizeof KEY - 1, NULL, 0, sum);
+	(sha3 ? auth_sha3_256 : auth_k12)(KEY, sizeof KEY - 1, NULL, 0, sum);
 	for (unsigned k = 0; k < sizeof sum; k++)
 		(void)snprintf(hex + 2 * k, 3, "%02x", sum[k]);
 	return len == sizeof hex && !memcmp(got, hex, sizeof hex);
@@ -389,7 +389,7 @@ static void serve_connect(struct drive *d)
 	d->io_node = number(b + 2, 4);
 	d->stdout_objs = number(b + 6, 4);
 	d->stderr_objs = number(b + 10, 4);
-	d->key_good = key_is(number(b + 14, 4), (const char *)b + 18, d->io_version);
+	d->key_good = key_is(number(b + 14, 4), (const char *)b + 18, d->io_version, d->sha3);
 	d->io = fd;
 }
 

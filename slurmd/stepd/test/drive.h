@@ -16,6 +16,7 @@ enum { PORT_IO, PORT_RESP, PORT_CTLD, PORT_COUNT };
 
 struct drive {
 	char dir[64], conf[96], stepd[256];
+	bool sha3;                      /* srun expects that hash of its key, not K12 */
 	pid_t munged;
 	struct auth *auth;
 	int listener[PORT_COUNT];

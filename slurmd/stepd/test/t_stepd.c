@@ -516,6 +516,17 @@ static void test_memory(void)
 	   d.step_rc == SIGKILL, "and does: %u", d.exit_status[0]);
 }
 
+/* The last test: it changes slurm.conf. */
+static void test_hash_plugin(void)
+{
+	static const char *argv[] = { "true", NULL };
+	FILE *f = fopen(d.conf, "a");
+
+	d.sha3 = f && fputs("HashPlugin=hash/sha3\n", f) >= 0 && !fclose(f);
+	drive_launch_init(&d, &m, argv, 1);
+	ok(go(10) && d.sha3 && d.key_good, "HashPlugin: the key goes to srun as its SHA-3");
+}
+
 int main(int argc, char **argv)
 {
 	(void)argc;
@@ -542,6 +553,7 @@ int main(int argc, char **argv)
 	test_memory();
 	if (tap_failed)
 		printf("# %s", slurp("log"));
+	test_hash_plugin();
 	drive_fini(&d);
 	return tap_done();
 }
