@@ -104,10 +104,12 @@ enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 	if (!host || !*host)
 		return E_UNKNOWN_FORWARD_ADDR;
 	if (getaddrinfo(host, NULL, &hints, &list)) {
+		time_t asked = time(NULL);
+
 		hints.ai_flags = 0;
-		if (llabs(time(NULL) - away_at) < NAMES_AWAY_SEC && known_swap(host, false, out))
+		if (llabs(asked - away_at) < NAMES_AWAY_SEC && known_swap(host, false, out))
 			rc = EAI_AGAIN;
-		else if ((rc = getaddrinfo(host, NULL, &hints, &list)) == EAI_AGAIN && known_swap(host, false, out))
+		else if ((rc = getaddrinfo(host, NULL, &hints, &list)) == EAI_AGAIN && time(NULL) - asked > 1 && known_swap(host, false, out))
 			away_at = time(NULL);
 	}
 	if (rc == EAI_AGAIN && known_swap(host, false, out)) {

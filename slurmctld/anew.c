@@ -98,7 +98,7 @@ void anew_keep(const struct ctld *c, struct conf *now)
 	}
 }
 
-void anew_follow(struct ctld *c)
+void anew_follow(struct ctld *c, bool plugins_load)
 {
 	const char *names[FIXED_MOST + 1], *key = renewable_change(c->conf_at_start, c->conf);
 	uint32_t n = fixed_changes(c, names);
@@ -114,6 +114,8 @@ void anew_follow(struct ctld *c)
 	trial = anew_auth(c->conf, &why);
 	if (!trial || auth_self_test(trial, &why)) {
 		log_error("%s is not taken up, for authentication would not work: %s", key, why.text);
+	} else if (!plugins_load) {
+		log_error("%s is not taken up, for JobSubmitPlugins would not load", key);
 	} else {
 		log_info("beginning anew, for %s has changed", key);
 		c->again = true;

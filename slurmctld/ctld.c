@@ -110,6 +110,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	struct err_text keys = { "" };
 	struct core_event ev = { .kind = EV_RECONFIG, .quiet = quiet };
 	struct filter *filter = c->filter;
+	enum err plugins = E_OK;
 	struct conf *conf = NULL;
 	enum err e = dynamic_conf_load(c->conf->path, c->conf->statesavelocation, &conf, &problems);
 
@@ -121,7 +122,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 		e = err_set(why, E_FAIL, "%s", check_refused(conf));
 	else if (!streq(conf->jobsubmitplugins, c->conf->jobsubmitplugins))
 		e = filter_new(c, conf, &filter, why);
-	else if (!quiet && filter_new(c, conf, &filter, &keys))
+	else if (!quiet && (plugins = filter_new(c, conf, &filter, &keys)))
 		log_error("JobSubmitPlugins stay as they were: %s", keys.text);
 	if (e) {
 		conf_unref(conf);
@@ -158,7 +159,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	http_configure(c);
 	log_info("reconfigured from %s", conf->path);
 	if (!quiet)
-		anew_follow(c);
+		anew_follow(c, !plugins);
 	return E_OK;
 }
 
@@ -578,6 +579,7 @@ void ctld_free(struct ctld *c)
 
 	lead_stop(c->lead);
 	standby_free(c->standby);
+	pool_free(c->lua);
 	filter_free(c->filter);
 	c->filter = NULL;
 	pool_free(c->workers);

@@ -120,6 +120,7 @@ struct ctld {
 	struct stats *stats;
 	struct http *http;              /* NULL: nobody has asked yet */
 	struct programs *programs;
+	struct pool *lua;               /* the one thread of job_submit.lua; NULL: there never was a script */
 	struct filter *filter;          /* JobSubmitPlugins; NULL: none */
 	struct scripts *scripts;        /* those just submitted */
 

@@ -223,7 +223,9 @@ static void on_ready(void *arg)
 static bool live(struct conf **conf, uint32_t index, const struct ctld_options *opt)
 {
 	struct ctld *c = ctld_new(*conf, index, opt);
+	struct conf *last;
 	bool again, off;
+	pid_t program;
 
 	ctld_run(c, on_ready, NULL);
 	again = c->again;
@@ -231,9 +233,12 @@ static bool live(struct conf **conf, uint32_t index, const struct ctld_options *
 	off = again ? !index && c->lost && !c->lead : !index || c->active;
 	conf_unref(*conf);
 	*conf = anew_conf(c);
+	last = conf_ref(c->conf);
 	ctld_free(c);
-	if (off)                /* systemd kills what we leave behind */
-		program_await(standby_run_prog(*conf, false), clock_mono_usec() + 60 * INT64_C(1000000));
+	program = off ? standby_run_prog(last, false) : 0;
+	conf_unref(last);
+	if (!again)             /* systemd kills what we leave behind */
+		program_await(program, clock_mono_usec() + 60 * INT64_C(1000000));
 	return again;
 }
 

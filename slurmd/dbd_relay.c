@@ -177,6 +177,8 @@ static void clients_serve(struct site **s, int listener)
 	}
 }
 
+static atomic_bool begun;       /* the thread runs */
+
 static void *relay_main(void *arg)
 {
 	struct site *s = arg;
@@ -213,23 +215,21 @@ static void *relay_main(void *arg)
 		close(fd);
 	}
 	site_unref(s);
+	begun = false;
 	return NULL;
 }
 
 void dbd_relay_start(struct site *s)
 {
 	const struct conf *c = s->conf;
-	static bool begun;
 	pthread_t t;
 
 	if (!c->accountingstoragehost || !c->accountingstoragetype ||
 	    strcasecmp(c->accountingstoragetype, "accounting_storage/slurmdbd"))
 		return;
-	if (begun) {
-		site_unref(atomic_exchange(&newer, site_ref(s)));
+	site_unref(atomic_exchange(&newer, site_ref(s)));
+	if (atomic_exchange(&begun, true))
 		return;
-	}
-	begun = true;
 	if (thread_start(&t, "slurmd-relay", relay_main, site_ref(s)))
 		log_error("cannot start a thread for clients of slurmdbd");
 	else

@@ -199,6 +199,18 @@ static void service_wait(struct service *s, struct auth *auth, int signals)
 	}
 }
 
+static void dir_change(const struct settings *set)
+{
+	const char *const paths[] = { set->file, set->database, set->log_file, set->pid_file, set->archive_dir, set->archive_script };
+
+	for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
+		if (paths[i] && *paths[i] != '/') {
+			log_info("-s is ignored, for %s is a relative path", paths[i]);
+			return;
+		}
+	process_work_dir(set->log_file, "/var/tmp");
+}
+
 int main(int argc, char **argv)
 {
 	struct args a = { 0 };
@@ -246,8 +258,8 @@ int main(int argc, char **argv)
 	log_set_levels(a.foreground ? (enum log_level)set.debug_level : LVL_ERROR,
 		       set.log_file ? (enum log_level)set.debug_level : LVL_QUIET);
 	log_use_syslog(set.syslog_level, set.log_file || a.foreground ? LVL_QUIET : (enum log_level)set.debug_level);
-	if (a.change_dir && *set.database == '/')
-		process_work_dir(set.log_file, "/var/tmp");
+	if (a.change_dir)
+		dir_change(&set);
 	if (access(set.file, R_OK))
 		log_error("%s cannot be read again at a reconfigure: %m", set.file);
 	fd = signalfd(-1, &signals, SFD_CLOEXEC);

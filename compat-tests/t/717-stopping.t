@@ -76,6 +76,16 @@ def primary_off():
     same(slurp(shared("ended", c)), "done\n", "slurmctld ends after SlurmctldPrimaryOffProg")
 
 
+def mail():
+    if not OURS:
+        return
+    c = with_program("MailProg", SLOW)
+    sbatch("-p normal -w c1 -o none --mail-type=BEGIN", wrap="true", c=c)
+    slurp(shared("began", c), 20)
+    c.kill("slurmctld", wait=40)
+    same(slurp(shared("ended", c)), "done\n", "slurmctld ends after a mail that is being sent")
+
+
 def records():
     c = with_program("JobCompLoc", "sleep .5; echo $JOBID >>records", JobCompType="jobcomp/script")
     jobs = [sbatch("-H", wrap="true", c=c) for _ in range(4)]
@@ -135,4 +145,4 @@ def early_signals():
     ok(not wait_for(lambda: not c.pid("c1"), 1), "a slurmd that waits for its configuration lives through logrotate", c.said("c1"))
 
 
-main(token_directory, prologs, in_a_hurry, primary_off, records, resume_file, back_to_standby, early_signals)
+main(token_directory, prologs, in_a_hurry, primary_off, mail, records, resume_file, back_to_standby, early_signals)

@@ -55,6 +55,28 @@ def tokens():
         ok(wait_for(lambda: "COMPLETED" in run(f"sacct -Xn -j {j} -o state", c=c).out), "and is in the accounts")
 
 
+def with_a_script():
+    if not OURS:
+        return
+    c = new_cluster(start=False, conf={"JobSubmitPlugins": "lua"})
+
+    def script(body):
+        with open(c.path("etc", "ours", "job_submit.lua"), "w") as f:
+            f.write(f"function slurm_job_submit() {body} return 0 end\nfunction slurm_job_modify() return 0 end\n")
+
+    script("")
+    c.start(nodes=[], wait=0)
+    run("sinfo", c=c)       # it has read the script
+    script("(")
+    c.write_conf(AuthAltTypes="auth/jwt", AuthAltParameters="jwt_key={dir}/jwt.key")
+    slrest.write_key(c)
+    run("scontrol reconfigure", c=c)
+    logs(c, "slurmctld", "is not taken up, for JobSubmitPlugins", "a broken job_submit.lua keeps slurmctld from beginning anew")
+    script("")
+    run("scontrol reconfigure", c=c)
+    ok(run("scontrol token", c=c).out.startswith("SLURM_JWT="), "until it is mended")
+
+
 def moved():
     if not OURS:
         return
@@ -142,6 +164,27 @@ def partitions():
     check("scontrol -o show partition normal", "KeepPartInfo keeps what scontrol has set, beside edits", out=rx("MaxNodes=3 .*DefMemPerCPU=200"), c=c)
 
 
+def partition_edits():
+    if not OURS:
+        return
+    c, _ = with_job(ReconfigFlags="KeepPartInfo")
+
+    def line(words):
+        c.meta["part_lines"] = f"{slcluster.PART_LINES}\nPartitionName=p {words}\n"
+        c.write_conf()
+
+    line("Nodes=c[1-3]")
+    run("scontrol reconfigure", c=c)
+    run("scontrol update partition=p rootonly=yes nodes=ALL", c=c)
+    line("Nodes=c[1-3] Hidden=YES")
+    run("scontrol reconfigure", c=c)
+    check("scontrol -ao show partition p", "an edit of one flag leaves the others", out=rx("Hidden=YES .*RootOnly=YES"), c=c)
+    line("Nodes=c1")
+    c.kill("slurmctld")
+    c.start_ctld()
+    check("sinfo -h -p p -o %N", "an edit of Nodes= wins over scontrol's ALL at a restart", out="c1\n", c=c)
+
+
 def ages():
     c, j = with_job(MinJobAge="0")
     ends(c, j, "a job ends that is to be kept for ever")
@@ -150,4 +193,4 @@ def ages():
     ok(wait_for(lambda: run(f"scontrol show job {j}", c=c).rc, 70), "a new MinJobAge counts for it")
 
 
-main(tokens, moved, audit, accounts, accounts_come, files, partitions, ages)
+main(tokens, with_a_script, moved, audit, accounts, accounts_come, files, partitions, partition_edits, ages)

@@ -29,19 +29,26 @@ def trigger(name, args, rel=REL):
 def features_return():
     has = "scontrol update nodename=c1 availablefeatures={0} activefeatures={0}"
     orders(has.format("ib"))
+    own = sbatch("-H -p normal -C ib -o none", wrap="true", c=c, user="alice")
     j = sbatch("-H -p normal -C ib -o none", wrap="true", c=c)
-    orders(has.format("eth"), f"scontrol release {j}")
+    orders(has.format("eth"), f"scontrol release {own} {j}")
     reason = "no_node_has_the_feature_'ib'" if OURS else "BadConstraints"
     ok(wait_for(lambda: job(j, c)["Reason"] == reason, 70), "a job is held when no node has its feature any more", job(j, c))
+    run(f"scontrol hold {own}", c=c, user="alice")
     orders(has.format("ib"))
     same(wait_end(j, 100, c), "COMPLETED", "and runs when one has it again")
+    if OURS:
+        same(job(own, c)["Reason"], "JobHeldUser", "unless its owner has held it meanwhile")
 
 
 def task_cancelled():
     array = sbatch("-H -a 1-3", wrap="true", c=c)
     jobs = [sbatch(f"-p normal -w c1 -o none -d {kind}:{array}_2", wrap="true", c=c) for kind in ("afterany", "afternotok")]
+    never = sbatch(f"-p normal -w c1 -o none -d afterok:{array}_2", wrap="true", c=c)
     orders(f"scancel {array}_2")
     same([wait_end(j, 70, c) for j in jobs], ["COMPLETED"] * 2, "jobs after a task that was cancelled before it had a record")
+    if OURS:        # stock has forgotten the task, and lets both run
+        same(job(never, c)["Reason"], "DependencyNeverSatisfied", "but not one that needs its success")
 
 
 def released_with_error():

@@ -857,7 +857,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*--gpus-per-task).*--gpus-per-socket", "JobState", "PENDING", "RUNNING", "stock takes such a job and never starts it"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
-    Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=down"),
+    Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=(down|future)"),
     Apart(ANY, r"--spread-job(?!.* -N)", "JobState", "PENDING", "RUNNING",
           "with more tasks than MaxNodes of the partition stock waits for ever"),
     Apart(ANY, r"--spread-job", r"on \w+ CPUs", r"\d+", r"\d+", "stock spreads CPUs, and counts threads as such; ours spreads tasks"),

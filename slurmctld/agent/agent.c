@@ -447,6 +447,8 @@ static void client_pinged(struct send *s, enum err e)
 {
 	struct core_event ev = { .kind = EV_CLIENT_PINGED, .job_id = s->e->job_id, .step_id = s->e->step_id, .result = e };
 
+	if (s->no_socket)
+		return;
 	if (s->e->tell_failure && e == E_COMMUNICATIONS_CONNECTION_ERROR) {
 		ev.kind = EV_CLIENT_MISSED;
 		ev.sent_type = s->e->type;

@@ -228,6 +228,7 @@ void send_connect(struct send *s)
 	s->fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (s->fd < 0) {
 		log_error("socket: %m");
+		s->no_socket = true;
 		send_finish(s, E_COMMUNICATIONS_CONNECTION_ERROR);
 		return;
 	}

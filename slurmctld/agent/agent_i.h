@@ -49,6 +49,7 @@ struct send {
 	struct agent *agent;
 	struct commit *out;           /* held */
 	const struct effect *e;
+	bool no_socket;                 /* our own trouble, which says nothing of a client */
 	enum send_state state;
 	enum wire_version version;
 	bool guessed;                   /* the release is a guess */

@@ -660,6 +660,8 @@ static enum err load_part(struct core *c, struct wire_in *in, uint64_t key, stru
 #undef STATE_PART_SCALARS
 #undef FIELD
 	p->deleted = r.deleted && !edited;
+	if (p->conf && !streq(p->node_text, r.node_text))       /* an edit of Nodes= ends the sets that scontrol named */
+		node_set_str(&p->nodesets, p->conf->nodesets);
 	if (!streq(p->node_text, nodes)) {
 		bitset_clear_all(p->nodes);
 		/* Nodes that are gone do not stop the others. */

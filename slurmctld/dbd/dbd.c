@@ -520,12 +520,15 @@ static bool open_any(struct dbd *d, struct dbd_conn *k)
 	if (d->home) {
 		open = open_home(d, k, conf);
 		host[0] = host[1] = NULL;
+		d->missed = false;
 	}
 	for (int i = 0; i < 2 && !open; i++) {
 		if (!is_asked(d, conf, host[i]))
 			continue;
 		open = !dbd_conn_open(k, d->ctld->auth_global, conf, host[i], &d->version,
 				      &why);
+		if (!i)
+			d->missed = !open;
 		if (!open && !d->complained)
 			log_error("slurmdbd at %s: %s", host[i], why.text);
 		if (!open)
@@ -629,14 +632,11 @@ static void *dbd_main(void *arg)
 		if (open_any(d, &k)) {
 			int64_t since = clock_mono_usec();
 
-			d->missed = false;
 			dbd_serve(d, &k);
 			dbd_conn_close(&k);
 			attempt = clock_mono_usec() - since > 60000000 ? 0 : attempt;
 		} else if (home_consider(d)) {
 			continue;
-		} else {
-			d->missed = true;
 		}
 		if (!is_ending(d))
 			dbd_wait(d, -1, dbd_pause_sec(++attempt));

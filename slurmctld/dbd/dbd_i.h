@@ -61,7 +61,7 @@ struct dbd {
 	struct outbox *box;
 	int64_t begun;                  /* monotonic */
 	int64_t refreshed;              /* the main thread's: when it last had the accounts read unasked */
-	_Atomic bool missed;            /* the last try has reached no service */
+	_Atomic bool missed;            /* the last try has not reached AccountingStorageHost */
 	bool missed_told;               /* the main thread's: as triggers know it */
 	struct change *changes;         /* main thread: who waits for the accounts to be read again */
 };

@@ -39,7 +39,7 @@ struct filter {
 	enum plugin plugin[PLUGINS_MAX];
 	unsigned plugins;
 	struct script *script;
-	struct pool *thread;            /* one: the script's */
+	struct pool *thread;            /* the controller's, if there is a script */
 	struct throttle throttle;       /* of the thread in which plugins run */
 };
 
@@ -76,7 +76,9 @@ static enum err script_start(struct filter *f, struct ctld *c, const struct conf
 	free(path);
 	if (e)
 		return err_set(why, e, "JobSubmitPlugins=lua: %s", own.text);
-	f->thread = pool_new(c->home, 1, "ctld-lua");
+	if (!c->lua)
+		c->lua = pool_new(c->home, 1, "ctld-lua");
+	f->thread = c->lua;
 	return E_OK;
 }
 
@@ -109,7 +111,6 @@ void filter_free(struct filter *f)
 {
 	if (!f || --f->refs)
 		return;
-	pool_free(f->thread);
 	script_close(f->script);
 	free(f->throttle.user);
 	free(f);

@@ -650,8 +650,9 @@ void journal_beat_every(struct journal *j, int64_t sec)
 	if (sec > BEAT_MAX_SEC)
 		sec = BEAT_MAX_SEC;
 	pthread_mutex_lock(&j->lock);
+	j->beat_at = j->beat_usec ? j->beat_at - j->beat_usec : clock_mono_usec();      /* the last beat */
 	j->beat_usec = (sec < 1 ? 1 : sec) * INT64_C(1000000);
-	j->beat_at = clock_mono_usec() + j->beat_usec;
+	j->beat_at += j->beat_usec;
 	pthread_mutex_unlock(&j->lock);
 	pthread_cond_signal(&j->wake);
 }

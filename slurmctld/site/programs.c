@@ -26,7 +26,7 @@
 #include "wire/base/people.h"
 
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
-/* At our end, for records of JobCompLoc, mail that waits and programs whose file (SLURM_RESUME_FILE) goes with us. */
+/* At our end, for records of JobCompLoc, mail and programs whose file (SLURM_RESUME_FILE) goes with us. */
 #define END_WAIT_USEC 5000000
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
@@ -448,7 +448,7 @@ static void programs_leave(struct program *k, int64_t until)
 			kill(-k->pid, SIGKILL);
 		if (k->file_var && k->all->ctld->again)
 			k->file_fd = -1;        /* the process stays, and so may the file */
-		else if (k->file_var || k->kind == RUN_RECORD)
+		else if (k->file_var || k->kind == RUN_RECORD || (k->kind == RUN_MAIL && !k->all->ctld->again))
 			program_await(k->pid, until);
 		program_free(k);
 	}

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "slurmd/core/step_name.h"
 #include "slurmd/job/children.h"
 #include "slurmd/net/ctld.h"
@@ -282,17 +283,23 @@ static void launch_try(struct launch *l)
 	lanes_submit(q->d->lanes, &l->work, l->step->uid);
 }
 
-/* systemd takes the scope of the steps away when its last process was killed. */
+/* systemd takes the scope of the steps away when its last process was killed.  slurmd waits while it asks for
+ * another, so after a failure it does not ask for some time. */
 static void scope_renew(const struct site *s)
 {
+	static int64_t not_before;
 	const struct cgroups *g = &s->cgroup.groups;
 	struct cgroup_node again = { 0 };
 	struct arena mem = { 0 };
 
-	if (g->version != 2 || !g->have || !access(g->root, F_OK))
+	if (g->version != 2 || !g->have || !access(g->root, F_OK) || clock_mono_sec() < not_before)
 		return;
 	log_error("%s has gone and is made again", g->root);
 	cgroup_node_open(s->conf, s->name, s->stepd_path, &mem, &again);
+	if (access(g->root, F_OK)) {
+		log_error("%s could not be made again: %s", g->root, again.gap ? again.gap : "restart slurmd");
+		not_before = clock_mono_sec() + 600;
+	}
 	arena_fini(&mem);
 }
 

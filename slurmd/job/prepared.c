@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * See prepared.h.  A note is a symbolic link NODE.prepared.JOB, which one call makes whole.  It says
- * "BOOT UID RESTARTS": the job may have ended while slurmd was away, and come again. */
+ * "BOOT UID RESTARTS SLUID": the job may have ended while slurmd was away, and come again. */
 #include "slurmd/job/prepared.h"
 
 #include <dirent.h>
@@ -13,7 +13,7 @@
 #include "wire/proto/cred.h"
 
 #define PATH_SIZE 4096
-#define TEXT_SIZE 80
+#define TEXT_SIZE 96
 
 static char boot_id[40];
 
@@ -25,7 +25,8 @@ static const char *note_path(const struct daemon *d, uint32_t job_id, char path[
 
 static const char *note_text(const struct cred *c, char text[TEXT_SIZE])
 {
-	snprintf(text, TEXT_SIZE, "%s %u %u", boot_id, c->id.uid, (unsigned)c->job_restart_cnt);
+	/* no digits for 0: credentials of older releases have no SLUID */
+	snprintf(text, TEXT_SIZE, "%s %u %u %.0llx", boot_id, c->id.uid, (unsigned)c->job_restart_cnt, (unsigned long long)c->step_id.sluid);
 	return text;
 }
 
@@ -33,7 +34,10 @@ bool prepared_is(const struct req *q)
 {
 	char path[PATH_SIZE], want[TEXT_SIZE], got[TEXT_SIZE] = "";
 
-	return q->cred && readlink(note_path(q->d, q->job_id, path), got, sizeof got - 1) > 0 && streq(got, note_text(q->cred, want));
+	if (!q->cred || readlink(note_path(q->d, q->job_id, path), got, sizeof got - 1) <= 0)
+		return false;
+	(void)note_text(q->cred, want);
+	return !strncmp(got, want, strnlen(got, strlen(want)));
 }
 
 void prepared_note(const struct req *q)

@@ -53,10 +53,13 @@ struct step *steps_find(const struct daemon *d, uint32_t job_id, uint32_t step_i
 
 const struct step *steps_of_job(const struct daemon *d, uint32_t job_id)
 {
-	for (struct step *s = d->steps->first; s; s = s->next)
+	const struct step *found = NULL;
+
+	/* rather one whose owner is known */
+	for (struct step *s = d->steps->first; s && (!found || found->uid == NO_VAL); s = s->next)
 		if (s->job_id == job_id)
-			return s;
-	return NULL;
+			found = s;
+	return found;
 }
 
 void steps_name_job(struct req *q)

@@ -70,6 +70,7 @@ static struct life {
 	bool debug_told;                /* srun knows that the tasks have stopped */
 	unsigned kill_tries;
 	long sample_ms;                 /* how often use is measured, at least; 0 never */
+	bool unconfined;                /* CgroupPlugin names a version, and the groups could not be made: nothing runs */
 } life;
 
 static void timer_set(struct event *ev, long ms)
@@ -480,7 +481,7 @@ static void on_exits(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd, (void)what;
 	/* The last ones are reported at the end of the step.  While srun does not take one message, the next gathers more. */
-	if (s->task_alive && report_idle(s->reporter))
+	if (s->task_alive && report_peers_idle(s->reporter))
 		report_exits(s);
 	else if (s->task_alive)
 		timer_set(life.exits, EXIT_GROUP_MS);
@@ -772,15 +773,14 @@ static enum err files_open(struct step *s)
 	return plugins != E_OK ? plugins : session != E_OK ? session : e;
 }
 
-static void life_launch(struct step *s, bool confined)
+static void life_launch(struct step *s)
 {
-	const char *plugin = s->conf->cgroup.cgroupplugin;
 	enum err e;
 
 	s->io = io_new(s->base, s->flags & LAUNCH_BUFFERED_IO, io_idle, s);
 	e = files_open(s);
-	if (e == E_OK && !confined && plugin && strstr(plugin, "/v")) {
-		log_error("CgroupPlugin=%s: no control groups for the step on %s, whose log says why", plugin, s->start.node_name);
+	if (e == E_OK && life.unconfined) {
+		log_error("CgroupPlugin=%s: no control groups for the step on %s, whose log says why", s->conf->cgroup.cgroupplugin, s->start.node_name);
 		e = E_D_SETUP_ENVIRONMENT_ERROR;
 	}
 	if (e == E_OK) {
@@ -861,7 +861,7 @@ static void manager_start(struct step *s)
 
 bool life_adopt(struct step *s, pid_t pid)
 {
-	if (!proc_adopt(pid))
+	if (life.unconfined || !proc_adopt(pid))
 		return false;
 	cgroup_add(pid);
 	if (life.sample_ms <= 0)
@@ -875,8 +875,8 @@ bool life_adopt(struct step *s, pid_t pid)
 void life_start(struct step *s)
 {
 	const char *track = s->conf->proctracktype;
+	const char *plugin = s->conf->cgroup.cgroupplugin;
 	long sec = sample_sec(s);
-	bool confined;
 
 	/* All types of tracking but linuxproc keep orphans. */
 	if (!track || !strstr(track, "linuxproc") || s->flags & LAUNCH_WAIT_FOR_CHILDREN)
@@ -891,7 +891,7 @@ void life_start(struct step *s)
 	life.sample = evtimer_new(s->base, on_sample, s);
 	s->reporter = report_new(s, life_check);
 	s->start_time = time(NULL);
-	confined = cgroup_open(s);
+	life.unconfined = !cgroup_open(s) && plugin && strstr(plugin, "/v");
 	acct_energy_start(s, energy_sec(s));
 	if (s->kind == KIND_EXTERN) {
 		s->state = STATE_RUNNING;
@@ -900,7 +900,7 @@ void life_start(struct step *s)
 		if (plugins_begin(s) != E_OK || !plugins_tasks_forked(s))
 			s->setup_rc = (uint32_t)E_PLUGIN_NAME_INVALID;
 	} else {
-		life_launch(s, confined);
+		life_launch(s);
 	}
 	life.sample_ms = sec * 1000;
 	if (sec > 0 && s->kind != KIND_EXTERN) {

@@ -24,14 +24,13 @@ int64_t record_cluster(struct request *r)
 	return cl;
 }
 
-void roll_again(struct request *r, int64_t cl, int64_t since)
+/* For usage that is news, however old: the service may have been away for longer than jobs are kept. */
+static void roll_since(struct request *r, int64_t cl, int64_t since)
 {
-	int64_t kept = purge_time(time(NULL), r->set->purge_job);
 	struct query q;
 
 	if (since <= 0)
 		return;
-	since = since > kept ? since : kept;    /* earlier hours would be counted without the jobs that were purged */
 	query_begin(&q, r->db, "UPDATE cluster SET");
 	query_int(&q, " rolled_hour=min(rolled_hour,", since);
 	query_int(&q, "), rolled_day=min(rolled_day,", since);
@@ -39,6 +38,25 @@ void roll_again(struct request *r, int64_t cl, int64_t since)
 	query_int(&q, ") WHERE id=", cl);
 	query_int(&q, " AND rolled_hour>", since);
 	query_run(&q);
+}
+
+void roll_again(struct request *r, int64_t cl, int64_t since)
+{
+	int64_t kept = purge_time(time(NULL), r->set->purge_job);
+
+	if (since > 0)          /* earlier hours would be counted without the jobs that were purged */
+		roll_since(r, cl, since > kept ? since : kept);
+}
+
+static bool start_is_late(struct request *r, int64_t inx, int64_t start)
+{
+	struct query q;
+
+	if (!start || start >= purge_time(time(NULL), r->set->purge_job))
+		return false;
+	query_begin(&q, r->db, "SELECT start FROM job");
+	query_int(&q, " WHERE db_index=", inx);
+	return query_value(&q, 0) != start;
 }
 
 int64_t record_job_find(struct request *r, int64_t cl, uint64_t db_index, uint32_t job,
@@ -217,6 +235,8 @@ static void job_start_one(struct request *r, const struct dbd_job_start *m, stru
 	}
 	if (r->set->track_wckey && m->assoc_id)
 		id = wckey_of_job(r, r->s->cluster, m->assoc_id, &wckey);
+	if (start_is_late(r, inx, m->start_time))
+		roll_since(r, cl, m->start_time);
 	roll_again(r, cl,
 		   m->start_time      ? m->start_time
 		   : m->eligible_time ? m->eligible_time
@@ -314,7 +334,7 @@ enum err job_complete(struct request *r)
 		s.tres_alloc_str = m->tres_alloc_str;
 		inx = record_job_missing(r, cl, &s);
 	}
-	roll_again(r, cl, end);
+	roll_since(r, cl, end);
 	query_begin(
 	    &q, r->db,
 	    "UPDATE job SET tres_alloc_str=coalesce(:tres_alloc_str, tres_alloc_str),"

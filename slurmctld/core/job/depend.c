@@ -109,7 +109,7 @@ static enum depend_result one_job(struct core *c, const struct cond *d, const st
 	}
 }
 
-/* Did a task fail that has no record any more? */
+/* Did this task fail, which has no record? */
 static bool task_failed(const struct core *c, const struct cond *d, uint32_t task)
 {
 	const struct past *p = past_of_array(c, d->job_id);
@@ -117,6 +117,7 @@ static bool task_failed(const struct core *c, const struct cond *d, uint32_t tas
 	return p && p->failed && task < p->failed->bits && bitset_test(p->failed, task);
 }
 
+/* Did a task fail that has no record any more? */
 static bool failed_and_gone(const struct core *c, const struct cond *d)
 {
 	const struct past *p = past_of_array(c, d->job_id);
@@ -176,7 +177,7 @@ static enum depend_result cond_test(struct core *c, const struct job *j, const s
 	}
 	/* Ended long ago and forgotten: counts as over. */
 	if (!o)
-		return d->kind == AFTER_NOT_OK && !task_failed(c, d, task) ? DEPEND_NEVER : DEPEND_MET;
+		return d->kind == (task_failed(c, d, task) ? AFTER_OK : AFTER_NOT_OK) ? DEPEND_NEVER : DEPEND_MET;
 	return one_job(c, d, o);
 }
 

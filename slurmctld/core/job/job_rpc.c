@@ -288,7 +288,7 @@ void rpc_sbcast_cred_no_job(struct core *c, const struct core_event *ev, struct 
 	}
 	r = effect_reply(out, ev, RESPONSE_JOB_SBCAST_CRED);
 	out->v[out->count - 1].sign_cred = true;
-	r->node_list = arena_strdup(&out->mem, m->node_list);
+	r->node_list = strchr(m->node_list, '{') ? effects_hostlist(c, out, nodes) : arena_strdup(&out->mem, m->node_list);
 	cr = &r->cred.cred;
 	cr->ctime = c->now;
 	cr->expiration = c->now + NO_JOB_CRED_SEC;

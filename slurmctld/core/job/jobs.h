@@ -52,7 +52,7 @@ void job_start(struct core *c, struct job *j, const struct placement *p, bool ba
 /* All is ready: its script is sent, or its client told. */
 void job_launch(struct core *c, struct job *j, struct effects *out);
 /* A node of the job has registered, perhaps with a daemon that is younger than the job: order a prolog that may be lost. */
-void job_prolog_again(struct core *c, struct job *j, const struct node *n, bool restarted, struct effects *out);
+void job_prolog_again(struct core *c, struct job *j, const struct node *n, int64_t daemon_start, struct effects *out);
 /* Send the script to the first node. */
 void job_launch_batch(struct core *c, struct job *j, struct effects *out);
 /* The prolog is over on all nodes. */

@@ -444,6 +444,7 @@ void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *o
 	steps_stop_clocks(c, j);
 	job_run(j)->pre_sus_sec += c->now - (j->run->suspend_time ? j->run->suspend_time : j->start_time);
 	job_run(j)->suspend_time = c->now;
+	j->alloc->stopped_for_good = for_good;
 	if (for_good)
 		j->priority = 0;
 	tell_suspend(c, j, SUSPEND_JOB, for_good, j->alloc->nodes, out);

@@ -229,7 +229,7 @@ static void prolog_send(struct core *c, struct job *j, const struct bitset *node
 		record_own_step_start(c, j, STEP_EXTERN);
 }
 
-void job_prolog_again(struct core *c, struct job *j, const struct node *n, bool restarted, struct effects *out)
+void job_prolog_again(struct core *c, struct job *j, const struct node *n, int64_t daemon_start, struct effects *out)
 {
 	const struct job_alloc *a = j->alloc;
 	/* no node has got it, or we stopped between deciding and sending */
@@ -241,7 +241,7 @@ void job_prolog_again(struct core *c, struct job *j, const struct node *n, bool 
 
 	if (a->prolog ? !bitset_test(a->prolog, alloc_find(a, n->index)) : !lost || !(c->conf->prologflags & PROLOG_FLAG_NOHOLD))
 		return;
-	if (!lost && !doubt && !n->missed_orders && !(restarted && node_is_ours(n)))
+	if (!lost && !doubt && daemon_start <= j->start_time && !(node_is_ours(n) && (n->missed_orders || daemon_start == j->start_time)))
 		return;
 	nodes = effects_bitset(out, c->node_count);
 	bitset_set(nodes, n->index);

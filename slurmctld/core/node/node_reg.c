@@ -246,7 +246,7 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || j->state & JOB_CONFIGURING)
 		return;
 	if (!rebooted)
-		job_prolog_again(c, j, n, m->slurmd_start_time >= j->start_time, out);
+		job_prolog_again(c, j, n, m->slurmd_start_time, out);
 	if (rebooted) {
 		effect_log(out, 2, "JobId=%u was lost when node %s rebooted", j->id, n->name);
 		if (batch_here)         /* --no-kill does not bring a script back */
@@ -520,10 +520,10 @@ static bool note_modes(struct core *c, struct node *n, const registration *m)
 	strbuf_add_words(&ordered, n->features_active, true, c->conf->modes.names);
 	as_ordered = !told || words_among(ordered.s, m->features_active) == words_count(ordered.s);
 	strbuf_fini(&ordered);
+	c->features_changed |= words_among(m->features_avail, n->features) != words_count(m->features_avail);
 	modes_put(c, &n->features, m->features_avail);
 	if (told)
 		modes_put(c, &n->features_active, m->features_active);
-	c->features_changed = true;
 	sched_nodes_changed(c);
 	node_dirty(c, n);
 	return as_ordered || !(n->state & NODE_POWER_AWAY) || !n->run_jobs;

@@ -149,15 +149,20 @@ static uint32_t threads_asked(const struct step_req *q, uint32_t k, uint32_t cpu
 	return use < per ? cpus / per * use : cpus;
 }
 
+/* CPUs of the job's node k that other steps keep from this one. */
+static uint32_t cpus_taken(const struct step_req *q, uint32_t k)
+{
+	uint32_t cpus = q->alloc->share[k].cpus, used = q->overlap ? 0 : step_cores_used(q, k) * step_core_cpus(q, k);
+
+	return used < cpus ? used : cpus;
+}
+
 static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 {
-	uint32_t cpus = q->alloc->share[k].cpus, per = step_core_cpus(q, k);
-	uint32_t used = step_cores_used(q, k) * per;
+	uint32_t cpus = q->alloc->share[k].cpus, used = cpus_taken(q, k);
 
 	if (q->overlap)
 		return cpus;
-	if (used > cpus)
-		used = cpus;
 	q->job_blocked_cpus += used;
 	if (used && (q->whole || used == cpus)) {
 		q->job_blocked_nodes++;
@@ -682,7 +687,8 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		uint32_t rounded = out->tasks[i] * task_cpus(q, k, q->msg->ntasks_per_core);
 		const struct job_share *s = &q->alloc->share[k];
 
-		if (rounded <= q->usable[k])
+		/* gres limit the tasks, not the threads that each leaves idle */
+		if (rounded <= q->usable[k] || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
 			cpus = rounded;
 		e = step_gres_give(q, out, i, k);
 		if (e)

@@ -116,7 +116,8 @@ static bool may_go_on(const struct core *c, const struct job *j)
 	for (const struct job *k = j; k; k = k->ties->het_next) {
 		if (!waits_for_cores(k))
 			continue;
-		if (!alloc_cores_free(c, k->alloc))
+		/* scontrol release gives it a priority, but is no resume */
+		if (!alloc_cores_free(c, k->alloc) || (k->alloc->stopped_for_good && !(c->conf->preemptmode & PREEMPT_MODE_GANG)))
 			return false;
 		waiting++;
 	}

@@ -128,6 +128,7 @@ void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp)
 void part_follow_edits(struct core *c, struct part *p, const struct conf_part *cp)
 {
 	struct part *was = mem_zalloc(sizeof(*was)), *is = mem_zalloc(sizeof(*is));
+	uint32_t flags = p->flags;
 
 	part_settings(was, p->conf);
 	part_settings(is, cp);
@@ -143,6 +144,9 @@ void part_follow_edits(struct core *c, struct part *p, const struct conf_part *c
 #include "wire/proto/state_part.def"
 #undef STATE_PART_SCALARS
 #undef FIELD
+	p->flags = (flags & ~(was->flags ^ is->flags)) | (is->flags & ~was->flags);
+	if (!streq(was->node_text, is->node_text))
+		node_set_str(&p->nodesets, is->nodesets);
 	p->conf = cp;
 	if (streq(p->node_text, is->node_text))
 		part_conf_nodes(c, p);

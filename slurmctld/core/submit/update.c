@@ -560,16 +560,18 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 /* ---- the request ------------------------------------------------------- */
 
 /* A list of nodes for many tasks is looked at once, not for each: a few letters can name
- * a quarter of a million. */
-static enum err nodes_once(struct core *c, const char *text)
+ * a quarter of a million.  Functions in it give way to their nodes. */
+static enum err nodes_once(struct core *c, const char **text, struct effects *out)
 {
 	struct bitset *set;
 	enum err rc;
 
-	if (!text || !*text)
+	if (!*text || !**text)
 		return E_OK;
 	set = bitset_new(c->node_count);
-	rc = nodes_parse(c, text, set, NULL);
+	rc = nodes_parse(c, *text, set, NULL);
+	if (rc == E_OK && strchr(*text, '{'))
+		*text = effects_hostlist(c, out, set);
 	bitset_free(set);
 	return rc;
 }
@@ -577,6 +579,8 @@ static enum err nodes_once(struct core *c, const char *text)
 void rpc_update_job(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_desc_msg *d = ev->body;
+	struct job_desc_msg plain = *d;
+	struct core_event with_plain = *ev;
 	struct arena mem = { 0 };
 	struct job_targets t;
 	const char *why = NULL;
@@ -593,8 +597,9 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		why = "Update of ArrayTaskThrottle is only allowed on ArrayJobId";
 	for (uint32_t i = 0; why && i < t.count; i++)
 		each[i] = E_NOT_SUPPORTED;
+	with_plain.body = &plain;
 	if (t.count > 1)
-		rc = nodes_once(c, d->req_nodes) != E_OK || nodes_once(c, d->exc_nodes) != E_OK ?
+		rc = nodes_once(c, &plain.req_nodes, out) != E_OK || nodes_once(c, &plain.exc_nodes, out) != E_OK ?
 			E_INVALID_NODE_NAME : E_OK;
 	else
 		rc = E_OK;
@@ -612,7 +617,7 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		/* Splitting may have given the head's record to the task. */
 		t.v[i].j = j;
 		t.v[i].task = NO_VAL;
-		each[i] = update_one(c, ev, j, out);
+		each[i] = update_one(c, &with_plain, j, out);
 	}
 	if (refused)
 		effect_log(out, 2, "Security violation, JOB_UPDATE RPC from uid %u", ev->caller.uid);

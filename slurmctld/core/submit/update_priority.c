@@ -82,6 +82,8 @@ enum err update_priority(struct core *c, struct job *j, const struct change *k)
 	if (want == NO_VAL)
 		return E_OK;
 	if (want == j->priority) {
+		if (!k->admin && held_as_impossible(j))         /* other features are not to release it */
+			update_hold(c, j, k);
 		/* the words, such as those of a requeue, stay */
 		if (!want && k->admin && (!job_is_running(j) || j->reason == WAIT_HELD_USER || j->reason == WAIT_HELD))
 			job_reason(c, j, k->d->alloc_sid == SID_USER_HOLD ? WAIT_HELD_USER :

@@ -97,7 +97,8 @@ static bool courier_deliver(struct courier *c, struct parcel *p)
 
 		(void)!send(c->cfg.misses, &miss, sizeof miss, MSG_NOSIGNAL);
 	}
-	return e != E_COMMUNICATIONS_CONNECTION_ERROR && e != E_UNKNOWN_FORWARD_ADDR && e != E_IN_STANDBY_MODE && e != E_IN_STANDBY_USE_BACKUP;
+	return e != E_COMMUNICATIONS_CONNECTION_ERROR && e != E_COMMUNICATIONS_READ_TIMEOUT && e != E_PROTOCOL_AUTHENTICATION_ERROR &&
+		e != E_UNKNOWN_FORWARD_ADDR && e != E_IN_STANDBY_MODE && e != E_IN_STANDBY_USE_BACKUP;
 }
 
 static void *courier_main(void *arg)

@@ -54,6 +54,7 @@ struct message {
 /* One queue and its thread.  srun must not wait for the controller, nor the
  * other way round. */
 struct lane {
+	atomic_uint pending;
 	struct reporter *r;
 	pthread_t thread;
 	bool started;
@@ -276,6 +277,7 @@ static void message_deliver(struct lane *l, struct message *m)
 		return;
 	}
 	message_free(m);
+	atomic_fetch_sub(&l->pending, 1);
 	if (atomic_fetch_sub(&r->pending, 1) == 1)
 		(void)eventfd_write(r->fd, 1);
 }
@@ -329,6 +331,7 @@ static void report_post(struct step *s, struct message *m)
 	struct lane *l = m->to_ctld ? &r->ctld_lane : &r->peers;
 
 	atomic_fetch_add(&r->pending, 1);
+	atomic_fetch_add(&l->pending, 1);
 	message_queue(l, m);
 	lane_start(l);
 }
@@ -375,7 +378,7 @@ struct reporter *report_new(struct step *s, void (*idle)(struct step *s))
 	r->idle = idle;
 	r->auth = s->auth;
 	r->ctld = s->ctld;
-	r->conf_path = s->start.conf_path;
+	r->conf_path = s->ns.conf ? NULL : s->start.conf_path;  /* in a job's own mounts the file may be the user's */
 	r->timeout_ms = (int)s->conf->messagetimeout * 1000;
 	r->slurmd_uid = s->conf->slurmd_uid;
 	r->nodes = s->node_count;
@@ -410,6 +413,11 @@ void report_job_over(struct reporter *r)
 bool report_idle(const struct reporter *r)
 {
 	return atomic_load(&r->pending) == 0;
+}
+
+bool report_peers_idle(const struct reporter *r)
+{
+	return atomic_load(&r->peers.pending) == 0;
 }
 
 void report_free(struct reporter *r)

@@ -11,6 +11,8 @@
 /* idle is called from the event loop when everything queued was delivered. */
 struct reporter *report_new(struct step *s, void (*idle)(struct step *s));
 bool report_idle(const struct reporter *r);
+/* Is nothing under way to srun and sattach? */
+bool report_peers_idle(const struct reporter *r);
 /* The job ends: a step manager that does not answer is not waited for. */
 void report_job_over(struct reporter *r);
 /* The step was suspended or resumed.  An srun in the job's script stands still with it, and is waited for. */
