@@ -157,7 +157,7 @@ TABLE: tuple[Known, ...] = (
           "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
     Known(ANY, "^set |reconf|^restart| away", r"^sacct \S+ [^.]+$", r".*\|TIMEOUT\|0:1[05]\|.*", r".*\|TIMEOUT\|0:0\|.*",
           "when stock starts anew it writes the record of such a job again, now with the signal"),
-    Known(ANY, "(?i)flags=(maint|overlap)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
+    Known(ANY, "(?i)flags=(maint|overlap|time_float)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
     Known(ANY, "sacctmgr| -q small", r"^job \S+ Reason$", "Priority", LIMIT, "stock has not come as far as to this job; ours tells its limit at once", "BEHIND"),
     Known(ANY, r"-d aftercorr", r"^sacct \S+ \S+_\d+$", "", r".*\|PENDING\|.*", "tasks that wait have records of their own on both: stock tells the "
           "accounts later"),

@@ -18,7 +18,8 @@
 #define COMMIT_EVERY 40
 
 static struct settings set;
-static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
+static const struct service_above above = { .reread = settings_reread };
+static struct service svc = { .set = &set, .above = &above, .lock = PTHREAD_MUTEX_INITIALIZER,
 			      .changed = PTHREAD_COND_INITIALIZER, .end_fd = -1 };
 
 /* Controllers that random messages register are not called: they would be anybody. */
