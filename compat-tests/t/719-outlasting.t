@@ -102,6 +102,17 @@ def silent_step():
     ok(wait_for(lambda: not os.path.exists(f"/proc/{stepd}/cwd"), 30), "and can be cancelled")
 
 
+def killed_step():
+    c = begin()
+    task = site_program("task", "[ $SLURMD_NODENAME = c1 ] && exit; " + WAITS, c)
+    j = sbatch("-p normal -w c1,c2 -N2 -o none", wrap=f"srun {task} & sleep 300", c=c)
+    stepd = int(slurp(shared("began", c), 20))
+    restart(c, "c2")
+    wait_for(lambda: "found running step" in slurp(c.path("log", "slurmd-c2.log")), 30)
+    os.kill(stepd, signal.SIGKILL)
+    ok(wait_for(lambda: f"{j}.0" not in run("squeue -sho %i", c=c).out, 90), "an adopted step whose slurmstepd is killed ends")
+
+
 def no_munged():
     cases = []
     for flags in ("Alloc", "Alloc,NoHold"):
@@ -177,4 +188,5 @@ def woken_meanwhile():
 
 
 main(prolog_is_remembered, client_has_died,
-     *(deferred, prolog_of_allocation, no_state, silent_step, no_munged, no_slurm_user, partitions, numbers, idle_reservation, woken_meanwhile) * OURS)
+     *(deferred, prolog_of_allocation, no_state, silent_step, killed_step, no_munged, no_slurm_user, partitions, numbers,
+       idle_reservation, woken_meanwhile) * OURS)

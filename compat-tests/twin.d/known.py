@@ -782,12 +782,14 @@ BETTER: tuple[Better, ...] = (
            "MaxMemPerCPU has raised -c: stock leaves the old number in one variable"),
     Better(ANY, r"sbatch -J (\w+) -p shared(?!.* -t )", "Requested partition configuration not available now", r"\1",
            "with EnforcePartLimits stock refuses a job for a time that it has given it itself"),
+    Better(ANY, r"sbatch -J (\w+) -p learn(?!.* --mem(=|-per-cpu))", "Requested partition configuration not available now", r"\1",
+           "with EnforcePartLimits stock holds all memory of a node against MaxMemPerNode; the job asks for that of its GPUs"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
           "its memory goes by its GPUs, and its partition has no other default: stock takes it for a whole node's, and never starts it"),
-    Apart(ANY, r"(?=.*\*1)(?=.* -N\d-\d)", "NumNodes", r"\d", r"\d", "beside counted features stock takes the least of a range of nodes, ours the most, as elsewhere"),
+    Apart(ANY, r"(?=.*\*\d)(?=.* -N\d-\d)", "NumNodes", r"\d", r"\d", "beside counted features stock takes the least of a range of nodes, ours the most, as elsewhere"),
     Apart(ANY, "conf SelectType=select/linear", "JOB_GRES", r"(gpu:\w+:\d,?)*", r"(gpu:\w+:\d,?)+", "here a job has the GPUs of its whole nodes"),
     Apart(ANY, r"(?=.*--gpus=\w+:\d,)(?=.*--exclusive)", "AllocTRES", r".*mem=8000M.*", r".*mem=4000M.*",
           "stock charges the memory of a whole node's GPUs once for each type that was named"),

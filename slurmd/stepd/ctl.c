@@ -57,8 +57,10 @@ static const void *request_body(const struct stepd_request *q, const struct wire
 	return in.failed || in.p != in.end ? NULL : body;
 }
 
-static void do_info(struct step *s, struct stepd_reply *r)
+static void do_info(struct step *s, struct stepd_reply *r, struct wire_out *o)
 {
+	wire_pack(o, &stepd_place_desc, &(struct stepd_place){ .node_rank = s->node_id }, WIRE_VERSION_KEPT);
+	r->body = (struct wire_mem){ o->base, (uint32_t)o->len };
 	r->uid = s->uid;
 	r->job_id = s->id.job_id;
 	r->step_id = s->id.step_id;
@@ -279,7 +281,7 @@ enum err ctl_request(struct step *s, const struct stepd_request *q, struct stepd
 	log_debug("request %u signal %u flags 0x%x", q->op, q->signal, q->flags);
 	switch (q->op) {
 	case STEPD_INFO:
-		do_info(s, r);
+		do_info(s, r, o);
 		return E_OK;
 	case STEPD_SIGNAL:
 		return do_signal(s, q);

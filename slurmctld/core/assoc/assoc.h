@@ -311,6 +311,8 @@ void sum_shift(const struct core *c, struct usage_sum *to, const struct usage_su
 void rpc_usage_set(struct core *c, const struct core_event *ev, struct effects *out);
 /* A running job's use until now goes to its association and QOS. */
 void share_count_job(struct core *c, struct job *j);
+/* A job past its time limit stops counting down the minutes that jobs have left to run. */
+void assoc_job_overdue(struct core *c, struct job *j);
 double share_factor(const struct core *c, const struct job *j);         /* 0 to 1 */
 
 #endif

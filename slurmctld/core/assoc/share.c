@@ -366,8 +366,10 @@ bool share_run(struct core *c, struct effects *out)
 	if (!c->accounts || c->now < c->share_at)
 		return false;
 	c->share_at = c->now + period;
-	for (struct job *j = c->job_first; j; j = j->next)
+	for (struct job *j = c->job_first; j; j = j->next) {
 		share_count_job(c, j);
+		assoc_job_overdue(c, j);
+	}
 	if (c->share_last && reset_period(c, c->share_last) != reset_period(c, c->now))
 		all_decay(c, 0, true);
 	else if (c->share_last && half > 0 && c->now > c->share_last)

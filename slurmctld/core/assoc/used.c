@@ -18,6 +18,7 @@ struct job_charge {
 	uint32_t count;                 /* tasks of an array that wait */
 	uint32_t aging;                 /* those of them whose age counts: all or none */
 	bool running;
+	bool overdue;                   /* its end has passed: it has no minutes left to run */
 	int64_t end;                    /* by its time limit */
 	int64_t resized;                /* when it became what it is charged for */
 	int64_t counted;                /* its usage is up to here */
@@ -78,7 +79,7 @@ static void used_count(const struct core *c, struct used *u, const struct job_ch
 		u->until = mem_zalloc(c->tres_count * sizeof(*u->until));
 	}
 	for (uint32_t i = 0; i < c->tres_count; i++) {
-		long double r = (long double)k->tres[i] * (add ? k->factor : -k->factor);
+		long double r = k->overdue ? 0 : (long double)k->tres[i] * (add ? k->factor : -k->factor);
 
 		if (i != TRES_NODE)
 			used_move(&u->tres[i], k->tres[i], add);
@@ -348,6 +349,17 @@ void assoc_job_follow(struct core *c, struct job *j)
 	charge_new(c, j);
 	if (counted)
 		j->charge->counted = counted;
+	charge_count(c, j, true);
+}
+
+void assoc_job_overdue(struct core *c, struct job *j)
+{
+	struct job_charge *k = j->charge;
+
+	if (!k || !k->running || k->overdue == (k->end <= c->now))
+		return;
+	charge_count(c, j, false);
+	k->overdue = !k->overdue;
 	charge_count(c, j, true);
 }
 
