@@ -104,13 +104,16 @@ def silent_step():
 
 def killed_step():
     c = begin()
-    task = site_program("task", "[ $SLURMD_NODENAME = c1 ] && exit; " + WAITS, c)
-    j = sbatch("-p normal -w c1,c2 -N2 -o none", wrap=f"srun {task} & sleep 300", c=c)
-    stepd = int(slurp(shared("began", c), 20))
-    restart(c, "c2")
-    wait_for(lambda: "found running step" in slurp(c.path("log", "slurmd-c2.log")), 30)
-    os.kill(stepd, signal.SIGKILL)
-    ok(wait_for(lambda: f"{j}.0" not in run("squeue -sho %i", c=c).out, 90), "an adopted step whose slurmstepd is killed ends")
+    task = site_program("task", "echo $PPID >$SLURMD_NODENAME.began; sleep 300", c)
+    j = sbatch("-p normal -w c1,c2 -N2 -o none", wrap=f"srun {task} & echo $! >srun; sleep 300", c=c)
+    stepds = {name: int(slurp(shared(name + ".began", c), 20)) for name in ("c1", "c2")}
+    os.kill(int(slurp(shared("srun", c), 20)), signal.SIGSTOP)      # it would notice by itself
+    for name in stepds:
+        restart(c, name)
+        wait_for(lambda name=name: f"found running step {j}.0" in slurp(c.path("log", f"slurmd-{name}.log")), 30)
+    for pid in stepds.values():
+        os.kill(pid, signal.SIGKILL)
+    ok(wait_for(lambda: run("squeue -h -o %i --steps", c=c).out.split() == [f"{j}.batch"], 30), "an adopted step ends when it is killed")
 
 
 def no_munged():

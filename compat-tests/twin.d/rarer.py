@@ -78,6 +78,7 @@ modify user alice set DefaultAccount=phys
 add user bob account=chem
 modify user bob set AdminLevel=None DefaultAccount=chem
 delete coordinator account=phys names=bob
+delete coordinator account=sub names=alice,bob
 delete user bob account=phys
 delete user carol,dave
 delete user bob account=sub

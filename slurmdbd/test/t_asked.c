@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What users ask the accounting service for: long lists of jobs, the usage of others,
- * and results that nobody waits for any more. */
+ * and results that nobody waits for any more; and records that come late or twice. */
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -12,10 +12,12 @@
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
 #include "wire/base/tap.h"
+#include "wire/proto/dbd.h"
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
 #include "wire/proto/misc.h"
+#include "wire/states.h"
 
 static struct settings set;
 static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
@@ -237,6 +239,49 @@ static void in_vain(void)
 	session_over(&k);
 }
 
+static int64_t value_of(const char *select)
+{
+	struct query q;
+
+	query_begin(&q, svc.write_db, select);
+	return query_value(&q, -1);
+}
+
+/* From when usage is added up again after a start that is older than jobs are kept. */
+static int64_t rolled_after_start(struct session *k)
+{
+	struct dbd_job_start m;
+	uint32_t n;
+
+	wire_init(&dbd_job_start_desc, &m);
+	m.db_index = m.job_id = 9000;
+	m.submit_time = m.eligible_time = m.start_time = 7200;
+	m.name = "j";
+	db_exec(svc.write_db, "UPDATE cluster SET rolled_hour=4000000000");
+	ask(k, DBD_JOB_START, &m, &n);
+	return value_of("SELECT rolled_hour FROM cluster WHERE name='linux'");
+}
+
+static void late_and_twice(void)
+{
+	struct session k = session_of("root", 0);
+	struct dbd_job_suspend m;
+	uint32_t n;
+
+	set.purge_job = PURGE_HOURS | 12;
+	ok(rolled_after_start(&k) == 7200, "a start that comes late is counted");
+	ok(llabs(time(NULL) - rolled_after_start(&k)) < 86400, "told again, it leaves the hours of purged jobs alone");
+	wire_init(&dbd_job_suspend_desc, &m);
+	m.db_index = m.job_id = 9000;
+	for (int i = 0; i < 4; i++) {
+		m.job_state = i < 2 ? JOB_SUSPENDED : JOB_RUNNING;
+		m.suspend_time = i < 2 ? 8000 : 8060;
+		ask(&k, DBD_JOB_SUSPEND, &m, &n);
+	}
+	ok(value_of("SELECT time_suspended FROM job WHERE jobid=9000") == 60, "a suspension that is told twice counts once");
+	session_over(&k);
+}
+
 int main(void)
 {
 	char dir[] = "/tmp/t_askedXXXXXX";
@@ -255,6 +300,7 @@ int main(void)
 	private_jobs();
 	usage_of_others();
 	in_vain();
+	late_and_twice();
 	while (svc.readers)
 		db_close(svc.reader[--svc.readers]);
 	db_close(svc.write_db);
