@@ -552,7 +552,7 @@ static void op_reason(struct core *c, struct job *j, uint32_t reason, const char
 
 static bool op_choose_qos(struct core *c, struct job *j)
 {
-	if (!job_qos_choose(c, j))
+	if (!job_qos_choose(c, j, true))
 		return false;
 	job_dirty(c, j);
 	sched_job_changed(c, j);

@@ -8,7 +8,7 @@
 #include "slurmctld/core/state/resv.h"
 #include "wire/proto/assoc.h"
 
-static bool lets_start(const struct core *c, const struct job *j, const struct qos *q)
+static bool lets_start(struct core *c, const struct job *j, const struct qos *q, bool in_pass)
 {
 	struct part *part[JOB_PARTS_MAX];
 	struct job there = *j;
@@ -18,17 +18,18 @@ static bool lets_start(const struct core *c, const struct job *j, const struct q
 		return false;
 	there.qos_id = q->rec->id;
 	wait = job_may_start_in_any(c, &there, part, job_parts(c, j, part, JOB_PARTS_MAX), true);
-	return !wait || job_wait_is_planned(wait);
+	there.priority = 1;     /* the choice does not hang on the priority that follows from it */
+	return wait ? job_wait_is_planned(wait) : !in_pass || !sched_limit_refuses(c, &there);
 }
 
-bool job_qos_choose(struct core *c, struct job *j)
+bool job_qos_choose(struct core *c, struct job *j, bool in_pass)
 {
 	const char *names = job_str(j, JS_QOS_LIST);
 	const struct qos *best = NULL;
 
 	for (const struct qos *q; names && *names; ) {
 		q = qos_next_named(c, &names);
-		if (q && (!best || q->rec->priority > best->rec->priority) && lets_start(c, j, q))
+		if (q && (!best || q->rec->priority > best->rec->priority) && lets_start(c, j, q, in_pass))
 			best = q;
 	}
 	if (!best || best->rec->id == j->qos_id)

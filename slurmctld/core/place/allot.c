@@ -414,7 +414,7 @@ static uint32_t share_cpus(const struct requirements *r, const struct offers *of
 	/* --mincpus says which nodes will do; tasks say how much is taken of them */
 	if (r->tasks_set)
 		floor = r->mem_cpus > r->cpt ? r->mem_cpus : r->cpt;
-	if (of && !r->mem_cpus && s->cpus)
+	if (of && s->cpus && (!r->mem_cpus || floor < of->now[s->node]->least))
 		floor = of->now[s->node]->least < cap ? of->now[s->node]->least : cap;
 	if (cpus < floor)
 		cpus = floor;

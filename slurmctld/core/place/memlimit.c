@@ -60,8 +60,10 @@ static void cpus_for_node(struct ask *a, uint64_t mem, uint64_t limit)
 		a->cpt = memlimit_max32(a->cpt, memlimit_roundup(a->pn_cpus, a->per_node));
 		a->pn_cpus = memlimit_max32(a->cpt * a->per_node, a->pn_cpus);
 	} else if (a->tasks && a->min_nodes) {
-		a->cpt = memlimit_max32(a->cpt, memlimit_roundup((uint64_t)cpus * a->min_nodes, a->tasks));
-		a->pn_cpus = a->cpt * a->tasks / a->min_nodes;
+		uint32_t each = memlimit_roundup((uint64_t)cpus * a->min_nodes, a->tasks);
+
+		a->cpt = memlimit_max32(a->cpt, each);
+		a->pn_cpus = memlimit_max32(a->cpt, each * a->tasks / a->min_nodes);    /* larger tasks may lie on more nodes */
 		a->min_cpus = memlimit_max32(a->min_cpus, a->pn_cpus);
 	} else {
 		a->cpt = memlimit_max32(a->pn_cpus, a->cpt);

@@ -508,7 +508,8 @@ static void request_per_gpu(const struct core *c, struct requirements *r)
 			g->cpus_per = r->gres[bare].cpus_per;
 		if (!g->cpus_per && per)
 			g->cpus_per = per * r->cpt;
-		if (!g->cpus_per && j->cpus_per_task < 2)
+		/* as it was asked, not as MaxMemPerCPU has raised it */
+		if (!g->cpus_per && requirements_set16(j->rare->asked_cpus ? j->rare->asked_task_cpus : j->cpus_per_task) < 2)
 			g->cpus_per = default_per_gpu(r->part, "DefCpuPerGPU",
 						      c->conf->defcpupergpu);
 		if (!g->mem_per && !r->gres[bare].mem_per && !(j->bitflags & JOB_MEM_SET))

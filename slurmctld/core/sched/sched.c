@@ -333,6 +333,22 @@ enum err sched_place(struct core *c, const struct job *j, struct arena *mem,
 	return e;
 }
 
+bool sched_limit_refuses(struct core *c, const struct job *j)
+{
+	const struct bitset *blocked = c->placer->blocked;
+	struct arena mem = { 0 };
+	struct placement pl;
+	struct gate_ask t = { .mem = &mem, .place = &pl };
+	struct part *part[JOB_PARTS_MAX];
+	bool refused;
+
+	c->placer->blocked = NULL;      /* the answer is the same wherever the job stands in the queue */
+	refused = place_job(c, j, part, job_parts(c, j, part, JOB_PARTS_MAX), &t) != E_OK && assoc_is_limit(t.reason);
+	c->placer->blocked = blocked;
+	arena_fini(&mem);
+	return refused;
+}
+
 /* ---- the main pass ----------------------------------------------------- */
 /* Does it hold for every job with the same request?  Of those who wait for nodes that others
  * have, only the first does: the others wait behind it. */

@@ -177,7 +177,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j)
 	uint64_t *units, gpus = 0;
 	char buf[40];
 
-	if (own > 1 || j->bitflags & JOB_CPUS_SET || !tasks || !strstr(tasks, "gpu"))
+	if ((own > 1 && !j->rare->asked_cpus) || j->bitflags & JOB_CPUS_SET || !tasks || !strstr(tasks, "gpu"))
 		return own;
 	per = job_per_gpu(c, j, false, buf);
 	if (!per || !strchr(per, ':'))

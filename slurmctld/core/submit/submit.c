@@ -720,7 +720,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	if (rc == E_OK)
 		rc = mcs_label_set(c, j, t.ev->caller.labels, d->mcs_label);
 	if (rc == E_OK) {
-		job_qos_choose(c, j);
+		job_qos_choose(c, j, false);
 		rc = resv_job_valid(c, j, job_str(j, JS_RESERVATION), job_str(j, JS_QOS));
 	}
 	if (rc == E_OK)
