@@ -601,8 +601,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.*\./job\.sh", r"^job \S+ said$", r".*Job allocation \w+ has been revoked.*", ".*has exceeded its time limit.*", "ours has told salloc why", "TIMEOUT"),
     Known(ANY, "MaxMemPerCPU=", r"^job \S+ (MinCPUsNode|CPUs/Task)$", r"\d+", r"\d+", "stock raises these when it looks for nodes, in any of the job's partitions; "
           "ours at submission, or at the start of a job for several", "UNPLACED"),
-    Known(ANY, r"--gpus-per-task=.* --mem=.* --cpus-per-gpu=", r"^job \S+ CPUs/Task$", r"\d+", r"\d+",
-          "under MaxMemPerCPU stock shows the CPUs that the memory needs, though the GPUs bring more"),
     Known(ANY, "^kill ", r"^node \S+ Reason$", "", "Not responding .*", "stock forgets since when a node is silent when it starts anew"),
     Known(ANY, r"jobid=\{j\w+\} (QOS|Gres|TresPer\w+)=", "^command (err|status)$", ANY, r".*_\[?[\d,-]+\]?: Job is no longer pending execution.*|1",
           "stock changes one record of an array, and has forgotten the text when it comes to the tasks that run"),

@@ -6,6 +6,7 @@
  *
  * Name and address are a user's words, and the program runs as SlurmUser: neither may
  * be taken for an option, a header, a file or a command. */
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 
@@ -112,30 +113,41 @@ static const char *mail_result(struct letter *l, const struct job *j, uint16_t t
 	return arena_printf(l->mem, ", %s, ExitCode %s", job_state_text(j->state), code);
 }
 
+/* A task that was ended counts as killed, whether or not its node has told its status yet. */
+static uint32_t task_status(const struct job *t)
+{
+	if (job_base(t) == JOB_CANCELLED || job_base(t) == JOB_TIMEOUT)
+		return SIGKILL;
+	return t->run->exit_code || job_base(t) == JOB_COMPLETE ? t->run->exit_code : SIGKILL;
+}
+
 /* All tasks of an array together. */
 static const char *array_result(struct letter *l, const struct core *c, const struct job *j,
 				uint16_t type)
 {
 	uint32_t min = UINT32_MAX, max = 0;
-	const char *state;
+	const char *state, *again = "";
 
 	if (!(type & (MAIL_END | MAIL_FAIL)))
 		return "";
 	for (const struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t)) {
-		min = t->run->exit_code < min ? t->run->exit_code : min;
-		max = t->run->exit_code > max ? t->run->exit_code : max;
+		min = task_status(t) < min ? task_status(t) : min;
+		max = task_status(t) > max ? task_status(t) : max;
+		again = t->run->restart_cnt ? ", with requeued tasks" : again;
 	}
 	if (!WIFEXITED((int)max)) {
 		add(l, "SLURM_JOB_TERM_SIGNAL_MAX",
 		    arena_printf(l->mem, "%d", WTERMSIG((int)max)));
-		return arena_printf(l->mem, ", Mixed, MaxSignal [%d]", WTERMSIG((int)max));
+		return arena_printf(l->mem, ", Mixed, MaxSignal [%d]%s", WTERMSIG((int)max), again);
 	}
-	min = (uint32_t)WEXITSTATUS((int)min);
 	max = (uint32_t)WEXITSTATUS((int)max);
-	add(l, "SLURM_JOB_EXIT_CODE_MIN", arena_printf(l->mem, "%u", min));
 	add(l, "SLURM_JOB_EXIT_CODE_MAX", arena_printf(l->mem, "%u", max));
+	if (!WIFEXITED((int)min))
+		return arena_printf(l->mem, ", Mixed, MaxExitCode [%u]%s", max, again);
+	min = (uint32_t)WEXITSTATUS((int)min);
+	add(l, "SLURM_JOB_EXIT_CODE_MIN", arena_printf(l->mem, "%u", min));
 	state = !min && max ? "Mixed" : job_state_text(j->state);
-	return arena_printf(l->mem, ", %s, ExitCode [%u-%u]", state, min, max);
+	return arena_printf(l->mem, ", %s, ExitCode [%u-%u]%s", state, min, max, again);
 }
 
 static bool as_array(const struct job *j)
@@ -282,8 +294,8 @@ bool mail_needs_task(const struct core *c, const struct job *j)
 	     t = job_array_next(t)) {
 		if (t == j || !job_is_finished(t))
 			continue;
-		least &= t->run->exit_code > j->run->exit_code;
-		most &= t->run->exit_code < j->run->exit_code;
+		least &= task_status(t) > task_status(j);
+		most &= task_status(t) < task_status(j);
 		bad &= !exits_badly(t);
 		requeued &= !t->run->restart_cnt;
 	}
