@@ -15,7 +15,8 @@ struct auth *anew_auth(const struct conf *conf, struct err_text *why);
 bool anew_serves_tokens(const struct conf *conf);
 /* A configuration that is about to be in force keeps the start's user, state directory and line of SlurmctldHost. */
 void anew_keep(const struct ctld *c, struct conf *now);
-/* After an administrator's reconfigure: begin anew, or log what needs a restart.  plugins_load: JobSubmitPlugins would. */
+/* After an administrator's reconfigure: begin anew, or log what needs a restart.
+ * plugins_load: the JobSubmitPlugins can be loaded, as a new beginning needs. */
 void anew_follow(struct ctld *c, bool plugins_load);
 /* With what the next life in this process begins; a new reference. */
 struct conf *anew_conf(const struct ctld *c);

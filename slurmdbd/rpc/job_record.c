@@ -24,7 +24,7 @@ int64_t record_cluster(struct request *r)
 	return cl;
 }
 
-/* For usage that is news, however old: the service may have been away for longer than jobs are kept. */
+/* Usage is added up again from that time, however long ago: the service may have been away for longer than jobs are kept. */
 static void roll_since(struct request *r, int64_t cl, int64_t since)
 {
 	struct query q;

@@ -39,7 +39,8 @@ void job_part_take(struct job *j);
 /* ---- qos_choice.c -------------------------------------------------------- */
 
 /* Move a job that named several QOS to the one of the highest priority that lets it start now; where
- * none does, the job stays.  True: its QOS has changed.  in_pass: of the scheduler, where the free nodes count, too. */
+ * none does, the job stays.  True: its QOS has changed.
+ * in_pass: the scheduler asks, so limits are also tested with the nodes that the job would get. */
 bool job_qos_choose(struct core *c, struct job *j, bool in_pass);
 
 /* ---- launch.c: the job gets its nodes ------------------------------------ */

@@ -6,6 +6,8 @@
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/state/resv.h"
+#include "wire/base/strbuf.h"
+#include "wire/base/words.h"
 #include "wire/proto/assoc.h"
 
 static bool lets_start(struct core *c, const struct job *j, const struct qos *q, bool in_pass)
@@ -26,12 +28,18 @@ bool job_qos_choose(struct core *c, struct job *j, bool in_pass)
 {
 	const char *names = job_str(j, JS_QOS_LIST);
 	const struct qos *best = NULL;
+	struct strbuf refused = { 0 };          /* a name that is repeated costs no second placement */
 
 	for (const struct qos *q; names && *names; ) {
 		q = qos_next_named(c, &names);
-		if (q && (!best || q->rec->priority > best->rec->priority) && lets_start(c, j, q, in_pass))
+		if (!q || (best && q->rec->priority <= best->rec->priority) || words_have(refused.s, q->rec->name))
+			continue;
+		if (lets_start(c, j, q, in_pass))
 			best = q;
+		else
+			strbuf_printf(&refused, "%s,", q->rec->name);
 	}
+	strbuf_fini(&refused);
 	if (!best || best->rec->id == j->qos_id)
 		return false;
 	j->qos_id = best->rec->id;

@@ -18,7 +18,7 @@ void node_down(struct core *c, struct node *n, const char *reason, struct effect
 /* A running job has lost what it had on the node: it goes on without (--no-kill), starts again
  * or ends with NODE_FAIL. */
 void node_job_lost(struct core *c, struct job *j, const struct node *n, struct effects *out);
-/* The same of one that cannot go on.
+/* A running job cannot go on without the node: it starts again, or ends with NODE_FAIL.
  * vanished: the node is there and the script is not, which counts for MaxBatchRequeue. */
 void node_job_fail(struct core *c, struct job *j, const struct node *n, bool vanished, struct effects *out);
 /* End, or requeue, all jobs that have this node. */

@@ -60,7 +60,7 @@ extern const uint32_t trigger_node_event[TRIGGER_NODE_EVENTS];
 
 /* A node's state changed from old. */
 void trigger_node(struct core *c, const struct node *n, uint32_t old);
-/* State=RESUME, or its ResumeAfter has come. */
+/* A node was given State=RESUME, or its ResumeAfter has come. */
 void trigger_node_resumed(struct core *c, const struct node *n);
 /* Something that is neither a node nor a job. */
 void trigger_event(struct core *c, uint32_t types);

@@ -87,7 +87,7 @@ static void script_rebooted(void)
 	world_end(&W);
 }
 
-/* Of ten sruns that have waited so many seconds for the only CPU: how many hear that its step has ended? */
+/* Ten sruns wait so many seconds for a job's only CPU.  The result is how many are woken when it becomes free. */
 static unsigned sruns_woken(int64_t waited)
 {
 	struct job_step_create_request_msg *m;

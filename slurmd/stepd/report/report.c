@@ -71,7 +71,6 @@ struct reporter {
 	struct event *threadless;       /* a lane waits for its thread */
 	int fd;
 	struct lane peers, ctld_lane;
-	atomic_uint pending;
 	atomic_bool job_over;           /* a step manager needs to know nothing more */
 	atomic_bool suspended;
 	/* constant for the thread */
@@ -277,8 +276,7 @@ static void message_deliver(struct lane *l, struct message *m)
 		return;
 	}
 	message_free(m);
-	atomic_fetch_sub(&l->pending, 1);
-	if (atomic_fetch_sub(&r->pending, 1) == 1)
+	if (atomic_fetch_sub(&l->pending, 1) == 1)
 		(void)eventfd_write(r->fd, 1);
 }
 
@@ -330,7 +328,6 @@ static void report_post(struct step *s, struct message *m)
 	struct reporter *r = s->reporter;
 	struct lane *l = m->to_ctld ? &r->ctld_lane : &r->peers;
 
-	atomic_fetch_add(&r->pending, 1);
 	atomic_fetch_add(&l->pending, 1);
 	message_queue(l, m);
 	lane_start(l);
@@ -412,7 +409,7 @@ void report_job_over(struct reporter *r)
 
 bool report_idle(const struct reporter *r)
 {
-	return atomic_load(&r->pending) == 0;
+	return report_peers_idle(r) && atomic_load(&r->ctld_lane.pending) == 0;
 }
 
 bool report_peers_idle(const struct reporter *r)
