@@ -91,6 +91,16 @@ if "ours" in DAEMONS.split(",")[-1]:
     d.stop()
     d = configured(VERSION)
     d.start(nodes=["c1"])
+    j = sbatch("-p normal -w c1 -o /dev/null", wrap="sleep 200", c=d)
+    wait_for(lambda: processes("sleep 200", d), 30)
+    for group in job_groups("c1", d):       # the next step finds its group made, and closed
+        procs = f"{group}/step_0{'/user' if VERSION == 'cgroup/v2' else ''}/cgroup.procs"
+        os.makedirs(os.path.dirname(procs))
+        subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "mount", "--bind", "/dev/full", procs])
+    r = run(f"srun --jobid={j} --overlap echo runs", c=d, timeout=60)
+    ok(r.rc and not r.out and "cannot enter its control groups" in r.err, "a task that cannot enter its groups does not run", r)
+    run(f"scancel {j}", c=d)
+    wait_end(j, 30, d)
     subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "sh", "-c", READ_ONLY])
     r = run("srun -p normal -w c1 echo runs", c=d, user="alice", timeout=60)
     ok(not r.out and "no control groups" in r.err, "and a step whose groups cannot be made later does not run without them", r)

@@ -30,7 +30,7 @@ static void weighed(struct ask *a)
 		return;
 	log_info("Job %u exceeded memory limit (%llu>%llu), cancelling it", a->ids[0][0], (unsigned long long)(used >> 20),
 		 (unsigned long long)limit);
-	ctld_job_kill(a->d, a->ids[0][0], "Exceeded job memory limit");
+	ctld_job_kill(a->d, a->ids[0][0], steps_of_job(a->d, a->ids[0][0])->sluid, "Exceeded job memory limit");
 }
 
 static void on_overuse_due(evutil_socket_t fd, short what, void *arg)

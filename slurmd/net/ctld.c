@@ -257,13 +257,14 @@ void ctld_epilog_complete(struct daemon *d, uint32_t job_id, uint32_t code)
 	ctld_call_start(c);
 }
 
-static void kill_start(struct daemon *d, uint32_t job_id)
+static void kill_start(struct daemon *d, uint32_t job_id, uint64_t sluid)
 {
 	struct ctld_call *c = ctld_call_new(d, REQUEST_KILL_JOB);
 	struct job_step_kill_msg *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&job_step_kill_msg_desc, m);
 	m->step_id.job_id = job_id;
+	m->step_id.sluid = sluid;
 	m->sjob_id = arena_printf(&c->mem, "%u", job_id);
 	m->signal = SIGKILL;
 	m->flags = KILL_ARRAY_TASK;
@@ -276,16 +277,17 @@ static void kill_told(struct ctld_call *c)
 {
 	const struct job_notify *m = c->body;
 
-	kill_start(c->d, m->step_id.job_id);
+	kill_start(c->d, m->step_id.job_id, m->step_id.sluid);
 }
 
-void ctld_job_kill(struct daemon *d, uint32_t job_id, const char *why)
+void ctld_job_kill(struct daemon *d, uint32_t job_id, uint64_t sluid, const char *why)
 {
 	struct ctld_call *c = ctld_call_new(d, REQUEST_JOB_NOTIFY);
 	struct job_notify *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&job_notify_desc, m);
 	m->step_id.job_id = job_id;
+	m->step_id.sluid = sluid;
 	m->step_id.step_id = m->step_id.step_het_comp = NO_VAL;
 	m->message = arena_strdup(&c->mem, why);
 	c->body = m;
@@ -304,9 +306,10 @@ static void requeue_done(struct ctld_call *c)
 	log_info("Could not launch job %u and not able to requeue it, cancelling job",
 		 m->step_id.job_id);
 	if ((uintptr_t)c->arg == E_D_PROLOG_FAILED)
-		ctld_job_kill(c->d, m->step_id.job_id, arena_printf(&c->mem, "Prolog failure on node %s", c->d->site->name));
+		ctld_job_kill(c->d, m->step_id.job_id, m->step_id.sluid,
+			      arena_printf(&c->mem, "Prolog failure on node %s", c->d->site->name));
 	else
-		kill_start(c->d, m->step_id.job_id);
+		kill_start(c->d, m->step_id.job_id, m->step_id.sluid);
 }
 
 /* As stock: the controller drains the node and lets the job try another one. */

@@ -861,9 +861,8 @@ static void manager_start(struct step *s)
 
 bool life_adopt(struct step *s, pid_t pid)
 {
-	if (life.unconfined || !proc_adopt(pid))
+	if (life.unconfined || !proc_adopt(pid) || !cgroup_add(pid))
 		return false;
-	cgroup_add(pid);
 	if (life.sample_ms <= 0)
 		return true;
 	acct_login_began(s, pid);
@@ -875,7 +874,6 @@ bool life_adopt(struct step *s, pid_t pid)
 void life_start(struct step *s)
 {
 	const char *track = s->conf->proctracktype;
-	const char *plugin = s->conf->cgroup.cgroupplugin;
 	long sec = sample_sec(s);
 
 	/* All types of tracking but linuxproc keep orphans. */
@@ -891,7 +889,7 @@ void life_start(struct step *s)
 	life.sample = evtimer_new(s->base, on_sample, s);
 	s->reporter = report_new(s, life_check);
 	s->start_time = time(NULL);
-	life.unconfined = !cgroup_open(s) && plugin && strstr(plugin, "/v");
+	life.unconfined = !cgroup_open(s);
 	acct_energy_start(s, energy_sec(s));
 	if (s->kind == KIND_EXTERN) {
 		s->state = STATE_RUNNING;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What follows from what is told of nodes and groups, where a second setting has a say. */
+#include <signal.h>
+
 #include "slurmctld/core/test/world.h"
 #include "wire/proto/node.h"
 
@@ -65,6 +67,11 @@ static void of_the_last_run(void)
 	sched(&W);
 	rpc_as(&W, 0, REQUEST_JOB_REQUEUE, &late);
 	ok(job_is_running(j) && j->run->restart_cnt == 1, "a failure of the last run does not end this one");
+	rpc_as(&W, 0, REQUEST_KILL_JOB, &(struct job_step_kill_msg){ .step_id = late.step_id, .signal = SIGKILL });
+	ok(job_is_running(j), "nor does the order to kill that run");
+	step_id_fill(j, NO_VAL, &late.step_id);
+	rpc_as(&W, 0, REQUEST_KILL_JOB, &(struct job_step_kill_msg){ .step_id = late.step_id, .signal = SIGKILL });
+	ok(job_is_finished(j), "as that for its own does");
 	world_end(&W);
 }
 

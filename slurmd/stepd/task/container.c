@@ -295,7 +295,7 @@ void container_exec(struct step *s, struct task *t, struct envv *e)
 
 static void __attribute__((noreturn)) cleaner(struct step *s)
 {
-	cgroup_add(getpid());
+	(void)cgroup_add(getpid());     /* what the container has left is removed anyway */
 	user_server(s, NULL, 0);
 	if (chdir("/") < 0)
 		_exit(1);

@@ -145,7 +145,10 @@ enum err step_spawn(struct step *s)
 		t->go_fd = go[1];
 		s->task_alive++;
 		proc_is_task(t->pid);
-		cgroup_add_task(s, t);  /* first: it resets the affinity */
+		if (!cgroup_add_task(s, t)) {   /* first: it resets the affinity */
+			log_error("task %u cannot enter its control groups on %s, whose log says why", t->gtid, s->start.node_name);
+			return E_D_SETUP_ENVIRONMENT_ERROR;
+		}
 		step_bind(s, t);
 		if (i == 0)
 			s->pgid = t->pid;
@@ -181,8 +184,7 @@ static void script_child(const struct step *s, const char *path, const struct en
 
 	signals_reset();
 	(void)setpgid(0, 0);
-	cgroup_add(getpid());
-	if (user_become(s) != E_OK)
+	if (!cgroup_add(getpid()) || user_become(s) != E_OK)
 		_exit(127);
 	if (chdir(s->cwd) < 0)
 		(void)!chdir("/tmp");

@@ -23,6 +23,7 @@ static struct cgroups groups;
 /* Where the step's group is for each kind; NULL: it has none.  In version 2 all are
  * the same. */
 static char *group[CG_KINDS];
+static bool required;
 
 static bool unified(void)
 {
@@ -174,6 +175,12 @@ static void groups_make(const struct step *s)
 	}
 }
 
+/* Who names a version in cgroup.conf relies on the groups; with autodetect a step runs without what is not to be had. */
+static bool good_enough(bool good)
+{
+	return good || !required;
+}
+
 bool cgroup_open(const struct step *s)
 {
 	bool good;
@@ -184,6 +191,7 @@ bool cgroup_open(const struct step *s)
 		.mount = s->start.cgroup_mount ? s->start.cgroup_mount : "",
 		.control = s->start.cgroup_control ? s->start.cgroup_control : "",
 	};
+	required = s->conf->cgroup.cgroupplugin && strstr(s->conf->cgroup.cgroupplugin, "/v");
 	if (!groups.version || !groups.have)
 		return true;
 	if (unified()) {                /* whatever becomes of slurmd's own group */
@@ -200,15 +208,15 @@ bool cgroup_open(const struct step *s)
 	good = !group[CG_DEVICES] || devices_limit(group[CG_DEVICES], s, NULL);
 	for (int k = 0; k < CG_KINDS; k++)
 		good &= group[k] || !(groups.have & 1u << k);
-	return good;
+	return good_enough(good);
 }
 
-static void add_to(const char *dir, pid_t pid)
+static bool add_to(const char *dir, pid_t pid)
 {
 	char text[16];
 
 	(void)snprintf(text, sizeof text, "%d", (int)pid);
-	(void)put(dir, "cgroup.procs", text);
+	return put(dir, "cgroup.procs", text);
 }
 
 bool cgroup_confines(void)
@@ -216,33 +224,37 @@ bool cgroup_confines(void)
 	return group[CG_CPUSET];
 }
 
-void cgroup_add(pid_t pid)
+bool cgroup_add(pid_t pid)
 {
+	bool good = true;
+
 	for (int k = 0; k < CG_KINDS; k++) {
 		if (!group[k])
 			continue;
-		add_to(group[k], pid);
+		good &= add_to(group[k], pid);
 		if (unified())
 			break;
 	}
+	return good_enough(good);
 }
 
-void cgroup_add_task(const struct step *s, const struct task *t)
+bool cgroup_add_task(const struct step *s, const struct task *t)
 {
+	bool good = cgroup_add(t->pid);
 	char *dir;
 
-	cgroup_add(t->pid);
-	if (!group[CG_DEVICES] || !gres_devices_differ(s, t))
-		return;
+	if (!good || !group[CG_DEVICES] || !gres_devices_differ(s, t))
+		return good;
 	dir = mem_printf("%s/task_%u", group[CG_DEVICES], t->gtid);
 	if (process_mkdir(dir) < 0 && errno != EEXIST) {
 		log_info("cgroup: cannot make %s: %s", dir, strerror(errno));
 		free(dir);
-		return;
+		return good_enough(false);
 	}
-	devices_limit(dir, s, t);
-	add_to(dir, t->pid);
+	good = devices_limit(dir, s, t);
+	good &= add_to(dir, t->pid);
 	free(dir);
+	return good_enough(good);
 }
 
 unsigned cgroup_oom_kills(void)

@@ -10,14 +10,15 @@
 #include "slurmd/stepd/step.h"
 
 /* Make the groups, before tasks are forked.  slurmd has said what this machine does
- * not let us do; the step runs without it. */
-bool cgroup_open(const struct step *s);        /* false: a group is missing, or devices stay open */
+ * not let us do; the step runs without it.  False, here and below: something has failed
+ * that CgroupPlugin=cgroup/v1 or v2 relies on, and nothing of the user's may run. */
+bool cgroup_open(const struct step *s);
 /* Give the group the memory that the step and its job have now. */
 void cgroup_memory(const struct step *s);
 /* A process belongs to the step from now on. */
-void cgroup_add(pid_t pid);
+bool cgroup_add(pid_t pid);
 /* The same for a forked task that still waits: it may have fewer devices. */
-void cgroup_add_task(const struct step *s, const struct task *t);
+bool cgroup_add_task(const struct step *s, const struct task *t);
 /* How many of its processes the kernel has ended because the memory was used up. */
 unsigned cgroup_oom_kills(void);
 /* Does a cgroup keep the step's processes on the step's CPUs? */
