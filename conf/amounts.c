@@ -9,6 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "wire/base/words.h"
+
 /* Does the name, which ends at one of the letters, stand for something that is counted? */
 static bool resource_known(const char *name, size_t len)
 {
@@ -62,6 +64,17 @@ const char *amounts_weights_fault(const char *list, struct arena *mem)
 		if (end == p + n + 1 || end > p + len ||
 		    (end < p + len && !strchr("KMGTPE", toupper((unsigned char)*end))))
 			return arena_printf(mem, "has '%.*s', which has no number", (int)len, p);
+	}
+	return NULL;
+}
+
+const char *amounts_uncounted(const char *weights, const char *counted, struct arena *mem)
+{
+	for (const char *p = weights; p && *p; p += strcspn(p, ","), p += *p == ',') {
+		size_t n = strcspn(p, "=,");
+
+		if (memchr(p, '/', n) && !words_have_by("fs/disk", p, n, strncasecmp) && !words_have_by(counted, p, n, strncasecmp))
+			return arena_strndup(mem, p, n);
 	}
 	return NULL;
 }

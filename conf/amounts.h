@@ -13,4 +13,7 @@ const char *amounts_licenses_fault(const char *list, struct arena *mem);
 /* The same for names alone (AccountingStorageTRES). */
 const char *amounts_names_fault(const char *list, struct arena *mem);
 
+/* The first name among weights that AccountingStorageTRES does not have, or NULL. */
+const char *amounts_uncounted(const char *weights, const char *counted, struct arena *mem);
+
 #endif

@@ -249,6 +249,9 @@ char *record_weights(struct parse *p, const struct record *r, int w)
 	if (fault)
 		record_problem(p, r, true, "%s=%s: %s=%s %s", kinds[r->kind].name, r->name,
 			       kinds[r->kind].words[w], text, fault);
+	else if ((fault = amounts_uncounted(text, p->c->accountingstoragetres, &p->c->mem)))
+		record_problem(p, r, false, "%s=%s: %s: %s has no effect unless AccountingStorageTRES names it",
+			       kinds[r->kind].name, r->name, kinds[r->kind].words[w], fault);
 	return text;
 }
 

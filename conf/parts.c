@@ -41,6 +41,10 @@ static void access_fill(struct parse *p, const struct record *r,
 	part->alloc_nodes = list_or_all(p, r, PART_AllocNodes);
 	part->deny_accounts = record_text(p, r, PART_DenyAccounts);
 	part->deny_qos = record_text(p, r, PART_DenyQos);
+	if (streq(part->allow_groups, ""))
+		record_problem(p, r, false, "PartitionName=%s: an empty AllowGroups lets in root and SlurmUser alone", r->name);
+	if (streq(part->alloc_nodes, ""))
+		record_problem(p, r, false, "PartitionName=%s: an empty AllocNodes takes jobs from no host", r->name);
 	parts_lower(part->allow_accounts);
 	parts_lower(part->allow_qos);
 	if (part->allow_accounts && part->deny_accounts)

@@ -602,6 +602,9 @@ static void amounts_check(struct parse *p)
 	fault = amounts_weights_fault(c->priorityweighttres, &c->mem);
 	if (fault)
 		PROBLEM(p, priorityweighttres, true, "PriorityWeightTRES=%s %s", c->priorityweighttres, fault);
+	fault = amounts_uncounted(c->priorityweighttres, c->accountingstoragetres, &c->mem);
+	if (fault)
+		PROBLEM(p, priorityweighttres, false, "PriorityWeightTRES: %s has no effect unless AccountingStorageTRES names it", fault);
 	fault = amounts_licenses_fault(c->licenses, &c->mem);
 	if (fault)
 		PROBLEM(p, licenses, true, "Licenses=%s %s", c->licenses, fault);

@@ -116,5 +116,13 @@ def hidden():
     same((seen("bob"), sorted(seen("alice"))), (["bob"], ["alice", "bob"]), "is for everybody to see")
 
 
+def hidden_priorities():
+    mcs("mcs/group", "ondemand,noselect,privatedata:quantum|bob", PrivateData="jobs", PriorityType="priority/multifactor")
+    runs("root", "-w c1 --exclusive", "N/A", "a node is taken")
+    labelled, plain = submit("alice", "-w c1 --mcs-label=quantum"), submit("alice", "-w c1")
+    for user, jobs in (("bob", [plain]), ("alice", [labelled, plain])):
+        same(run("sprio -h -o %i", user=user).out.split(), jobs, f"sprio shows {user} the jobs that squeue does")
+
+
 if __name__ == "__main__":
-    main(by_user, by_group, without_groups, by_label, never, hidden)
+    main(by_user, by_group, without_groups, by_label, never, hidden, hidden_priorities)

@@ -70,6 +70,7 @@ ANY = r".*"
 OLDER = " with older clients"      # after the release
 THEIRS = "ours answers a client as the daemons of its own release do"
 OUR_ENV = "a node daemon of ours gives batch scripts the variables of our controller's release, 26.05"
+GPUS_UPDATED = r"jobid=\S+ (Gres|TresPer\w+)=|JobDefaults="
 GUESS = "how many nodes a waiting job will have is a guess, that each release of stock writes otherwise"
 ALONE = "stock finds that a component that waits cannot be cancelled alone, and does it all the same"
 LAST = "a component has the default memory of the partition that stock looked at last, not of the one where it runs"
@@ -691,6 +692,9 @@ IDLE: tuple[Idle, ...] = (
          "22.05|24.11"),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",
          "22.05|24.11"),
+    Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory that came with the GPUs as they were", GPUS_UPDATED),
+    Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts", GPUS_UPDATED),
+    Idle(r"^sacct ", r"(?<=\|)(high|normal|small)(?=(\|\w+){2}$)", "of a job's several QOS stock tells the one that it has tried last", r" -q \w+,"),
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
     Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
     Idle("^command out$", r"C = linux A = \w+ U = (alice|carol)\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
@@ -889,7 +893,7 @@ APART: tuple[Apart, ...] = (
           "in a reservation without a partition stock takes that of the reservation which it has looked at before"),
     Apart("22.05", r"--mem-per-cpu.* -N[2-9]| -N[2-9].*--mem-per-cpu", "NodeList", ".+", ".+",
           "nodes that are too small for their part of the tasks are left out all at once there, later one by one"),
-    Apart(ANY, "sbatch", r"QOS|TresPer\w+", ANY, ANY, "stock changes one record, and has forgotten the text when it comes to the other "
+    Apart(ANY, " -a | : ", r"QOS|TresPer\w+", ANY, ANY, "stock changes one record, and has forgotten the text when it comes to the other "
           "components or tasks", r"jobid=\{j\d+(_\d+)?\} (QOS|Gres|TresPer\w+)="),
     Apart(ANY, r"(?=.* : ).* -p \w+,", "JobState", "PENDING", "RUNNING",
           "what one component takes may be all that another could have: ours lets that one choose first, stock waits for ever"),

@@ -56,7 +56,7 @@ void idle_start(struct uses *u)
 	if (u->ticks || !minutes_wanted(u))
 		return;
 	if (!conf->jobacctgathertype || !conf->accountingstoragetres ||
-	    !strstr(conf->accountingstoragetres, "gres/gpu"))
+	    !strcasestr(conf->accountingstoragetres, "gres/gpu"))
 		log_error("SlurmctldParameters=unused_gpus finds nothing without JobAcctGatherType and "
 			  "AccountingStorageTRES=gres/gpu");
 	u->ticks = true;

@@ -174,6 +174,10 @@ static void job_settle(struct core *c, struct job *j)
 		if (!job_is_finished(j))
 			job_past(j, NULL);
 	}
+	if (job_memory_follow(c, j) | job_tres_complete(c, j)) {        /* slurm.conf was edited */
+		j->updated = true;
+		job_dirty(c, j);
+	}
 	head = array_head(c, j);
 	if (head && head != j && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
 		head->array->running++;
@@ -510,12 +514,14 @@ static void possible_forget(struct core *c)
 	c->possible = NULL;
 }
 
-static void time_limits_follow(struct core *c)
+static void defaults_follow(struct core *c)
 {
 	for (struct job *j = c->job_first; j; j = j->next) {
+		bool memory = c->parts_changed && job_memory_follow(c, j);
+
 		if (c->parts_changed && !job_is_pending(j))     /* OverTimeLimit, MinJobAge */
 			timer_set(c, j);
-		if (!assoc_time_follow(c, j))
+		if (!assoc_time_follow(c, j) && !memory)
 			continue;
 		j->updated = true;
 		job_dirty(c, j);
@@ -605,7 +611,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_ACCOUNTS:
 		accounts_load(c, ev->accounts, out);
 		possible_forget(c);     /* QOS may lift a partition's limits */
-		time_limits_follow(c);
+		defaults_follow(c);
 		(void)share_run(c, out);
 		break;
 	case EV_REMARK:
@@ -613,7 +619,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		break;
 	}
 	if (c->parts_changed)
-		time_limits_follow(c);
+		defaults_follow(c);
 	c->parts_changed = false;
 	if (c->job_reboots)
 		reboot_for_jobs(c, out);

@@ -389,8 +389,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 {
 	struct bitset *fresh;
 	struct conf *old = c->conf;
-	uint32_t types = c->gres_type_count, parts = c->part_count, first_new;
-	uint64_t *memory = job_memory_defaults(c);
+	uint32_t types = c->gres_type_count, first_new;
 	struct sched_past past;
 
 	stop_lost_work(c, ev->conf, out);
@@ -425,7 +424,6 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	sched_past_give(c, past);
 	c->started = true;
 	jobs_follow(c, out);
-	job_memory_follow_all(c, memory, parts);
 	jobs_count_tres(c, old);
 	assoc_parts_follow(c);
 	for (uint32_t i = 0; i < c->node_count; i++)

@@ -395,7 +395,7 @@ static enum err load_job(struct core *c, struct wire_in *in, uint64_t key, struc
  * starts; others stay as the row has them, for scontrol may have changed them. */
 static uint32_t line_sum(const char *member, const char *text, uint64_t number)
 {
-	const char *part[] = { member, "=", text ? text : "" };
+	const char *part[] = { member, text && !*text ? "=\"\"" : "=", text ? text : "" };
 	uint64_t h = UINT64_C(0xcbf29ce484222325) ^ number;
 
 	for (int i = 0; i < 3; i++)
@@ -647,7 +647,7 @@ static enum err load_part(struct core *c, struct wire_in *in, uint64_t key, stru
 	nodes = mem_strdup(p->node_text);
 #define FIELD(codec, name, ...) \
 	if (part_keeps(&r, &now, &edited)) \
-		node_set_str(&p->name, r.name);
+		part_set_str(p, &p->name, r.name);
 #define STATE_PART_STRINGS
 #include "wire/proto/state_part.def"
 #undef STATE_PART_STRINGS

@@ -149,7 +149,7 @@ static void part_take(struct import *im, const struct part_record *r)
 #include "slurmctld/import/part.def"
 #undef PART_NUMBERS
 #undef SAME
-#define TEXT(ours, theirs) node_set_str(&p->ours, r->theirs);
+#define TEXT(ours, theirs) part_set_str(p, &p->ours, r->theirs);
 #define PART_TEXTS
 #include "slurmctld/import/part.def"
 #undef PART_TEXTS

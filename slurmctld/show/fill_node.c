@@ -295,7 +295,7 @@ void fill_node(const struct core *c, const struct node *n, uint16_t show_flags,
 	m->alloc_tres_weighted = m->alloc_cpus;
 	m->arch = n->arch;
 	m->features = n->features;
-	m->features_act = n->features_active;
+	m->features_act = n->features_active || !n->features || c->conf->modes.names ? n->features_active : "";
 	m->gres = gres_text(c, n, mem);
 	if (show_flags & SHOW_DETAIL) {
 		m->gres_drain = gres_drain_text(c, n, mem);

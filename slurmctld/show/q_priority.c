@@ -5,6 +5,7 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched.h"
+#include "slurmctld/core/state/records.h"
 #include "slurmctld/net/rpc.h"
 #include "wire/base/words.h"
 #include "wire/proto/assoc.h"
@@ -111,7 +112,7 @@ void rpc_q_priority(struct ctld *c, struct request *r)
 	const struct priority_factors_request_msg *q = r->body;
 	struct priority_factors_response_msg m;
 	int64_t now = clock_wall_usec() / 1000000;
-	bool multifactor = sched_is_multifactor(c->core);
+	bool multifactor = sched_is_multifactor(c->core), by_label = mcs_is_private(c->core);
 	struct factors_list l = { 0 };
 
 	wire_init(&priority_factors_response_msg_desc, &m);
@@ -121,7 +122,8 @@ void rpc_q_priority(struct ctld *c, struct request *r)
 		if (!j->eligible_time || j->eligible_time > now || j->reason == WAIT_ARRAY_TASK_LIMIT)
 			continue;
 		if (rpc_private(c, r, PRIVATE_JOBS) && j->uid != r->caller.uid &&
-		    !account_coordinates(c->core, r->caller.uid, job_str(j, JS_ACCOUNT)))
+		    !(by_label ? assoc_opens_job(c->core, j, r->caller.uid, r->caller.labels) :
+		      account_coordinates(c->core, r->caller.uid, job_str(j, JS_ACCOUNT))))
 			continue;
 		factors_add(c->core, j, q->partitions, &l, &r->mem);
 	}

@@ -269,10 +269,15 @@ static void check_used(struct vcluster *v, const struct bound *b, uint32_t accou
 	uint64_t jobs = 0, submitted = 0, cpus = 0, nodes = 0;
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
-		if (job_is_finished(j) || !counts(v->w.c, b, j) || (account && !is_below(v->w.c, j, account)))
+		struct job first = *j;
+
+		if (job_is_finished(j) || (account && !is_below(v->w.c, j, account)))
 			continue;
-		submitted += j->array ? bitset_count(j->array->pending) : 1;
-		if (!holds(j))
+		if (job_str(j, JS_QOS_LIST) && qos_find(v->w.c, 2))     /* "high,normal" is submitted to high, wherever it is now */
+			first.qos_id = 2;
+		if (counts(v->w.c, b, &first))
+			submitted += j->array ? bitset_count(j->array->pending) : 1;
+		if (!holds(j) || !counts(v->w.c, b, j))
 			continue;
 		jobs++;
 		nodes += amount(v->w.c, j, NODES, had);

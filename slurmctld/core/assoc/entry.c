@@ -103,6 +103,24 @@ struct qos *qos_next_named(const struct core *c, const char **names)
 	return qos_named(c, name);
 }
 
+uint32_t qos_ranked(const struct core *c, const char *names, const struct qos *v[JOB_QOS_MAX])
+{
+	uint32_t count = 0;
+
+	while (names && *names && count < JOB_QOS_MAX) {
+		const struct qos *q = qos_next_named(c, &names);
+		uint32_t at = 0;
+
+		while (q && at < count && v[at] != q && v[at]->rec->priority >= q->rec->priority)
+			at++;
+		if (!q || (at < count && v[at] == q))
+			continue;
+		memmove(v + at + 1, v + at, (count++ - at) * sizeof(*v));
+		v[at] = q;
+	}
+	return count;
+}
+
 /* The one of those asked for ("high,normal") that counts most. */
 static enum err qos_asked(const struct core *c, const char *names, struct qos **out)
 {
@@ -144,7 +162,7 @@ static bool qos_is_open(const struct core *c, const struct core_event *ev, const
 {
 	*granted &= a && assoc_allows_qos(a, q->rec->id);
 	/* an operator may give any to a job that waits already */
-	if (enforces(c, ENFORCE_QOS) && a && !*granted && !(j->charge && (ev->caller.operator_ || ev->caller.root_or_slurm)))
+	if (enforces(c, ENFORCE_QOS) && a && !*granted && !(j->id && (ev->caller.operator_ || ev->caller.root_or_slurm)))
 		return false;
 	if (q->rec->flags & QOS_REQ_RESV && !job_str(j, JS_RESERVATION))
 		return false;
@@ -324,7 +342,7 @@ static bool holds_in_all_parts(const struct core *c, const struct job *j, const 
 	return true;
 }
 
-static enum err enter_limits(const struct core *c, const struct job *j, struct err_text *why)
+enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_text *why)
 {
 	uint32_t count = j->array ? bitset_count(j->array->pending) : 1;
 	const struct part *p;
@@ -341,8 +359,7 @@ static enum err enter_limits(const struct core *c, const struct job *j, struct e
 	return E_OK;
 }
 
-enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j,
-			 struct err_text *why)
+enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j)
 {
 	const char *part = j->part ? j->part->name : NULL;
 	struct assoc *a;
@@ -367,12 +384,9 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 		rc = enter_parts(c, j);
 	if (rc == E_OK)
 		rc = enter_wckey(c, j);
-	if (rc != E_OK)
-		return rc;
-	assoc_time_follow(c, j);
-	if (j->charge && (ev->caller.operator_ || ev->caller.root_or_slurm))
-		return E_OK;    /* an operator may move a job to where it has to wait */
-	return enter_limits(c, j, why);
+	if (rc == E_OK)
+		assoc_time_follow(c, j);
+	return rc;
 }
 
 bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid)

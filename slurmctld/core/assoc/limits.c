@@ -109,12 +109,16 @@ static double limit_factor(const struct gate *g)
 	return 1;
 }
 
+static uint32_t minutes_asked(const struct gate *g, uint32_t m)
+{
+	return m != NO_VAL ? m : g->p->default_time_min != NO_VAL ? g->p->default_time_min : g->p->max_time_min;
+}
+
 static uint32_t gate_minutes(const struct gate *g, uint32_t m)
 {
 	double f = g->own ? g->own->rec->usage_factor : 1;
 
-	if (m == NO_VAL)
-		m = g->p->default_time_min != NO_VAL ? g->p->default_time_min : g->p->max_time_min;
+	m = minutes_asked(g, m);
 	if (g->own && g->own->rec->flags & QOS_USAGE_FACTOR_SAFE && f >= 0 &&
 	    (m != INFINITE || f < 1))
 		m = (uint32_t)((double)m * f);
@@ -959,7 +963,8 @@ bool assoc_may_submit(const struct core *c, const struct job *j, const struct pa
 	if (limits_are_strict(&g)) {
 		v = arena_alloc(&mem, c->tres_count * sizeof(*v));
 		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
-		g.safe = true;  /* minutes count in full */
+		g.safe = true;  /* minutes count in full, and as they were asked for */
+		g.minutes = minutes_asked(&g, j->time_limit_min);
 	}
 	for (int i = 0; i < 2; i++)
 		for (size_t k = 0; g.qos[i] && !reason && k < sizeof(qos_checks) / sizeof(*qos_checks); k++)

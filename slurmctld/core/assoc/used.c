@@ -15,6 +15,7 @@
 
 struct job_charge {
 	uint32_t assoc_id, qos_id, part_qos_id;
+	uint32_t first_qos_id;          /* where it counts as submitted: the highest that it named */
 	uint32_t count;                 /* tasks of an array that wait */
 	uint32_t aging;                 /* those of them whose age counts: all or none */
 	bool running;
@@ -65,11 +66,15 @@ static void used_nodes(const struct core *c, struct used *u, const struct bitset
 	}
 }
 
-static void used_count(const struct core *c, struct used *u, const struct job_charge *k, bool add)
+enum counted { AS_SUBMITTED = 1, AS_ACTIVE = 2, AS_BOTH = AS_SUBMITTED | AS_ACTIVE };    /* active: it ages or runs */
+
+static void used_count(const struct core *c, struct used *u, const struct job_charge *k, enum counted as, bool add)
 {
+	if (as & AS_SUBMITTED)
+		u->submitted = add ? u->submitted + k->count : u->submitted - (u->submitted < k->count ? u->submitted : k->count);
+	if (!(as & AS_ACTIVE))
+		return;
 	u->aging = add ? u->aging + k->aging : u->aging - (u->aging < k->aging ? u->aging : k->aging);
-	u->submitted = add ? u->submitted + k->count : u->submitted -
-		(u->submitted < k->count ? u->submitted : k->count);
 	if (!k->running)
 		return;
 	u->jobs = add ? u->jobs + 1 : u->jobs - (u->jobs > 0);
@@ -156,7 +161,7 @@ uint32_t charge_submitted(const struct core *c, const struct job *j, const struc
 	const struct job_charge *k = j->charge;
 
 	for (uint32_t i = 0; k && i <= k->more_count; i++) {
-		struct qos *q[2] = { qos_find(c, k->qos_id), qos_find(c, i ? k->more_qos[i - 1] : k->part_qos_id) };
+		struct qos *q[2] = { qos_find(c, k->first_qos_id), qos_find(c, i ? k->more_qos[i - 1] : k->part_qos_id) };
 
 		if (used_is_of(u, assoc_find(c, k->assoc_id), q, j->uid))
 			return k->count;
@@ -171,17 +176,16 @@ uint64_t charge_of(const struct job_charge *k, uint32_t tres)
 
 /* ---- one job ----------------------------------------------------------- */
 
-static void qos_count(const struct core *c, uint32_t id, const struct job *j, const char *acct,
-		      const struct job_charge *k, bool add)
+static void qos_count(const struct core *c, uint32_t id, const struct job *j, const char *acct, enum counted as, bool add)
 {
 	struct qos *q = id ? qos_find(c, id) : NULL;
 
 	if (!q)
 		return;
-	used_count(c, &q->used, k, add);
-	used_count(c, &qos_used_by(q, j->uid, NULL)->used, k, add);
+	used_count(c, &q->used, j->charge, as, add);
+	used_count(c, &qos_used_by(q, j->uid, NULL)->used, j->charge, as, add);
 	if (acct)
-		used_count(c, &qos_used_by(q, 0, acct)->used, k, add);
+		used_count(c, &qos_used_by(q, 0, acct)->used, j->charge, as, add);
 }
 
 static void charge_count(struct core *c, const struct job *j, bool add)
@@ -190,13 +194,15 @@ static void charge_count(struct core *c, const struct job *j, bool add)
 	struct assoc *a = assoc_find(c, k->assoc_id);
 	const char *acct = a ? a->rec->acct : NULL;
 
-	qos_count(c, k->qos_id, j, acct, k, add);
-	if (k->part_qos_id != k->qos_id)
-		qos_count(c, k->part_qos_id, j, acct, k, add);
+	qos_count(c, k->part_qos_id, j, acct, AS_BOTH, add);
+	if (k->qos_id != k->part_qos_id)
+		qos_count(c, k->qos_id, j, acct, k->qos_id == k->first_qos_id ? AS_BOTH : AS_ACTIVE, add);
+	if (k->first_qos_id != k->qos_id && k->first_qos_id != k->part_qos_id)
+		qos_count(c, k->first_qos_id, j, acct, AS_SUBMITTED, add);
 	for (uint32_t i = 0; i < k->more_count; i++)
-		qos_count(c, k->more_qos[i], j, acct, k, add);
+		qos_count(c, k->more_qos[i], j, acct, AS_SUBMITTED, add);
 	for (; a; a = a->parent)
-		used_count(c, &a->used, k, add);
+		used_count(c, &a->used, k, AS_BOTH, add);
 }
 
 static void charge_drop(struct job *j)
@@ -218,7 +224,15 @@ static uint32_t part_qos_id(const struct core *c, const struct part *p)
 	return q ? q->rec->id : 0;
 }
 
-/* The QOS of a waiting job's partitions, each once, beside its own and that of j->part. */
+/* A submission is held against that one, so there it counts, to whichever it has gone since. */
+static uint32_t first_qos_id(const struct core *c, const struct job *j)
+{
+	const struct qos *named[JOB_QOS_MAX];
+
+	return qos_ranked(c, job_str(j, JS_QOS_LIST), named) ? named[0]->rec->id : j->qos_id;
+}
+
+/* The QOS of a waiting job's partitions, each once, beside its first and that of j->part. */
 static uint32_t more_qos_of(const struct core *c, const struct job *j, uint32_t id[JOB_PARTS_MAX])
 {
 	const char *names = job_str(j, JS_PARTITION);
@@ -233,7 +247,7 @@ static uint32_t more_qos_of(const struct core *c, const struct job *j, uint32_t 
 		id[n] = part_qos_id(c, p);
 		while (id[at] != id[n])
 			at++;
-		n += at == n && id[n] && id[n] != j->qos_id && id[n] != part_qos_id(c, j->part);
+		n += at == n && id[n] && id[n] != first_qos_id(c, j) && id[n] != part_qos_id(c, j->part);
 	}
 	return n;
 }
@@ -250,7 +264,7 @@ static bool charge_is_right(const struct core *c, const struct job *j)
 	const struct job_charge *k = j->charge;
 	uint32_t more[JOB_PARTS_MAX];
 
-	return k && k->assoc_id == j->assoc_id && k->qos_id == j->qos_id &&
+	return k && k->assoc_id == j->assoc_id && k->qos_id == j->qos_id && k->first_qos_id == first_qos_id(c, j) &&
 	       k->more_count == more_qos_of(c, j, more) && !memcmp(k->more_qos, more, k->more_count * sizeof(*more)) &&
 	       k->part_qos_id == part_qos_id(c, j->part) && k->running == holds(j) &&
 	       k->count == (j->array ? bitset_count(j->array->pending) : 1) &&
@@ -280,6 +294,7 @@ static void charge_new(struct core *c, struct job *j)
 	k->more_count = n;
 	k->assoc_id = j->assoc_id;
 	k->qos_id = j->qos_id;
+	k->first_qos_id = first_qos_id(c, j);
 	k->part_qos_id = part_qos_id(c, j->part);
 	k->count = j->array ? bitset_count(j->array->pending) : 1;
 	k->aging = job_aging(j);

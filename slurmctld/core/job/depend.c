@@ -480,36 +480,57 @@ static bool kill_invalid(const struct core *c, const struct job *j)
 	       conf_sub_set(c->conf, CONF_SUB(dependencyparameters, kill_invalid_depend));
 }
 
+#define TASKS_TOGETHER 64       /* more that are free at once keep their one record */
+
+static enum depend_result task_test(struct core *c, const struct job *head, uint32_t task)
+{
+	struct job probe = *head;
+
+	probe.array_task_id = task;
+	probe.array = NULL;
+	return depend_test(c, &probe);
+}
+
+static bool all_tasks_met(struct core *c, const struct job *head)
+{
+	bitset_foreach(i, head->array->pending)
+		if (task_test(c, head, i) != DEPEND_MET)
+			return false;
+	return true;
+}
+
+static void task_free(struct core *c, struct job *j)
+{
+	job_str_set(j, JS_DEPENDENCY, NULL);
+	j->bitflags &= ~JOB_DEPENDENT;
+	job_reason(c, j, j->rare->begin_time > c->now ? WAIT_TIME : WAIT_NO_REASON, NULL);
+	j->eligible_time = j->rare->begin_time > c->now ? j->rare->begin_time : c->now;
+	job_dirty(c, j);
+	sched_job_changed(c, j);
+	c->wants_sched = true;
+}
+
 /* Its tasks follow those of another array one by one. */
 static void refresh_tasks(struct core *c, struct job *head, struct effects *out)
 {
 	bool more = true;
 
+	if (bitset_count(head->array->pending) > TASKS_TOGETHER && all_tasks_met(c, head)) {
+		task_free(c, head);
+		return;
+	}
 	for (uint32_t i = 0; more && i < head->array->pending->bits; i++) {
-		struct job probe = *head, *j;
-		enum depend_result r;
+		enum depend_result r = bitset_test(head->array->pending, i) ? task_test(c, head, i) : DEPEND_WAIT;
+		struct job *j;
 
-		if (!bitset_test(head->array->pending, i))
-			continue;
-		probe.array_task_id = i;
-		probe.array = NULL;
-		r = depend_test(c, &probe);
 		if (r == DEPEND_WAIT)
 			continue;
 		more = bitset_count(head->array->pending) > 1;
 		j = array_split(c, head, i);
-		if (r == DEPEND_NEVER) {
-			if (j != head)
-				depend_refresh(c, j, out);
-			continue;
-		}
-		job_str_set(j, JS_DEPENDENCY, NULL);
-		j->bitflags &= ~JOB_DEPENDENT;
-		job_reason(c, j, j->rare->begin_time > c->now ? WAIT_TIME : WAIT_NO_REASON, NULL);
-		j->eligible_time = j->rare->begin_time > c->now ? j->rare->begin_time : c->now;
-		job_dirty(c, j);
-		sched_job_changed(c, j);
-		c->wants_sched = true;
+		if (r == DEPEND_MET)
+			task_free(c, j);
+		else if (j != head)
+			depend_refresh(c, j, out);
 	}
 }
 
@@ -549,7 +570,7 @@ void depend_refresh(struct core *c, struct job *j, struct effects *out)
 	if (j->array && strcasestr(job_str(j, JS_DEPENDENCY), "aftercorr")) {
 		if (j->priority)
 			refresh_tasks(c, j, out);
-		if (j->array)
+		if (j->array && job_str(j, JS_DEPENDENCY))
 			first_tasks_apart(c, j, out);
 	}
 	if (!job_str(j, JS_DEPENDENCY))

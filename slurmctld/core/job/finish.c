@@ -558,10 +558,10 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		job_move(c, j, JOB_PENDING | (j->state & JOB_COMPLETING) | keep);
 	if (j->bitflags & JOB_TIME_USUAL)       /* the next run may be in another partition */
 		j->time_limit_min = NO_VAL;
-	assoc_time_follow(c, j);
 	job_per_gpu_forget(j);
-	if (job_str(j, JS_PARTITIONS) || (job_str(j, JS_PARTITION) && strchr(job_str(j, JS_PARTITION), ',')))
-		mem_limit_undo(j);
+	job_part_first(c, j);
+	job_memory_follow(c, j);
+	assoc_time_follow(c, j);
 	job_dirty(c, j);
 	if (j->listed)
 		sched_job_changed(c, j);

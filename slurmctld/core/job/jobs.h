@@ -42,6 +42,9 @@ void job_part_take(struct job *j);
  * none does, the job stays.  True: its QOS has changed.
  * in_pass: the scheduler asks, so limits are also tested with the nodes that the job would get. */
 bool job_qos_choose(struct core *c, struct job *j, bool in_pass);
+/* The job is in that one of them from now on. */
+struct qos;
+void job_qos_take(struct core *c, struct job *j, const struct qos *q);
 
 /* ---- launch.c: the job gets its nodes ------------------------------------ */
 
@@ -60,8 +63,6 @@ void job_launch_batch(struct core *c, struct job *j, struct effects *out);
 void job_prolog_done(struct core *c, struct job *j, struct effects *out);
 /* Do the nodes run a prolog before the job's first step (PrologFlags=Alloc)? */
 bool job_wants_prolog(const struct core *c);
-/* Write JS_TRES_ALLOC after what the job holds. */
-void job_tres_note(struct core *c, struct job *j);
 /* The newest release that the job's nodes and a client of that release speak. */
 uint16_t job_common_release(const struct core *c, const struct job *j,
 			    enum wire_version client);
@@ -361,11 +362,15 @@ int64_t gang_due(const struct core *c);
 
 /* ---- memory.c ------------------------------------------------------------------- */
 
-/* The partition's default was another one: jobs that wait with that have the new one. */
-void job_memory_follow(struct core *c, const struct part *p, uint64_t was);
-/* The same for all partitions after a new configuration, with what was noted before it. */
-uint64_t *job_memory_defaults(const struct core *c);
-void job_memory_follow_all(struct core *c, uint64_t *was, uint32_t count);
+/* Derive them anew for a job that waits.  True: it has changed. */
+bool job_memory_follow(struct core *c, struct job *j);
+
+/* ---- tres_lists.c --------------------------------------------------------------- */
+
+/* Write JS_TRES_ALLOC from its allocation. */
+void job_tres_note(struct core *c, struct job *j);
+/* At a start: add what AccountingStorageTRES did not name when the lists were written.  True: there was some. */
+bool job_tres_complete(struct core *c, struct job *j);
 
 /* ---- requests ------------------------------------------------------------------ */
 

@@ -197,6 +197,8 @@ void rpc_kill_job(struct core *c, const struct core_event *ev, struct effects *o
 	struct job_targets t;
 	enum err rc = job_targets_of(c, m->sjob_id, &m->step_id, &mem, &t);
 
+	if (job_find(c, m->step_id.job_id) && !job_find_run(c, &m->step_id))    /* about its last run */
+		rc = E_ALREADY_DONE;
 	/* A node daemon means the last task, not its array.  For 22.05 the flag says the opposite. */
 	if (rc == E_OK && m->flags & KILL_ARRAY_TASK && wire_version_in(ev->caller.version, SINCE(23_02)) && t.array &&
 	    m->sjob_id && !strchr(m->sjob_id, '_') && job_find(c, t.id) && !job_find(c, t.id)->array) {
@@ -444,9 +446,10 @@ void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *o
 	steps_stop_clocks(c, j);
 	job_run(j)->pre_sus_sec += c->now - (j->run->suspend_time ? j->run->suspend_time : j->start_time);
 	job_run(j)->suspend_time = c->now;
-	j->alloc->stopped_for_good = for_good;
-	if (for_good)
+	if (for_good) {
+		j->bitflags |= JOB_STOPPED_FOR_GOOD;
 		j->priority = 0;
+	}
 	tell_suspend(c, j, SUSPEND_JOB, for_good, j->alloc->nodes, out);
 	alloc_yield_cores(c, j);
 	job_move(c, j, JOB_SUSPENDED | (j->state & ~JOB_STATE_BASE));

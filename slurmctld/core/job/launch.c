@@ -392,31 +392,6 @@ static void start_times(struct core *c, struct job *j, uint32_t limit_min, bool 
 	job_run(j)->warned = 0;
 }
 
-void job_tres_note(struct core *c, struct job *j)
-{
-	uint32_t types = c->gres_type_count;
-	uint64_t mem = 0, *gres = mem_zalloc((types + 1) * sizeof(*gres));
-	char *s;
-
-	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
-		const struct job_share *sh = &j->alloc->share[i];
-
-		mem += sh->mem_mb;
-		for (uint32_t t = 0; sh->gres && t < types; t++)
-			gres[t] += c->node[sh->node]->gres[t].no_consume ? 0 : sh->gres[t];
-	}
-	s = tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres, 0);
-	s = licenses_tres(c, licenses_taken(j), s);
-	job_str_set(j, JS_TRES_ALLOC, s);
-	free(s);
-	s = tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres,
-			tres_billing_of(c, j->part, job_str(j, JS_TRES_ALLOC)));
-	s = licenses_tres(c, licenses_taken(j), s);
-	job_str_set(j, JS_TRES_ALLOC, s);
-	free(s);
-	free(gres);
-}
-
 static void start_alloc(struct core *c, struct job *j, const struct placement *p)
 {
 	char *nodes;
@@ -475,6 +450,8 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	queue_time_begins(c, head);
 	if (head->array)
 		j = array_split(c, head, bitset_next(head->array->pending, 0));
+	if (p->qos_id)
+		job_qos_take(c, j, qos_find(c, p->qos_id));
 	start_alloc(c, j, p);
 	mem_limit_apply(c, j->part, j);
 	job_per_gpu_keep(c, j);

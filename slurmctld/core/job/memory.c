@@ -1,49 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Memory of jobs that ask for none: the default of their partition, also when that changes while
- * they wait. */
-#include <stdlib.h>
-
+ * What a waiting job has of its partition: memory where it asks for none, and the CPUs that
+ * MaxMemPerCPU adds.  Both are derived anew from the request, whatever has changed: the job, the
+ * partition or slurm.conf. */
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/place/place.h"
 
-static uint64_t memory_default(const struct core *c, const struct part *p)
+bool job_memory_follow(struct core *c, struct job *j)
 {
-	uint64_t mem = mem_default(c, p);
+	uint64_t mem = j->pn_min_memory;
+	uint32_t cpus = j->min_cpus;
+	uint16_t of_node = j->pn_min_cpus, of_task = j->cpus_per_task;
+	const char *names = job_str(j, JS_PARTITION);
+	bool single = names && !strchr(names, ','), raised, other;
 
-	return mem == MEM_PER_CPU ? 0 : mem;
-}
-
-void job_memory_follow(struct core *c, const struct part *p, uint64_t was)
-{
-	uint64_t now = memory_default(c, p);
-
-	was = was == MEM_PER_CPU ? 0 : was;
-	for (struct job *j = now == was ? NULL : c->job_first; j; j = j->next) {
-		if (!job_is_pending(j) || j->part != p || j->bitflags & JOB_MEM_SET || j->pn_min_memory != was)
-			continue;
-		mem_limit_undo(j);
-		j->pn_min_memory = now;
-		mem_limit_apply(c, p, j);
+	if (!job_is_pending(j) || !j->part)
+		return false;
+	raised = mem_limit_undo(j);
+	other = !(j->bitflags & JOB_MEM_SET) && j->pn_min_memory != mem_usual(c, j, single);
+	if (other) {
+		j->pn_min_memory = mem_usual(c, j, single);
 		job_note_tres(c, j);
-		job_dirty(c, j);
-		if (j->listed)
-			sched_job_changed(c, j);
 	}
-}
-
-uint64_t *job_memory_defaults(const struct core *c)
-{
-	uint64_t *v = mem_alloc((c->part_count + 1) * sizeof(*v));
-
-	for (uint32_t i = 0; i < c->part_count; i++)
-		v[i] = mem_default(c, c->part[i]);
-	return v;
-}
-
-void job_memory_follow_all(struct core *c, uint64_t *was, uint32_t count)
-{
-	for (uint32_t i = 0; i < count; i++)
-		job_memory_follow(c, c->part[i], was[i]);
-	free(was);
+	if (single && (raised || other))
+		mem_limit_apply(c, j->part, j);
+	if (raised)
+		job_parts_settle(c, j);
+	return other || mem != j->pn_min_memory || cpus != j->min_cpus || of_node != j->pn_min_cpus ||
+	       of_task != j->cpus_per_task;
 }

@@ -68,6 +68,8 @@ void job_move(struct core *c, struct job *j, uint32_t new_state)
 	assert(!(cleaning && to == JOB_RUNNING));
 	assert(!(new_state & JOB_COMPLETING) || (j->alloc && to != JOB_RUNNING));
 	j->state = new_state;
+	if (to != JOB_SUSPENDED)
+		j->bitflags &= ~JOB_STOPPED_FOR_GOOD;
 	if (to == JOB_PENDING && job_str(j, JS_PARTITIONS)) {
 		job_str_set(j, JS_PARTITION, job_str(j, JS_PARTITIONS));
 		job_str_set(j, JS_PARTITIONS, NULL);

@@ -6,8 +6,6 @@
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/state/resv.h"
-#include "wire/base/strbuf.h"
-#include "wire/base/words.h"
 #include "wire/proto/assoc.h"
 
 static bool lets_start(struct core *c, const struct job *j, const struct qos *q, bool in_pass)
@@ -24,27 +22,23 @@ static bool lets_start(struct core *c, const struct job *j, const struct qos *q,
 	return wait ? job_wait_is_planned(wait) : !in_pass || !sched_limit_refuses(c, &there);
 }
 
-bool job_qos_choose(struct core *c, struct job *j, bool in_pass)
+void job_qos_take(struct core *c, struct job *j, const struct qos *q)
 {
-	const char *names = job_str(j, JS_QOS_LIST);
-	const struct qos *best = NULL;
-	struct strbuf refused = { 0 };          /* a name that is repeated costs no second placement */
-
-	for (const struct qos *q; names && *names; ) {
-		q = qos_next_named(c, &names);
-		if (!q || (best && q->rec->priority <= best->rec->priority) || words_have(refused.s, q->rec->name))
-			continue;
-		if (lets_start(c, j, q, in_pass))
-			best = q;
-		else
-			strbuf_printf(&refused, "%s,", q->rec->name);
-	}
-	strbuf_fini(&refused);
-	if (!best || best->rec->id == j->qos_id)
-		return false;
-	j->qos_id = best->rec->id;
-	job_str_set(j, JS_QOS, best->rec->name);
+	j->qos_id = q->rec->id;
+	job_str_set(j, JS_QOS, q->rec->name);
 	if (j->priority && j->priority != NO_VAL && !j->direct_prio && sched_is_multifactor(c))
 		j->priority = sched_priority(c, j);
+}
+
+bool job_qos_choose(struct core *c, struct job *j, bool in_pass)
+{
+	const struct qos *named[JOB_QOS_MAX];
+	uint32_t count = qos_ranked(c, job_str(j, JS_QOS_LIST), named), i = 0;
+
+	while (i < count && !lets_start(c, j, named[i], in_pass))
+		i++;
+	if (i == count || named[i]->rec->id == j->qos_id)
+		return false;
+	job_qos_take(c, j, named[i]);
 	return true;
 }

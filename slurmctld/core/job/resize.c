@@ -138,6 +138,8 @@ void job_shrink_memory(struct core *c, struct job *j, uint64_t mb, struct effect
 	record_job_resizing(c, j);
 	alloc_memory_lower(c, j, mb);
 	j->bitflags |= JOB_MEM_SET;
+	if (j->rare->asked_cpus)        /* also for its next run */
+		job_rare(j)->asked_mem = j->pn_min_memory;
 	job_str_set(j, JS_MEM_PER_TRES, NULL);
 	resize_done(c, j);
 }

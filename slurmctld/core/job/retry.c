@@ -92,9 +92,9 @@ static bool with_more_memory(struct core *c, struct job *j, uint32_t status, str
 		       (unsigned long long)(mem & ~MEM_PER_CPU), j->run->retried_oom, most);
 	tell(j, out, text);
 	job_rare(j)->asked_cpus = 0;            /* mem is for the CPUs that it has now */
+	j->bitflags |= JOB_MEM_SET;
 	run_again(c, j, JOB_OOM, status, out);
 	j->pn_min_memory = mem;
-	j->bitflags |= JOB_MEM_SET;
 	job_note_tres(c, j);
 	sched_job_changed(c, j);
 	job_dirty(c, j);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "conf/amounts.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/node/nodes.h"
@@ -111,31 +112,11 @@ static void change_strings(struct part *p, const struct update_partition_msg *m)
 /* "cpu=1.0,mem=0.25G": of resources that are counted here. */
 static bool weights_valid(const struct core *c, const char *text)
 {
-	static const char *const fixed[] = { "cpu", "mem", "energy", "node", "billing", "fs/disk",
-					     "vmem", "pages" };
-	char key[256], *end;
+	struct arena mem = { 0 };
+	bool good = !amounts_weights_fault(text, &mem) && !amounts_uncounted(text, c->conf->accountingstoragetres, &mem);
 
-	for (const char *p = text; *p; p += strcspn(p, ","), p += *p == ',') {
-		size_t n = strcspn(p, "=,");
-		bool known = false;
-
-		if (p[n] != '=' || n >= sizeof(key))
-			return false;
-		memcpy(key, p, n);
-		key[n] = '\0';
-		for (size_t i = 0; i < sizeof(fixed) / sizeof(*fixed); i++)
-			known |= strcasecmp(key, fixed[i]) == 0;
-		for (uint32_t t = 0; t < c->gres_type_count && !known; t++)
-			known = strncasecmp(key, "gres/", 5) == 0 &&
-				(strcasecmp(key + 5, c->gres_type[t]) == 0 ||
-				 strcasecmp(key + 5, c->gres_name[t]) == 0);
-		if (!known && strncasecmp(key, "license/", 8) != 0)
-			return false;
-		strtod(p + n + 1, &end);
-		if (end == p + n + 1 || (*end && *end != ',' && !strchr("KMGTPkmgtp", *end)))
-			return false;
-	}
-	return true;
+	arena_fini(&mem);
+	return good;
 }
 
 static bool job_defaults_valid(const char *text)
@@ -257,14 +238,14 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 				const struct update_partition_msg *m,
 		       struct err_text *why, struct effects *out)
 {
-	uint64_t memory = mem_default(c, p);
 	enum err rc = E_OK;
 
 	if (m->billing_weights_str && !weights_valid(c, m->billing_weights_str))
 		return E_INVALID_TRES_BILLING_WEIGHTS;
 	if (m->job_defaults_str && !job_defaults_valid(m->job_defaults_str))
 		return E_INVALID_JOB_DEFAULTS;
-	if (!qos_list_valid(c, m->allow_qos) || !qos_list_valid(c, m->deny_qos) || !qos_list_valid(c, m->qos_char))
+	if (!qos_list_valid(c, m->allow_qos) || !qos_list_valid(c, m->deny_qos) ||
+	    (c->records && m->qos_char && *m->qos_char && !qos_named(c, m->qos_char)))
 		return E_INVALID_QOS;
 	if (is_relative_to_other(c, p, m->qos_char))
 		return E_INVALID_RELATIVE_QOS;
@@ -276,7 +257,6 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 		return rc;
 	change_flags(c, p, m->flags);
 	change_scalars(p, m);
-	job_memory_follow(c, p, memory);
 	if (m->flags & PART_FLAG_EXCLUSIVE_TOPO)
 		p->max_share = 0;       /* who has the block has its nodes too */
 	else if (!p->max_share && m->max_share == NO_VAL16 && ends_whole_nodes(m->flags))
@@ -325,6 +305,7 @@ void rpc_create_part(struct core *c, const struct core_event *ev, struct effects
 		return;
 	}
 	p = part_new(c, m->name);
+	p->flags = c->conf->disablerootjobs ? PART_FLAG_NO_ROOT : 0;
 	rc = part_rpc_change(c, p, m, &why, out);
 	if (rc != E_OK) {
 		/* Nothing knows it yet. */
@@ -389,6 +370,7 @@ void rpc_delete_part(struct core *c, const struct core_event *ev, struct effects
 	for (struct job *j = c->job_first; j; j = j->next)
 		if (job_drop_gone_parts(c, j) && j->listed)
 			sched_job_changed(c, j);
+	c->parts_changed = true;
 	sched_nodes_changed(c);
 	effect_reply_rc(out, ev, E_OK);
 }

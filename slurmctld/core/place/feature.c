@@ -68,8 +68,7 @@ static const struct feat_name *name_nodes(struct core *c, const char *name, size
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		const struct node *n = c->node[i];
 
-		if (n && list_has(n->features_active || c->conf->modes.names ? n->features_active : n->features,
-				  name, len))
+		if (n && list_has(n->features_active, name, len))
 			bitset_set(set, i);
 	}
 	none = bitset_next(set, 0) == UINT32_MAX;
@@ -85,6 +84,16 @@ static const struct feat_name *name_nodes(struct core *c, const char *name, size
 	f->next = s->feat_names;
 	s->feat_names = f;
 	return f;
+}
+
+/* Does a node have the feature, be it not active now? */
+static bool name_exists(struct core *c, const char *name, size_t len)
+{
+	bool found = bitset_next(name_nodes(c, name, len)->nodes, 0) != UINT32_MAX || list_has(c->conf->modes.names, name, len);
+
+	for (uint32_t i = 0; i < c->node_count && !found; i++)
+		found = c->node[i] && !c->node[i]->keep && list_has(c->node[i]->features, name, len);
+	return found;
 }
 
 static struct bitset *parse_expr(struct parser *ps, char close);
@@ -129,7 +138,7 @@ static struct bitset *parse_name(struct parser *ps)
 		return set;
 	}
 	bitset_copy(set, name_nodes(ps->c, ps->p, len)->nodes);
-	if (bitset_next(set, 0) == UINT32_MAX && !ps->unknown && !list_has(ps->c->conf->modes.names, ps->p, len))
+	if (bitset_next(set, 0) == UINT32_MAX && !ps->unknown && !name_exists(ps->c, ps->p, len))
 		ps->unknown = arena_strndup(&ps->c->placer->mem, ps->p, len);
 	ps->names++;
 	ps->p += len;
@@ -232,7 +241,7 @@ enum err feature_batch_valid(struct core *c, const char *batch, const char *cons
 		if (len && !named)
 			return E_BATCH_CONSTRAINT;
 		if (len) {
-			named = bitset_next(name_nodes(c, p, len)->nodes, 0) != UINT32_MAX || list_has(c->conf->modes.names, p, len);
+			named = name_exists(c, p, len);
 			one |= named;
 			all &= named;
 		}
@@ -293,13 +302,28 @@ bool features_may_come(const struct core *c)
 	return conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_constraint_validation));
 }
 
-enum err feature_constraint(struct core *c, const char *expr, struct feat_expr *out, struct err_text *why)
+/* Are there nodes for it, though it names a feature that none has? */
+static bool does_without(const struct feat_expr *f)
 {
-	enum err e = feature_parse(c, expr, out, features_may_come(c) ? NULL : why);
+	for (uint32_t a = 0; f->unknown && a < f->alt_count; a++)
+		if (bitset_next(f->alt[a], 0) != UINT32_MAX)
+			return true;
+	return false;
+}
 
-	if (e && !(out->unknown && features_may_come(c)))
-		return e;
+enum err feature_constraint(struct core *c, const char *expr, bool accepted, struct feat_expr *out, struct err_text *why)
+{
+	struct err_text own = { "" };
+	enum err e = feature_parse(c, expr, out, &own);
+
+	if (e && !(out->unknown && features_may_come(c)) && !(accepted && does_without(out)))
+		return features_may_come(c) ? e : err_set(why, e, "%s", own.text);
 	return modes_named(c, expr) ? modes_spell_out(c, expr, out, why) : E_OK;
+}
+
+bool feature_preferred(struct core *c, const char *expr, struct feat_expr *out)
+{
+	return expr && *expr && (feature_parse(c, expr, out, NULL) == E_OK || does_without(out));
 }
 
 enum err feature_prefer_valid(struct core *c, const char *expr)
@@ -319,7 +343,7 @@ const char *job_features_had(struct core *c, const struct job *j)
 	struct feat_expr f;
 	bool met = false;
 
-	if (!prefer || !*prefer || !j->alloc || feature_parse(c, prefer, &f, NULL) != E_OK)
+	if (!j->alloc || !feature_preferred(c, prefer, &f))
 		return job_str(j, JS_FEATURES);
 	for (uint32_t a = 0; a < f.alt_count; a++)
 		met |= bitset_subset(j->alloc->nodes, f.alt[a]);

@@ -383,23 +383,33 @@ static uint32_t limited_as(const struct core *c, const struct requirements *r, u
 	return r->whole || (g && (g->node || g->task || g->socket || g->job)) || tres_of_gres(c, c->gres_name[t]) == NO_VAL ? t : bare;
 }
 
-/* May its association and QOS have that much, and may so many nodes be up?  r->limit
- * says why not. */
-static enum err fit_limits(struct core *c, struct requirements *r, struct arena *mem, struct placement *p)
+static struct bitset *nodes_of(struct core *c, const struct placement *p)
 {
-	const char *licenses = job_str(r->job, JS_LICENSES);
-	struct bitset *nodes;
-	uint64_t *v;
+	struct bitset *nodes = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
 
-	nodes = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
 	bitset_init(nodes, c->node_count);
 	for (uint32_t i = 0; i < p->node_count; i++)
 		bitset_set(nodes, p->share[i].node);
-	r->limit = powered_enough(c, nodes) ? WAIT_MAX_POWERED_NODES : 0;
-	if (r->limit)
-		return E_MAX_POWERED_NODES;
+	return nodes;
+}
+
+/* The gres of a placement into v: those that it takes from others, or those that it does not (no_consume). */
+static void gres_count(const struct core *c, const struct requirements *r, const struct placement *p, bool no_consume,
+		       uint64_t *v)
+{
+	for (const struct job_share *s = p->share; s < p->share + p->node_count; s++)
+		for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++)
+			if (s->gres[t] && c->node[s->node]->gres[t].no_consume == no_consume)
+				tres_add_gres(c, limited_as(c, r, t), s->gres[t], v);
+}
+
+uint32_t fit_limit_broken(struct core *c, const struct requirements *r, struct arena *mem, struct placement *p)
+{
+	const char *licenses = job_str(r->job, JS_LICENSES);
+	uint64_t *v;
+
 	if (!c->accounts || !c->conf->accountingstorageenforce || c->placer->limits_aside)
-		return E_OK;
+		return 0;
 	v = arena_zalloc(c->placer->taken ? mem : &c->placer->mem, c->tres_count * sizeof(*v));
 	p->tres = c->placer->taken ? v : NULL;
 	if (licenses) {
@@ -410,16 +420,21 @@ static enum err fit_limits(struct core *c, struct requirements *r, struct arena 
 	}
 	v[TRES_CPU] = p->total_cpus;
 	v[TRES_NODE] = p->node_count;
-	for (uint32_t i = 0; i < p->node_count; i++) {
-		const struct job_share *s = &p->share[i];
-
-		v[TRES_MEM] += s->mem_mb;
-		for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++)
-			if (s->gres[t] && !c->node[s->node]->gres[t].no_consume)
-				tres_add_gres(c, limited_as(c, r, t), s->gres[t], v);
-	}
+	for (uint32_t i = 0; i < p->node_count; i++)
+		v[TRES_MEM] += p->share[i].mem_mb;
+	gres_count(c, r, p, false, v);
 	v[TRES_BILLING] = tres_billing(c, r->part, v);
-	r->limit = assoc_may_have(c, r->job, r->part, v, nodes);
+	gres_count(c, r, p, true, v);   /* free of charge, but limited */
+	return assoc_may_have(c, r->job, r->part, v, nodes_of(c, p));
+}
+
+/* May so many nodes be up, and may its association and QOS have that much?  r->limit says why not. */
+static enum err fit_limits(struct core *c, struct requirements *r, struct arena *mem, struct placement *p)
+{
+	r->limit = powered_enough(c, nodes_of(c, p)) ? WAIT_MAX_POWERED_NODES : 0;
+	if (r->limit)
+		return E_MAX_POWERED_NODES;
+	r->limit = fit_limit_broken(c, r, mem, p);
 	return r->limit ? E_ACCOUNTING_POLICY : E_OK;
 }
 

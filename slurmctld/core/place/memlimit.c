@@ -124,7 +124,7 @@ bool mem_limit_desc(const struct core *c, const struct part *p, const struct job
 
 uint64_t mem_default(const struct core *c, const struct part *p)
 {
-	return p->def_mem && p->def_mem != NO_VAL64 ? p->def_mem : c->conf->def_mem_mb;
+	return p->def_mem & ~MEM_PER_CPU && p->def_mem != NO_VAL64 ? p->def_mem : c->conf->def_mem_mb;
 }
 
 /* The record has the default of the partition that stands in it. */
@@ -154,6 +154,13 @@ static bool memory_goes_by_gpus(const struct core *c, const struct job *j)
 	char buf[40];
 
 	return !(j->bitflags & JOB_MEM_SET) && job_per_gpu(c, j, true, buf);
+}
+
+uint64_t mem_usual(const struct core *c, const struct job *j, bool single)
+{
+	uint64_t mem = mem_default(c, j->part);
+
+	return mem == MEM_PER_CPU || (single && memory_goes_by_gpus(c, j)) ? 0 : mem;
 }
 
 /* A job whose memory goes by its GPUs has 0 in its record, which does not mean a whole node's.  As in Slurm it has no limit. */

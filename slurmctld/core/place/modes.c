@@ -167,7 +167,7 @@ bool modes_switch(struct core *c, const struct job *j)
 	struct feat_expr f;
 
 	if (!modes_named(c, job_str(j, JS_FEATURES)) || j->bitflags & JOB_PREFER_MET ||
-	    feature_constraint(c, job_str(j, JS_FEATURES), &f, NULL))
+	    feature_constraint(c, job_str(j, JS_FEATURES), true, &f, NULL))
 		return false;
 	for (uint32_t k = 0; k < f.alt_count; k++) {
 		uint32_t count = reboots_for(c, j, f.choice[k]);

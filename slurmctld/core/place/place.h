@@ -263,8 +263,10 @@ enum err feature_parse(struct core *c, const char *expr, struct feat_expr *out,
 bool features_may_come(const struct core *c);
 /* An empty set of nodes in the placer's memory. */
 struct bitset *feature_set_new(struct core *c);
-/* feature_parse() for a job's --constraint. */
-enum err feature_constraint(struct core *c, const char *expr, struct feat_expr *out, struct err_text *why);
+/* feature_parse() for a job's --constraint.  accepted: it was good once, and stays so while "a|b" finds nodes without a. */
+enum err feature_constraint(struct core *c, const char *expr, bool accepted, struct feat_expr *out, struct err_text *why);
+/* The same for an accepted --prefer, or NULL.  False: it prefers nothing. */
+bool feature_preferred(struct core *c, const char *expr, struct feat_expr *out);
 /* What the job's nodes were chosen for: its --prefer if they are such, else its --constraint; NULL neither. */
 const char *job_features_had(struct core *c, const struct job *j);
 /* --prefer: E_INVALID_PREFER, unless ignore_prefer_validation lets it name what no node has. */
@@ -298,6 +300,8 @@ void placement_copy(struct core *c, struct arena *mem, const struct placement *p
 /* Both, trying all alternatives of the features.  E_OK: *out filled in mem. */
 enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 		     struct arena *mem, struct placement *out);
+/* The limit of its association or QOS that forbids the job this placement beside what runs now, or 0. */
+uint32_t fit_limit_broken(struct core *c, const struct requirements *r, struct arena *mem, struct placement *p);
 void fit_scratch(struct core *c);
 /* A new question: scratch space is empty again, nodes are as they are. */
 void placer_reset(struct core *c);
@@ -380,6 +384,8 @@ bool mem_limit_desc(const struct core *c, const struct part *p, const struct job
 		    uint64_t mem, uint32_t tasks);
 /* What a job that says nothing of memory gets in a partition, as pn_min_memory tells it. */
 uint64_t mem_default(const struct core *c, const struct part *p);
+/* What stands in the record of such a job; single: it names no other partition than j->part. */
+uint64_t mem_usual(const struct core *c, const struct job *j, bool single);
 /* What a job would get in one of its partitions, as pn_min_memory tells it. */
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);
 /* A job that wants more per CPU gets more CPUs. */

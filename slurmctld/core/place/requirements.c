@@ -234,7 +234,7 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 	if (job_str(j, JS_FEATURES) && (j->id || !features_may_come(c))) {
 		struct feat_expr f;
 
-		e = feature_constraint(c, job_str(j, JS_FEATURES), &f, why);
+		e = feature_constraint(c, job_str(j, JS_FEATURES), j->id, &f, why);
 		if (e)
 			return e;
 		r->alt = f.alt;
@@ -245,8 +245,7 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 	}
 	r->cand = cand;
 	r->unmet = j->id ? extra_unmet(c, j) : NULL;    /* the Extra of nodes changes: no submission is refused for it */
-	if (job_str(j, JS_PREFER) && *job_str(j, JS_PREFER))
-		r->prefers = feature_parse(c, job_str(j, JS_PREFER), &r->prefer, NULL) == E_OK;
+	r->prefers = feature_preferred(c, job_str(j, JS_PREFER), &r->prefer);
 	return E_OK;
 }
 

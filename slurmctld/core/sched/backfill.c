@@ -18,6 +18,8 @@
 #include "slurmctld/core/sched/backfill_i.h"
 #include "slurmctld/core/sched/history.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/state/resv.h"
+#include "wire/proto/assoc.h"
 
 #define SLICE_WORK    150000    /* nodes looked at */
 #define SLICE_GROUPS  4000      /* requests asked */
@@ -175,6 +177,14 @@ static void parts_count(const struct core *c, struct backfill *b, const struct p
 
 enum outcome { BF_STARTED, BF_PROMISED, BF_SKIPPED, BF_WAITS };
 
+static void start_placed(struct core *c, const struct sched_ops *ops, struct effects *out, struct job *j,
+			 const struct placement *pl)
+{
+	ops->start(c, j, pl, true, out);
+	sched_follow(c);
+	fit_started(c, pl);
+}
+
 /* All components, or the job: now or not at all. */
 static bool start_now(struct core *c, struct backfill *b, const struct sched_ops *ops,
 		      struct effects *out, const struct part_queue *q, struct job *j)
@@ -192,10 +202,36 @@ static bool start_now(struct core *c, struct backfill *b, const struct sched_ops
 	}
 	if (plan_job(c, &b->plan, j, q->part, q->part_count, false, false, &a) || a.start != c->now)
 		return false;
-	ops->start(c, j, &a.place, true, out);
-	sched_follow(c);
-	fit_started(c, &a.place);
+	start_placed(c, ops, out, j, &a.place);
 	return true;
+}
+
+static bool has_other_qos(const struct job *j)
+{
+	return job_str(j, JS_QOS_LIST) && !sched_is_het(j);
+}
+
+/* The job changes its QOS only by starting: else all that wait would go where there is room for one. */
+static bool start_in_other_qos(struct core *c, struct backfill *b, const struct sched_ops *ops,
+			       struct effects *out, const struct part_queue *q, struct job *j)
+{
+	const struct qos *named[JOB_QOS_MAX];
+	uint32_t count = qos_ranked(c, job_str(j, JS_QOS_LIST), named);
+	struct job there = *j;
+	struct plan_answer a;
+
+	for (uint32_t i = 0; i < count; i++) {
+		there.qos_id = named[i]->rec->id;
+		arena_reset(&b->plan.place);
+		if (there.qos_id == j->qos_id ||
+		    resv_job_valid(c, j, job_str(j, JS_RESERVATION), named[i]->rec->name) == E_RESERVATION_ACCESS ||
+		    plan_job(c, &b->plan, &there, q->part, q->part_count, false, false, &a))
+			continue;
+		a.place.qos_id = there.qos_id;
+		start_placed(c, ops, out, j, &a.place);
+		return true;
+	}
+	return false;
 }
 
 /* Those who had to go were suspended: their cores are there now. */
@@ -330,9 +366,7 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		return room;
 	}
 	if (a.start == c->now) {
-		ops->start(c, j, &a.place, true, out);
-		sched_follow(c);
-		fit_started(c, &a.place);
+		start_placed(c, ops, out, j, &a.place);
 		return BF_STARTED;
 	}
 	if (!preempt_enabled(c))        /* else somebody may give way to the next of its kind */
@@ -637,7 +671,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	struct sched_key before = b->walk.last;
 	bool before_set = b->walk.last_set, in_order = !b->later_sorted;
 	uint32_t left = e->job->array ? bitset_count(e->job->array->pending) : 0, preempts = b->preempts;
-	const struct job *j = e->job;
+	struct job *j = e->job;
 	enum outcome result;
 
 	if (in_order) {
@@ -658,8 +692,12 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	c->stats.bf_depth++;
 	c->stats.bf_depth_try++;
 	result = bf_try(c, b, ops, out, e);
+	if (!in_order && (result == BF_SKIPPED || result == BF_WAITS) && has_other_qos(j) && group_of_job(j) &&
+	    start_in_other_qos(c, b, ops, out, q, j))
+		result = BF_STARTED;
 	g = result == BF_STARTED ? NULL : group_of_job(j);
-	if (g && queue_is_withheld(q))  /* in its other partitions when those ahead there have their promises */
+	/* in its other partitions and QOS when those ahead there have their promises */
+	if (g && (queue_is_withheld(q) || (in_order && result != BF_PROMISED && has_other_qos(j))))
 		later_add(c, b, j->queued);
 	q->part_count = q->part_all;
 	if (g && j->reason == WAIT_LICENSES)

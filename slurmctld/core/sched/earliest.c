@@ -314,6 +314,17 @@ static bool fills_gaps(const struct core *c, const struct job *j)
 	return assoc_lifts(c, j, QOS_NO_RESERVE) && preempt_enabled(c);
 }
 
+/* Nodes are not kept for a job that would be refused them: whole nodes may be more than it may have, and what it asks
+ * for less than it must. */
+static bool within_limits(struct core *c, struct plan *p, const struct requirements *r, struct placement *pl)
+{
+	uint32_t reason = fit_limit_broken(c, r, &p->place, pl);
+
+	if (reason)
+		p->refused = reason;
+	return !reason;
+}
+
 static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 			   struct part *const *part, uint32_t parts, bool later, bool must,
 			   struct plan_answer *out)
@@ -338,7 +349,7 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 			*out = (struct plan_answer){c->now, limit, pl};
 			return E_OK;
 		}
-		if (later && plan_earliest(c, p, &k, &start) == E_OK && start < out->start)
+		if (later && plan_earliest(c, p, &k, &start) == E_OK && start < out->start && within_limits(c, p, &r, &pl))
 			*out = (struct plan_answer){start, limit, pl};
 	}
 	return out->start == INT64_MAX ? E_NODES_BUSY : E_OK;
@@ -387,7 +398,7 @@ static bool het_one(struct core *c, struct job *j, struct placement *pl, void *a
 			e = plan_now(c, w->p, &r, limit, pl);
 		else
 			e = request_at(c, w->p, &r, w->at, w->promises ? limit : 0, pl);
-		if (e == E_OK)
+		if (e == E_OK && (!w->at || !w->promises || within_limits(c, w->p, &r, pl)))
 			return true;
 	}
 	return false;

@@ -16,7 +16,7 @@ struct plan {
 	int64_t window_sec;             /* nothing is promised beyond, unless it must be */
 	int64_t resolution_sec;         /* ends are rounded up to it */
 	bool busy_first;                /* promise nodes that are in use now before idle ones */
-	uint32_t refused;               /* the limit that plan_job() met for a start now, or 0 */
+	uint32_t refused;               /* the limit that plan_job() met, or 0 */
 };
 
 /* No promises. */

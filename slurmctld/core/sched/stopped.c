@@ -117,7 +117,7 @@ static bool may_go_on(const struct core *c, const struct job *j)
 		if (!waits_for_cores(k))
 			continue;
 		/* scontrol release gives it a priority, but is no resume */
-		if (!alloc_cores_free(c, k->alloc) || (k->alloc->stopped_for_good && !(c->conf->preemptmode & PREEMPT_MODE_GANG)))
+		if (!alloc_cores_free(c, k->alloc) || (k->bitflags & JOB_STOPPED_FOR_GOOD && !(c->conf->preemptmode & PREEMPT_MODE_GANG)))
 			return false;
 		waiting++;
 	}

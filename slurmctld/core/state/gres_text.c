@@ -129,19 +129,6 @@ enum err gres_mixed(const struct core *c, const uint64_t *units)
 }
 
 /* ---- text -------------------------------------------------------------- */
-/* Gres are shown when AccountingStorageTRES names them. */
-static bool gres_tracked(const struct core *c, const char *name)
-{
-	const char *list = c->conf->accountingstoragetres;
-	size_t len = strlen(name);
-
-	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
-		if (strncmp(p, "gres/", 5) == 0 && strcspn(p + 5, ",") == len &&
-		    memcmp(p + 5, name, len) == 0)
-			return true;
-	return false;
-}
-
 static void add_count(struct strbuf *b, const char *what, uint64_t v)
 {
 	if (!v)
@@ -149,6 +136,17 @@ static void add_count(struct strbuf *b, const char *what, uint64_t v)
 	strbuf_sep(b, ",");
 	strbuf_add(b, what);
 	strbuf_addu(b, v);
+}
+
+/* Of "gpu" or "gpu:a100", as AccountingStorageTRES has it: in any capitals. */
+static uint64_t units_named(const struct core *c, const uint64_t *units, const char *name)
+{
+	uint64_t sum = 0;
+
+	for (uint32_t t = 0; t < c->gres_type_count; t++)
+		if (units[t] && (!strcasecmp(c->gres_type[t], name) || !strcasecmp(c->gres_name[t], name)))
+			sum += units[t];
+	return sum;
 }
 
 char *tres_format(const struct core *c, uint64_t cpus, uint64_t mem_mb, uint32_t nodes,
@@ -163,17 +161,13 @@ char *tres_format(const struct core *c, uint64_t cpus, uint64_t mem_mb, uint32_t
 	}
 	add_count(&b, "node=", nodes);
 	add_count(&b, "billing=", billing);
-	for (uint32_t t = 0; gres && t < c->gres_type_count; t++) {
-		uint64_t sum = gres[t];
+	for (uint32_t i = TRES_FIXED; gres && i < c->tres_count; i++) {
+		uint64_t sum = strncasecmp(c->tres[i], "gres/", 5) ? 0 : units_named(c, gres, c->tres[i] + 5);
 
-		if (gres_is_bare(c, t))
-			for (uint32_t k = 0; k < c->gres_type_count; k++)
-				if (k != t && streq(c->gres_name[k], c->gres_name[t]))
-					sum += gres[k];
-		if (!sum || !gres_tracked(c, c->gres_type[t]))
+		if (!sum)
 			continue;
 		strbuf_sep(&b, ",");
-		strbuf_printf(&b, "gres/%s=%llu", c->gres_type[t], (unsigned long long)sum);
+		strbuf_printf(&b, "%s=%llu", c->tres[i], (unsigned long long)sum);
 	}
 	return strbuf_take(&b);
 }

@@ -81,7 +81,6 @@ struct job_alloc {
 	bool gone_whole;                /* ... from its nodes, not only from its cores */
 	bool whole_node;
 	bool yields_cores;              /* it was suspended: others may have its cores */
-	bool stopped_for_good;          /* its last suspension was by an administrator; not stored */
 	bool shares_cores;              /* it runs again, on cores that others took meanwhile */
 	bool charged;                   /* alloc_charge ran */
 	bool shares;                    /* was charged as sharing: as job_shares() said then */

@@ -112,6 +112,20 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 			units[t] = j->num_tasks / j->rare->ntasks_per_tres;
 }
 
+/* "gres/gpu:a100:2" does; "gres/gpu:0" and "gres/gpuspare:2" do not. */
+static bool names_gpu(const char *text)
+{
+	for (const char *p = text; p && *p; p += strcspn(p, ","), p += *p == ',') {
+		const char *name = p + (!strncmp(p, "gres", 4) && strcspn(p, "/:") == 4 ? 5 : 0), *last = p + strcspn(p, ",");
+
+		while (last > name && last[-1] == '0')
+			last--;
+		if (strcspn(name, ":=,") == 3 && !strncmp(name, "gpu", 3) && (*last != '0' || !strchr(":=", last[-1])))
+			return true;
+	}
+	return false;
+}
+
 static bool asks_for_gpu(const struct job *j)
 {
 	static const enum job_string all[] = {
@@ -119,7 +133,7 @@ static bool asks_for_gpu(const struct job *j)
 	};
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
-		if (job_str(j, all[i]) && strstr(job_str(j, all[i]), "gpu"))
+		if (names_gpu(job_str(j, all[i])))
 			return true;
 	return j->rare->ntasks_per_tres && j->rare->ntasks_per_tres != NO_VAL16;
 }
@@ -177,7 +191,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j)
 	uint64_t *units, gpus = 0;
 	char buf[40];
 
-	if ((own > 1 && !j->rare->asked_cpus) || j->bitflags & JOB_CPUS_SET || !tasks || !strstr(tasks, "gpu"))
+	if ((own > 1 && !j->rare->asked_cpus) || j->bitflags & JOB_CPUS_SET || !names_gpu(tasks))
 		return own;
 	per = job_per_gpu(c, j, false, buf);
 	if (!per || !strchr(per, ':'))
@@ -218,7 +232,7 @@ double job_billing(const struct job *j)
 	return at ? (double)strtoull(at + 8, NULL, 10) : text ? 0 : (double)NO_VAL;
 }
 
-void job_note_tres(struct core *c, struct job *j)
+char *job_tres_asked(struct core *c, const struct job *j)
 {
 	uint32_t types = c->gres_type_count;
 	uint64_t *units = mem_zalloc((types + 1) * sizeof(*units));
@@ -241,10 +255,16 @@ void job_note_tres(struct core *c, struct job *j)
 		free(s);
 	}
 	s = tres_format(c, j->min_cpus, mem, j->min_nodes, units, billing);
-	s = licenses_tres(c, job_str(j, JS_LICENSES), s);
+	free(units);
+	return licenses_tres(c, job_str(j, JS_LICENSES), s);
+}
+
+void job_note_tres(struct core *c, struct job *j)
+{
+	char *s = job_tres_asked(c, j);
+
 	job_str_set(j, JS_TRES_REQ, s);
 	free(s);
-	free(units);
 }
 
 enum { EXCL_NONE, EXCL_NODE, EXCL_USER, EXCL_MCS, EXCL_TOPO };

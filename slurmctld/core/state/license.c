@@ -4,11 +4,13 @@
  * ("matlab@flex", of the accounting database), counted among running jobs. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "slurmctld/core/state/license.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/resv.h"
+#include "slurmctld/core/state/tres.h"
 #include "wire/base/strbuf.h"
 
 bool license_next(const char **p, struct license_text *out)
@@ -150,26 +152,22 @@ char *licenses_total(const char *list, const char *per_task, uint32_t tasks)
 
 char *licenses_tres(const struct core *c, const char *list, char *tres)
 {
-	const char *known = c->conf->accountingstoragetres, *name, *at_item = list;
 	struct strbuf b = { 0 };
-	uint64_t n;
-	size_t len;
+	struct license_text t;
 
-	if (!list || !known)
+	if (!list)
 		return tres ? tres : mem_strdup("");
 	strbuf_add(&b, tres);
-	while (license_sum(&at_item, list, &name, &len, &n)) {
-		char word[256];
-		const char *at = NULL;
+	for (uint32_t i = TRES_FIXED; i < c->tres_count; i++) {
+		const char *name = c->tres[i] + strcspn(c->tres[i], "/") + 1;
+		uint64_t n = 0;
 
-		(void)snprintf(word, sizeof(word), "license/%.*s", (int)len, name);
-		for (at = known ? strstr(known, word) : NULL; at && at[strlen(word)] &&
-		     at[strlen(word)] != ','; )
-			at = strstr(at + 1, word);
-		if (!at || !n)
+		for (const char *p = strncasecmp(c->tres[i], "license/", 8) ? NULL : list; license_next(&p, &t);)
+			n += !strncasecmp(name, t.name, t.len) && !name[t.len] ? t.count : 0;
+		if (!n)
 			continue;
 		strbuf_sep(&b, ",");
-		strbuf_printf(&b, "%s=%llu", word, (unsigned long long)n);
+		strbuf_printf(&b, "%s=%llu", c->tres[i], (unsigned long long)n);
 	}
 	free(tres);
 	return strbuf_take(&b);

@@ -60,17 +60,26 @@ struct part *part_new(struct core *c, const char *name)
 	return p;
 }
 
+void part_set_str(struct part *p, char **where, const char *value)
+{
+	bool nobody = streq(value, "") && (where == &p->allow_groups || where == &p->alloc_nodes);
+
+	node_set_str(where, value);
+	if (nobody)
+		*where = mem_strdup("");
+}
+
 static void part_settings(struct part *p, const struct conf_part *cp)
 {
 	p->conf = cp;
 	node_set_str(&p->node_text, cp->nodes_text ? cp->nodes_text : cp->nodes);
 	node_set_str(&p->nodesets, cp->nodesets);
-	node_set_str(&p->allow_groups, cp->allow_groups);
+	part_set_str(p, &p->allow_groups, cp->allow_groups);
 	node_set_str(&p->allow_accounts, cp->allow_accounts);
 	node_set_str(&p->deny_accounts, cp->deny_accounts);
 	node_set_str(&p->allow_qos, cp->allow_qos);
 	node_set_str(&p->deny_qos, cp->deny_qos);
-	node_set_str(&p->alloc_nodes, cp->alloc_nodes);
+	part_set_str(p, &p->alloc_nodes, cp->alloc_nodes);
 	node_set_str(&p->alternate, cp->alternate);
 	node_set_str(&p->qos, cp->qos);
 	node_set_str(&p->billing_weights, cp->billing_weights);
@@ -134,7 +143,7 @@ void part_follow_edits(struct core *c, struct part *p, const struct conf_part *c
 	part_settings(is, cp);
 #define FIELD(codec, member, ...) \
 	if (!streq(was->member, is->member)) \
-		node_set_str(&p->member, is->member);
+		part_set_str(p, &p->member, is->member);
 #define STATE_PART_STRINGS
 #include "wire/proto/state_part.def"
 #undef STATE_PART_STRINGS

@@ -22,7 +22,7 @@ static bool host_allowed(const struct part *p, const char *host)
 	uint32_t count = 0;
 	bool found = false;
 
-	if (access_all(p->alloc_nodes))
+	if (access_all(p->alloc_nodes) && !streq(p->alloc_nodes, ""))
 		return true;
 	if (!host || hostlist_expand(p->alloc_nodes, &mem, &names, &count, NULL) != E_OK)
 		count = 0;

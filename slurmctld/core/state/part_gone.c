@@ -25,6 +25,15 @@ static bool list_drop_gone(const struct core *c, struct job *j, enum job_string 
 	return fewer;
 }
 
+void job_part_first(const struct core *c, struct job *j)
+{
+	const char *names = job_str(j, JS_PARTITION);
+	struct part *first = part_next_named(c, &names);
+
+	if (first)
+		j->part = first;
+}
+
 bool job_drop_gone_parts(struct core *c, struct job *j)
 {
 	bool now = list_drop_gone(c, j, JS_PARTITION), again = list_drop_gone(c, j, JS_PARTITIONS);

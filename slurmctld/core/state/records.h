@@ -27,6 +27,7 @@ struct placement {
 	bool whole_node;
 	struct part *part;              /* the partition of a list that took it */
 	uint32_t resv_id;               /* the reservation it is drawn into, or 0 */
+	uint32_t qos_id;                /* the other QOS of its list that lets it start, or 0 */
 	uint32_t limit_min;             /* it ends sooner than it wanted, for others' sake; 0 no */
 	const uint64_t *tres;           /* of a component that could start now: what limits count; else NULL */
 };
@@ -156,12 +157,16 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_PER_GPU_NOTES (JOB_PER_GPU_KEPT | JOB_GPU_CPUS_USUAL | JOB_GPU_MEM_USUAL)
 /* And: its srun is another cluster's. */
 #define JOB_REMOTE BIT64(52)
-#define JOB_NOTES (JOB_REMOTE | JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
+/* And: an administrator has suspended it, and only he resumes it. */
+#define JOB_STOPPED_FOR_GOOD BIT64(51)
+#define JOB_NOTES (JOB_STOPPED_FOR_GOOD | JOB_REMOTE | JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
 		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED)
 /* Time in which a job waits for its array's throttle, or is without account or QOS, is no time in the queue. */
 bool reason_is_outside_queue(uint32_t reason);
 /* No node could start its script once more (job->batch counts that): is it held now? */
 bool job_launch_failed(const struct core *c, struct job *j);
+/* What the job asks for in all, "cpu=4,mem=2G,node=1,billing=4"; heap. */
+char *job_tres_asked(struct core *c, const struct job *j);
 /* Write JS_TRES_REQ after the job's size changed. */
 void job_note_tres(struct core *c, struct job *j);
 /* The billing of what a job was given; NO_VAL: it has not started. */
@@ -357,6 +362,8 @@ char *tres_format(const struct core *c, uint64_t cpus, uint64_t mem_mb, uint32_t
 void part_build_all(struct core *c);
 /* A partition that scontrol made; it is in the list. */
 struct part *part_new(struct core *c, const char *name);
+/* Set one of its texts.  "" is none, but for AllowGroups and AllocNodes, where it allows nobody. */
+void part_set_str(struct part *p, char **where, const char *value);
 /* Take over what the configuration says of it. */
 void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp);
 /* Take over only what the partition's new line says otherwise than its old one: changes by
@@ -374,6 +381,8 @@ void part_nodes_index(struct core *c);
 void groups_apply(struct core *c, const struct core_event *ev);
 /* A job for several partitions goes on with those that are left.  True: some were gone. */
 bool job_drop_gone_parts(struct core *c, struct job *j);
+/* A job that waits again is in the first of its partitions, as it was when it came. */
+void job_part_first(const struct core *c, struct job *j);
 /* "a,b": is each a partition?  *first is the first one. */
 enum err part_list_of(struct core *c, const char *text, struct part **first,
 		      struct err_text *why);

@@ -24,6 +24,11 @@ void tres_free(struct core *c)
 	c->tres_count = 0;
 }
 
+static int name_cmp(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
 void tres_build(struct core *c)
 {
 	static const char fixed[] = "cpu,mem,energy,node,billing,fs/disk,vmem,pages";
@@ -44,6 +49,7 @@ void tres_build(struct core *c)
 		if (len)
 			c->tres[c->tres_count++] = mem_strndup(p, len);
 	}
+	qsort(c->tres + TRES_FIXED, c->tres_count - TRES_FIXED, sizeof(*c->tres), name_cmp);    /* as Slurm lists them */
 }
 
 uint32_t tres_find(const struct core *c, const char *name, size_t len)

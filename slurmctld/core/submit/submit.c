@@ -142,7 +142,7 @@ static enum err check_features(struct core *c, const struct job_desc_msg *d)
 	struct feat_expr f;
 
 	if (d->features && *d->features)
-		rc = feature_constraint(c, d->features, &f, NULL);
+		rc = feature_constraint(c, d->features, false, &f, NULL);
 	if (rc == E_OK && d->prefer && *d->prefer)
 		rc = feature_prefer_valid(c, d->prefer);
 	if (rc == E_OK && d->batch_features && *d->batch_features)
@@ -304,13 +304,10 @@ static enum err check_job(struct core *c, struct draft *t)
 /* Licenses per task and the like are counted where they are a TRES. */
 static bool names_license(const struct core *c, const char *text)
 {
-	const char *at = strstr(text, "license/"), *known = c->conf->accountingstoragetres;
-	char word[256];
-
-	if (!at)
-		return false;
-	(void)snprintf(word, sizeof(word), "%.*s", (int)strcspn(at, "=:,"), at);
-	return !known || !strstr(known, word);
+	for (const char *at = text; (at = strstr(at, "license/")); at++)
+		if (tres_find(c, at, strcspn(at, "=:,")) == NO_VAL)
+			return true;
+	return false;
 }
 
 static enum err check_gres(struct core *c, struct draft *t)
@@ -713,7 +710,9 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	copy_scalars(c, j, &t);
 	job_note_tres(c, j);
 	j->array = t.array;             /* its tasks count */
-	rc = assoc_job_enter(c, ev, j, why);
+	rc = assoc_job_enter(c, ev, j);
+	if (rc == E_OK)
+		rc = assoc_job_limits(c, j, why);
 	j->array = NULL;
 	if (rc == E_OK && d->wckey && !*d->wckey)       /* --wckey= is a key, too */
 		job_str_set(j, JS_WCKEY, NULL);

@@ -21,7 +21,7 @@ static void nodes_looked_at(struct core *c, const struct job *j, struct bitset *
 		bitset_and_not(set, not);
 	bitset_free(not);
 	/* of a choice of features, or a number of nodes with each, all are looked at */
-	if (features && feature_constraint(c, features, &f, NULL) == E_OK && f.alt_count == 1 && !f.need_count)
+	if (features && feature_constraint(c, features, false, &f, NULL) == E_OK && f.alt_count == 1 && !f.need_count)
 		bitset_and(set, f.alt[0]);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Changes to a job that exists: scontrol update, hold, release.  Its size and its priority have
+ * Changes to a job that exists: scontrol update, hold, release.  Its size, its gres and its priority have
  * files of their own. */
 #include <errno.h>
 #include <stdlib.h>
@@ -90,31 +90,61 @@ static enum err reservation_allowed(struct core *c, const struct job *j, const c
 		resv_job_valid(c, j, names, job_str(j, JS_QOS));
 }
 
-static enum err set_licenses(struct core *c, struct job *j, const struct change *k, const char *text)
-{
-	const char *old = job_str(j, JS_LICENSES);
+/* ---- the job as it would be -------------------------------------------- */
 
-	if (!text || strcmp(text, old ? old : "") == 0)
-		return E_OK;
-	if (*text && !licenses_valid(c, text, 0))
-		return E_INVALID_LICENSES;
-	/* Of what a running job has its user may only give all back. */
-	if (job_is_running(j) && !k->admin && *text)
-		return E_ACCESS_DENIED;
-	if (!job_is_running(j) && !job_is_pending(j))
-		return E_JOB_NOT_PENDING_NOR_RUNNING;
-	job_str_set(j, JS_LICENSES, *text ? text : NULL);
-	if (job_is_running(j))
-		licenses_take(c, j);
-	return E_OK;
+/* A copy with the size, gres, licenses and time that are asked for; the job stays as it is.  Returns what is wrong
+ * with the gres: the rest is refused in its turn. */
+static enum err trial_begin(struct core *c, const struct job *j, const struct change *k, struct job *then)
+{
+	enum err rc;
+
+	*then = *j;
+	job_parts_copied(then);
+	job_texts_copied(then);
+	if (!job_is_pending(j))
+		return update_gres(c, then, k->d);
+	(void)update_size(c, then, k, NULL);
+	rc = update_gres(c, then, k->d);
+	update_licenses(c, then, k->licenses);
+	if (k->d->time_limit != NO_VAL && k->d->time_limit != j->time_limit_min) {
+		then->time_limit_min = k->d->time_limit;
+		then->bitflags &= ~JOB_TIME_USUAL;
+		update_note_who(then, k, JOB_LIFT_TIME);
+	}
+	return rc;
 }
 
-static enum err change_licenses(struct core *c, struct job *j, const struct change *k)
+static void trial_end(struct job *then)
 {
-	char *text = licenses_in_full(c, k->d->licenses);
-	enum err rc = set_licenses(c, j, k, text);
+	job_parts_free(then);
+	job_texts_free(then);
+}
 
-	free(text);
+/* Gres and licenses are looked at before anything changes, and change when most else has been granted. */
+static enum err goods_allowed(struct core *c, const struct job *j, struct change *k)
+{
+	struct job then;
+	enum err rc;
+
+	if (!update_asks_gres(k->d) && !k->d->licenses && !job_str(j, JS_TRES_PER_TASK))
+		return E_OK;
+	rc = trial_begin(c, j, k, &then);
+	k->licenses = update_licenses_wanted(c, j, &then, k->d);
+	trial_end(&then);
+	return rc == E_OK ? update_licenses_allowed(c, j, k) : rc;
+}
+
+/* Would the limits of its account, QOS and partitions take the job with all that is asked for? */
+static enum err limits_allow(struct core *c, const struct job *j, const struct change *k)
+{
+	struct job then;
+	enum err rc = trial_begin(c, j, k, &then);
+
+	job_note_tres(c, &then);
+	assoc_time_follow(c, &then);
+	if (rc == E_OK)
+		rc = assoc_job_limits(c, &then, NULL);
+	trial_end(&then);
 	return rc;
 }
 
@@ -161,9 +191,7 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 	submit_parts_set(j, &t);
 	j->bitflags &= ~JOB_PART_ASSIGNED;
 	if (!(j->bitflags & JOB_MEM_SET)) {             /* the default is the partition's */
-		uint64_t mem = mem_default(c, j->part);
-
-		j->pn_min_memory = mem == MEM_PER_CPU ? 0 : mem;
+		j->pn_min_memory = mem_usual(c, j, t.part_count == 1);
 		job_note_tres(c, j);
 	}
 	return E_OK;
@@ -235,7 +263,6 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 		if (d->time_min > j->time_limit_min)
 			return E_INVALID_TIME_MIN_LIMIT;
 		job_rare(j)->time_min_min = d->time_min;
-		update_note_who(j, k, JOB_LIFT_TIME);
 	}
 	if (d->end_time && d->end_time != NO_VAL) {
 		if (!job_is_running(j) || j->run->preempt_time)
@@ -249,6 +276,7 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 						       (d->end_time - j->run->end_time + 30) / 60);
 		job_run(j)->end_time = d->end_time;
 		j->bitflags &= ~JOB_TIME_USUAL;
+		update_note_who(j, k, JOB_LIFT_TIME);
 	}
 	if (d->deadline && d->deadline != NO_VAL && !job_is_running(j)) {
 		if (d->deadline < c->now)
@@ -338,7 +366,7 @@ static enum err change_features(struct core *c, const struct job *j, const struc
 
 		if (!expr[i] || !*expr[i] || !job_is_pending(j))
 			continue;
-		rc = i ? feature_prefer_valid(c, expr[i]) : feature_constraint(c, expr[i], &f, NULL);
+		rc = i ? feature_prefer_valid(c, expr[i]) : feature_constraint(c, expr[i], false, &f, NULL);
 		arena_reset(&c->placer->mem);
 		if (rc != E_OK)
 			return rc;
@@ -387,7 +415,7 @@ static enum err change_depend(struct core *c, struct job *j, const struct change
 }
 
 /* Another account, QOS or partition: who may use the one may not use the other. */
-static enum err change_account(struct core *c, struct job *j, struct change *k)
+static enum err change_account(struct core *c, struct job *j, struct change *k, bool limited)
 {
 	const struct job_desc_msg *d = k->d;
 	enum err rc = E_OK;
@@ -403,7 +431,9 @@ static enum err change_account(struct core *c, struct job *j, struct change *k)
 			job_str_set(j, JS_QOS_LIST, NULL);
 			j->bitflags &= ~USE_DEFAULT_QOS;
 		}
-		rc = assoc_job_enter(c, k->ev, j, NULL);
+		rc = assoc_job_enter(c, k->ev, j);
+		if (rc == E_OK && limited)
+			rc = limits_allow(c, j, k);
 	}
 	return rc;
 }
@@ -416,18 +446,20 @@ static enum err change_belonging(struct core *c, struct job *j, struct change *k
 	};
 	char *was[sizeof(texts) / sizeof(*texts)];
 	const struct job before = *j;
-	bool reserved;
+	bool reserved, limited;
 	enum err rc;
 
 	if (!k->d->reservation && !k->d->partition && !k->d->account && !k->d->qos)
 		return E_OK;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
 		was[i] = mem_strdup(job_str(j, texts[i]));
+	/* an operator may move a job to where it has to wait, and so may the owner of one that is beyond a limit already */
+	limited = !k->admin && assoc_job_limits(c, j, NULL) == E_OK;
 	rc = change_reservation(j, k, &reserved);
 	if (rc == E_OK)
 		rc = change_part(c, j, k);
 	if (rc == E_OK)
-		rc = change_account(c, j, k);
+		rc = change_account(c, j, k, limited);
 	if (rc == E_OK && reserved)
 		rc = reservation_allowed(c, j, k->d->reservation);
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
@@ -508,9 +540,9 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (rc == E_OK)
 		rc = change_features(c, j, &k);
 	if (rc == E_OK)
-		rc = change_licenses(c, j, &k);
-	if (rc == E_OK)
-		rc = update_gres(c, j, &k);
+		rc = goods_allowed(c, j, &k);
+	if (rc == E_OK && k.d->req_nodes && update_nodes_are_fixed(j) && !streq(k.d->req_nodes, job_str(j, JS_REQ_NODES)))
+		rc = E_NOT_SUPPORTED;
 	if (rc == E_OK)
 		rc = change_belonging(c, j, &k);
 	if (rc == E_OK)
@@ -539,11 +571,16 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		rc = nice != E_OK ? nice : rc;
 	}
 	if (rc == E_OK)
+		rc = update_gres(c, j, k.d);
+	if (rc == E_OK)
+		update_licenses(c, j, k.licenses);
+	free(k.licenses);
+	if (rc == E_OK)
 		rc = change_depend(c, j, &k);
+	job_memory_follow(c, j);
 	if (rc == E_OK)
 		rc = update_fits_part(c, j);
-	if (rc == E_OK)
-		update_note_tres(c, j, k.d);
+	update_note_tres(c, j, k.d);    /* also after an error: limits go by it */
 	if (raised && j->part && !strchr(job_str(j, JS_PARTITION), ','))
 		mem_limit_apply(c, j->part, j);
 	update_weigh(c, j);
@@ -614,6 +651,10 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		if (each[i] != E_OK)
 			continue;
 		j = job_target_alone(c, &t.v[i]);
+		if (t.v[i].task != NO_VAL) {    /* limits count it once, in its new record */
+			assoc_job_follow(c, t.v[i].j);
+			assoc_job_follow(c, j);
+		}
 		/* Splitting may have given the head's record to the task. */
 		t.v[i].j = j;
 		t.v[i].task = NO_VAL;

@@ -10,10 +10,13 @@ struct change {
 	const struct core_event *ev;
 	const struct job_desc_msg *d;
 	bool admin;
+	char *licenses;                 /* that the job is to have, on the heap; NULL: those that it has */
 };
 
 /* Running or suspended: a node list or count takes nodes away from the job. */
 bool update_holds_nodes(const struct job *j);
+/* -m arbitrary: its list of nodes says where each task runs. */
+bool update_nodes_are_fixed(const struct job *j);
 /* Limits do not hold a job to less than an administrator gave it (JOB_LIFT_*); its owner's next
  * choice counts like any other again. */
 void update_note_who(struct job *j, const struct change *k, uint64_t what);
@@ -26,10 +29,21 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 enum err update_fits_part(struct core *c, struct job *j);
 /* What it asks for in all, if the update says anything of that. */
 void update_note_tres(struct core *c, struct job *j, const struct job_desc_msg *d);
-/* Gres and the job's numbers have to agree as they had to when it was submitted. */
-enum err update_gres(struct core *c, struct job *j, const struct change *k);
+/* As many nodes as tasks is the most that a job gets which named no number of them. */
+uint32_t update_most_nodes(const struct job *j);
+/* "cpu=4" in what each task has says the same as the number of its CPUs. */
+void update_cpus_in_text(struct job *j);
+
+/* ---- update_gres.c ----------------------------------------------------- */
+
 /* Does the update say anything of gres? */
 bool update_asks_gres(const struct job_desc_msg *d);
+/* Gres and the job's numbers have to agree as they had to when it was submitted. */
+enum err update_gres(struct core *c, struct job *j, const struct job_desc_msg *d);
+/* For change.licenses; then: the job with its new size and gres. */
+char *update_licenses_wanted(const struct core *c, const struct job *j, const struct job *then, const struct job_desc_msg *d);
+enum err update_licenses_allowed(const struct core *c, const struct job *j, const struct change *k);
+void update_licenses(struct core *c, struct job *j, const char *text);
 
 /* ---- update_priority.c ------------------------------------------------- */
 

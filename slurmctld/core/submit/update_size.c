@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Changes to a job's size: nodes, CPUs, tasks, memory, gres.  Of a running job nodes and memory
+ * Changes to a job's size: nodes, CPUs, tasks, memory.  Of a running job nodes and memory
  * can be given back. */
 #include <stdlib.h>
 
@@ -34,8 +34,12 @@ bool update_holds_nodes(const struct job *j)
 	return job_is_running(j) || job_base(j) == JOB_SUSPENDED;
 }
 
-/* As many nodes as tasks is the most that a job gets which named no number of them. */
-static uint32_t most_nodes(const struct job *j)
+bool update_nodes_are_fixed(const struct job *j)
+{
+	return (j->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY;
+}
+
+uint32_t update_most_nodes(const struct job *j)
 {
 	if (j->max_nodes && j->max_nodes != NO_VAL)
 		return j->max_nodes;
@@ -48,7 +52,7 @@ static uint32_t tasks_wanted(const struct job *j, const struct job_desc_msg *d)
 {
 	uint32_t min = d->min_nodes != NO_VAL ? d->min_nodes : j->min_nodes;
 	uint32_t max = d->max_nodes != NO_VAL && d->max_nodes ? d->max_nodes :
-		       d->min_nodes != NO_VAL ? d->min_nodes : most_nodes(j);
+		       d->min_nodes != NO_VAL ? d->min_nodes : update_most_nodes(j);
 	uint16_t each = d->ntasks_per_node != NO_VAL16 ? d->ntasks_per_node : j->rare->ntasks_per_node;
 
 	if (d->num_tasks != NO_VAL && d->num_tasks)
@@ -120,8 +124,7 @@ static bool tasks_are_enough(const struct job *j, const struct job_desc_msg *d)
 	return d->num_tasks && (d->min_nodes != NO_VAL || d->num_tasks >= j->min_nodes);
 }
 
-/* "cpu=4" in what each task has says the same as the number of its CPUs. */
-static void cpus_in_text(struct job *j)
+void update_cpus_in_text(struct job *j)
 {
 	const char *text = job_str(j, JS_TRES_PER_TASK), *at = text ? strstr(text, "cpu") : NULL;
 	char *now;
@@ -144,6 +147,8 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 		return E_OK;
 	if (d->reboot != NO_VAL16 && !k->ev->caller.super)
 		return E_ACCESS_DENIED;
+	if (d->min_nodes != NO_VAL && update_nodes_are_fixed(j))
+		return E_NOT_SUPPORTED;
 	if (update_holds_nodes(j) && d->min_nodes != NO_VAL) {
 		bool range = d->max_nodes != NO_VAL && d->max_nodes > d->min_nodes;
 		struct job_desc_msg rest = *d;
@@ -177,11 +182,11 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	cpus_wanted(j, d, &want);
 	if (want.max_cpus && want.max_cpus != NO_VAL && want.max_cpus < want.min_cpus)
 		return E_INVALID_CPU_COUNT;
-	if (d->min_nodes != NO_VAL) {
+	if (d->min_nodes != NO_VAL)
 		job_str_set(j, JS_JOB_SIZE, NULL);
+	if (want.min_nodes != j->min_nodes || (j->max_nodes && want.max_nodes && want.max_nodes != j->max_nodes))
 		update_note_who(j, k, JOB_LIFT_NODE);
-	}
-	if (d->min_cpus != NO_VAL || want.min_cpus != j->min_cpus || (d->cpus_per_task != NO_VAL16 && !k->admin))
+	if (want.min_cpus != j->min_cpus || want.max_cpus != j->max_cpus || (d->cpus_per_task != NO_VAL16 && !k->admin))
 		update_note_who(j, k, JOB_LIFT_CPUS);
 	j->min_nodes = want.min_nodes;
 	j->max_nodes = want.max_nodes;
@@ -193,7 +198,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 #define SET16(to, from) if (d->from != NO_VAL16) to = d->from;
 	SET16(j->cpus_per_task, cpus_per_task)
 	if (d->cpus_per_task != NO_VAL16)
-		cpus_in_text(j);
+		update_cpus_in_text(j);
 	if (d->pn_min_cpus)             /* none is no news */
 		SET16(j->pn_min_cpus, pn_min_cpus)
 	SET16(job_rare(j)->ntasks_per_node, ntasks_per_node)
@@ -205,8 +210,9 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	else if (!d->shared && j->shared == JOB_SHARED_OK)
 		j->shared = NO_VAL16;           /* no CPUs are shared: not nodes of its own */
 	SET16(job_rare(j)->contiguous, contiguous)
-	SET16(job_rare(j)->core_spec, core_spec)
 	if (d->core_spec != NO_VAL16)
+		job_rare(j)->core_spec = d->core_spec == INFINITE16 ? NO_VAL16 : d->core_spec;
+	if (d->core_spec < NO_VAL16)
 		j->shared = JOB_SHARED_NONE;    /* such jobs have whole nodes */
 	SET16(job_rare(j)->sockets_per_node, sockets_per_node)
 	SET16(job_rare(j)->cores_per_socket, cores_per_socket)
@@ -214,9 +220,10 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	SET16(job_rare(j)->reboot, reboot)
 #undef SET16
 	if (d->pn_min_memory != NO_VAL64) {
+		if (d->pn_min_memory != j->pn_min_memory)
+			update_note_who(j, k, JOB_LIFT_MEM);
 		j->pn_min_memory = d->pn_min_memory == MEM_PER_CPU ? 0 : d->pn_min_memory;
 		j->bitflags |= JOB_MEM_SET;
-		update_note_who(j, k, JOB_LIFT_MEM);
 	}
 	if (d->pn_min_tmp_disk != NO_VAL)
 		job_rare(j)->pn_min_tmp_disk = d->pn_min_tmp_disk;
@@ -259,72 +266,4 @@ void update_note_tres(struct core *c, struct job *j, const struct job_desc_msg *
 {
 	if (job_is_pending(j) && (d->licenses || sizes_given(d) || update_asks_gres(d)))
 		job_note_tres(c, j);
-}
-
-/* What the job has said stands where the update is silent. */
-static const char *gres_text_of(const struct job *j, enum job_string s, const char *update)
-{
-	return update ? update : job_str(j, s);
-}
-
-bool update_asks_gres(const struct job_desc_msg *d)
-{
-	return d->cpus_per_tres || d->mem_per_tres || d->tres_per_job || d->tres_per_node ||
-	       d->tres_per_socket || d->tres_per_task;
-}
-
-/* "gpu:2" is no TRES, "gres/gpu:2" is. */
-static bool tres_is_named(const char *text)
-{
-	static const char *const known[] = { "gres", "cpu", "mem", "license", "node", "billing", "bb" };
-	size_t n = text ? strcspn(text, "/:=") : 0;
-
-	for (size_t i = 0; n && i < sizeof(known) / sizeof(*known); i++)
-		if (strlen(known[i]) == n && strncmp(text, known[i], n) == 0)
-			return true;
-	return !n;
-}
-
-enum err update_gres(struct core *c, struct job *j, const struct change *k)
-{
-	const struct job_desc_msg *d = k->d;
-	const struct gres_texts x = {
-		.cpus_per = gres_text_of(j, JS_CPUS_PER_TRES, d->cpus_per_tres),
-		.mem_per = gres_text_of(j, JS_MEM_PER_TRES, d->mem_per_tres),
-		.per_job = gres_text_of(j, JS_TRES_PER_JOB, d->tres_per_job),
-		.per_node = gres_text_of(j, JS_TRES_PER_NODE, d->tres_per_node),
-		.per_socket = gres_text_of(j, JS_TRES_PER_SOCKET, d->tres_per_socket),
-		.per_task = gres_text_of(j, JS_TRES_PER_TASK, d->tres_per_task),
-	};
-	struct gres_shape s = {
-		.min_nodes = j->min_nodes, .max_nodes = most_nodes(j),
-		.num_tasks = d->num_tasks != NO_VAL ? d->num_tasks : j->num_tasks,
-		.min_cpus = j->min_cpus, .ntasks_per_node = j->rare->ntasks_per_node,
-		.ntasks_per_socket = j->rare->ntasks_per_socket == INFINITE16 ? NO_VAL16 :
-			j->rare->ntasks_per_socket,
-		.ntasks_per_tres = j->rare->ntasks_per_tres, .sockets_per_node = j->rare->sockets_per_node,
-		.cpus_per_task = j->cpus_per_task > 1 ? j->cpus_per_task : NO_VAL16,
-	};
-	enum err rc;
-
-	if (!update_asks_gres(d))
-		return E_OK;
-	if (!job_is_pending(j))
-		return E_JOB_NOT_PENDING;
-	if (!tres_is_named(d->tres_per_job) || !tres_is_named(d->tres_per_node) ||
-	    !tres_is_named(d->tres_per_socket) || !tres_is_named(d->tres_per_task))
-		return E_INVALID_TRES;
-	rc = gres_shape_settle(c, &x, &s, NULL);
-	if (rc != E_OK)
-		return rc;
-	if (j->max_nodes || s.min_nodes != j->min_nodes)
-		j->max_nodes = s.max_nodes == NO_VAL ? 0 : s.max_nodes;
-	j->min_nodes = s.min_nodes;
-	j->min_cpus = s.min_cpus;
-	if (s.cpus_per_task != NO_VAL16)
-		j->cpus_per_task = s.cpus_per_task;
-	if (s.cpus_per_task != NO_VAL16 && j->num_tasks && (uint64_t)j->num_tasks * j->cpus_per_task < NO_VAL &&
-	    j->min_cpus < j->num_tasks * j->cpus_per_task && j->rare->overcommit != 1)
-		j->min_cpus = j->num_tasks * j->cpus_per_task;
-	return E_OK;
 }

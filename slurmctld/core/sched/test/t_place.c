@@ -170,7 +170,7 @@ static const struct row by_core[] = {
 	{"-p big -n1 -C x", "d1 cpus 2 tasks 1 d1:0-1:200"},
 	{"-p big -n1 -C z", "E_INVALID_FEATURE"},
 	{"-p big -n1 -C x&y", "d1 cpus 2 tasks 1 d1:2-3:200"},
-	{"-p big -n1 -C z|y", "E_INVALID_FEATURE"},
+	{"-p big -n1 -C z|y", "d1 cpus 2 tasks 1 d1:4-5:200"},  /* z may have gone since the job came */
 	{NULL, NULL},
 	{"-n4", "c[1-2] cpus 4 tasks 4 c[1-2]:0-1:1000"},
 	{"-n4", "c[3-4] cpus 4 tasks 4 c[3-4]:0-1:1000"},

@@ -12,6 +12,7 @@
 #include "wire/base/hostlist.h"
 #include "slurmctld/core/internal.h"
 #include "slurmctld/core/sched/sched_i.h"
+#include "slurmctld/core/state/tres.h"
 #include "wire/base/strbuf.h"
 
 #define WORLD_HEAD \
@@ -48,6 +49,7 @@ static bool world_new(const char *slurm_conf, const char *gres_conf)
 	c->next_job_id = 1;
 	if (node_build_all(c, &why))
 		return false;
+	tres_build(c);
 	part_build_all(c);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		c->node[i]->state = NODE_STATE_IDLE;
@@ -391,6 +393,7 @@ static void world_free(void)
 	sched_free(c);
 	placer_free(c->placer);
 	topo_free_all(c);
+	tres_free(c);
 	while (W.job_count)
 		job_free(W.jobs[--W.job_count]);
 	strbuf_fini(&W.log);

@@ -1,0 +1,436 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * A job gets the same, and the same limits hold it, by whichever route it has come to be what it is: a submission, an
+ * update, a requeue, an edit of slurm.conf with a reconfigure or with a restart. */
+#include "slurmctld/core/test/accounts.h"
+#include "slurmctld/core/test/devices.h"
+
+static const char conf_text[] =
+	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+	"SelectTypeParameters=CR_Core_Memory\nSlurmdTimeout=0\nMinJobAge=0\nMaxArraySize=5000\n"
+	"AccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageEnforce=limits,qos\n"
+	"Licenses=Mat:4\nGresTypes=gpu\nDefMemPerCPU=300\n%s\n"
+	"NodeName=g[1-2] CPUs=16 RealMemory=32000 Gres=gpu:A100:4\n"
+	"PartitionName=p Nodes=ALL Default=YES MaxTime=120 %s\n"
+	"PartitionName=other Nodes=ALL MaxTime=120 %s\n";
+#define COUNTED "AccountingStorageTRES=gres/gpu"
+
+static struct world W;
+static struct slurmdb_qos_rec Q[2];     /* normal, high */
+
+static void accounts_tell(void)
+{
+	static struct slurmdb_assoc_rec a[4];
+	static struct slurmdb_user_rec u[2];
+	struct accounts_lists all = { .user = u, .assoc = a, .qos = Q, .users = 2, .assocs = 4, .qoses = 2 };
+
+	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
+	assoc(&a[1], 2, 1, "phys", NULL, NO_VAL);
+	for (uint32_t i = 0; i < 2; i++) {
+		wire_init(&slurmdb_user_rec_desc, &u[i]);
+		u[i].name = i ? "bob" : "ann";
+		u[i].uid = 1000 + i;
+		u[i].default_acct = "phys";
+		assoc(&a[2 + i], 3 + i, 2, "phys", u[i].name, u[i].uid);
+	}
+	step(&W, &(struct core_event){ .kind = EV_ACCOUNTS, .accounts = &all });
+}
+
+static void nodes_register(void)
+{
+	static const struct record four = { "gpu", "A100", 4, NULL, CONF_GRES_FILE | CONF_GRES_TYPE };
+
+	register_with(&W, "g1", &four, 1);
+	register_with(&W, "g2", &four, 1);
+}
+
+static struct conf *conf_with(const char *keys, const char *p, const char *other)
+{
+	char *text = mem_printf(conf_text, keys, p, other);
+	struct conf_problems problems = { 0 };
+	struct conf *conf = NULL;
+
+	if (conf_parse(text, NULL, NULL, &conf, &problems) != E_OK)
+		abort();
+	conf_problems_fini(&problems);
+	free(text);
+	return conf;
+}
+
+static void begin(const char *keys, const char *p, const char *other)
+{
+	world_begin_with(&W, conf_with(keys, p, other));
+	qos(&Q[0], 1, "normal");
+	qos(&Q[1], 2, "high");
+	Q[1].priority = 10;
+	accounts_tell();
+	nodes_register();
+}
+
+static void edit(const char *keys, const char *p, bool restart)
+{
+	struct conf *old = W.conf;
+
+	W.conf = conf_with(keys, p, "");
+	if (restart)
+		world_restart(&W);
+	else
+		step(&W, &(struct core_event){ .kind = EV_RECONFIG, .conf = W.conf });
+	conf_unref(old);
+}
+
+/* An update that says nothing yet. */
+static struct job_desc_msg *change(uint32_t id)
+{
+	struct job_desc_msg *d = desc(&W, false);
+
+	d->step_id.job_id = id;
+	d->min_nodes = d->min_cpus = d->num_tasks = d->time_limit = d->nice = NO_VAL;
+	d->cpus_per_task = d->reboot = NO_VAL16;
+	d->name = d->work_dir = d->std_out = NULL;
+	return d;
+}
+
+static int update(uint32_t uid, const struct job_desc_msg *d)
+{
+	rpc_as(&W, uid, REQUEST_UPDATE_JOB, d);
+	return reply_rc(&W);
+}
+
+static const char *text_of(uint32_t id, enum job_string s)
+{
+	const struct job *j = job_find(W.c, id);
+
+	return j && job_str(j, s) ? job_str(j, s) : "";
+}
+
+static void requeue(uint32_t id)
+{
+	struct job_requeue_msg m;
+
+	wire_init(&job_requeue_msg_desc, &m);
+	m.step_id.job_id = id;
+	rpc_as(&W, 0, REQUEST_JOB_REQUEUE, &m);
+	clean(&W, id);
+	tick(&W, 200);
+}
+
+/* ---- what a job gets ----------------------------------------------------- */
+
+static const char *const sites[] = {
+	"", "DefMemPerCPU=0", "DefMemPerCPU=700", "DefMemPerNode=5000", "DefMemPerGPU=2000", "DefCpuPerGPU=3 DefMemPerCPU=100",
+	"DefMemPerCPU=200 MaxMemPerCPU=1000",
+};
+static const struct ask {
+	const char *gres;
+	uint64_t mem;
+} asks[] = {
+	{ NULL, NO_VAL64 }, { "gres/gpu:0", NO_VAL64 }, { "gres/gpu:2", NO_VAL64 }, { "gres/gpu:1", 900 }, { NULL, 3000 | MEM_PER_CPU },
+};
+enum route { DIRECT, MOVED, GRES_CHANGED, RECONFIGURED, RESTARTED, REQUEUED, LISTED, ROUTES };
+static const char *const route_names[] = {
+	"directly", "moved from another partition", "with other GPUs at first", "over a reconfigure", "over a restart",
+	"requeued after an edit", "with a list of partitions",
+};
+
+/* What the job has in the end in a partition p with the options `site`; before that there were those of `was`. */
+static char *given(enum route route, const struct ask *ask, const char *site, const char *was)
+{
+	bool edited = route == RECONFIGURED || route == RESTARTED || route == REQUEUED;
+	char *other = mem_printf("%s%s", was, route == LISTED ? " State=DOWN" : ""), *got;
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin(COUNTED, edited ? was : site, other);
+	d = desc(&W, true);
+	d->cpus_per_task = NO_VAL16;
+	d->partition = route == MOVED ? "other" : route == LISTED ? "other,p" : "p";
+	d->tres_per_node = route == GRES_CHANGED ? "gres/gpu:3" : ask->gres;
+	d->pn_min_memory = ask->mem;
+	id = submit(&W, d);
+	if (route == MOVED || route == GRES_CHANGED) {
+		d = change(id);
+		d->partition = "p";
+		d->tres_per_node = route == MOVED ? NULL : ask->gres ? ask->gres : "";
+		update(1000, d);
+	}
+	if (route == REQUEUED)
+		sched(&W);
+	if (edited)
+		edit(COUNTED, site, route == RESTARTED);
+	if (route == RESTARTED)
+		nodes_register();
+	if (route == REQUEUED)
+		requeue(id);
+	sched(&W);
+	got = mem_strdup(state_of(&W, id) == JOB_RUNNING ? text_of(id, JS_TRES_ALLOC) : "nothing");
+	world_end(&W);
+	free(other);
+	return got;
+}
+
+static void routes(void)
+{
+	const size_t count = sizeof(sites) / sizeof(*sites);
+
+	for (size_t s = 0; s < count; s++)
+		for (const struct ask *ask = asks; ask < asks + sizeof(asks) / sizeof(*asks); ask++) {
+			char *direct = given(DIRECT, ask, sites[s], "");
+			uint32_t others = 0;
+
+			for (size_t i = count; i < ROUTES * count; i++) {
+				char *got = given((enum route)(i / count), ask, sites[s], sites[i % count]);
+
+				if (!streq(got, direct) && !others++)
+					printf("# %s (%s): %s\n", route_names[i / count], sites[i % count], got);
+				free(got);
+			}
+			ok(!others && strstr(direct, "mem=") && !strstr(direct, "mem=32000M"), "[%s] request %d has %s by every route",
+			   sites[s], (int)(ask - asks), direct);
+			free(direct);
+		}
+}
+
+/* ---- limits -------------------------------------------------------------- */
+
+static uint32_t job_with(uint32_t uid, const char *gres, const char *licenses, const char *qos_names)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	W.uid = uid;
+	d = desc(&W, true);
+	d->tres_per_node = gres;
+	d->licenses = licenses;
+	d->qos = qos_names;
+	id = submit(&W, d);
+	sched(&W);
+	return id;
+}
+
+static bool limit_holds(uint32_t id)
+{
+	return state_of(&W, id) == JOB_PENDING && assoc_is_limit(job_find(W.c, id)->reason);
+}
+
+static void counted_in_any_capitals(void)
+{
+	begin("AccountingStorageTRES=gres/gpu:a100,license/mat", "", "");
+	Q[0].max_tres_pu = "gres/gpu:a100=2,license/mat=1";
+	accounts_tell();
+	ok(state_of(&W, job_with(1000, "gres/gpu:A100:2", "Mat", NULL)) == JOB_RUNNING, "a job has all that its user may have");
+	ok(limit_holds(job_with(1000, "gres/gpu:A100:1", NULL, NULL)), "A100 counts as a100");
+	ok(limit_holds(job_with(1000, NULL, "Mat", NULL)), "and Mat as mat");
+	world_end(&W);
+}
+
+static void counted_since_an_edit(bool restart)
+{
+	uint32_t id;
+
+	begin("", "", "");
+	id = job_with(1000, "gres/gpu:2", NULL, NULL);
+	edit(COUNTED, "", restart);
+	Q[0].max_tres_pu = "gres/gpu=2";
+	accounts_tell();
+	ok(state_of(&W, id) == JOB_RUNNING && limit_holds(job_with(1000, "gres/gpu:1", NULL, NULL)),
+	   "GPUs of a running job count from the %s on that names them", restart ? "start" : "reconfigure");
+	world_end(&W);
+}
+
+/* Whole nodes have more GPUs than its user may have. */
+static void never_keeps_nothing(bool het)
+{
+	struct job_desc_msg part[2], *d;
+	uint32_t behind;
+
+	begin(COUNTED, "", "");
+	Q[0].max_tres_pu = "gres/gpu=2";
+	accounts_tell();
+	W.uid = 1001;
+	d = desc(&W, true);
+	d->min_nodes = d->min_cpus = d->num_tasks = 2;
+	submit(&W, d);
+	W.uid = 1000;
+	part[0] = part[1] = *desc(&W, true);
+	part[het].shared = JOB_SHARED_NONE;
+	if (het)
+		rpc_as(&W, 1000, REQUEST_SUBMIT_BATCH_HET_JOB, &(struct job_desc_list_msg){ .cnt = 2, .tmp_msg = part });
+	else
+		submit(&W, part);
+	ok(reply(&W, RESPONSE_SUBMIT_BATCH_JOB), "a%s job for a whole node is taken", het ? " heterogeneous" : "");
+	W.uid = 1001;
+	d = desc(&W, true);
+	d->min_nodes = d->min_cpus = d->num_tasks = 2;
+	d->time_limit = 100;
+	behind = submit(&W, d);
+	sched(&W);
+	ok(state_of(&W, behind) == JOB_RUNNING, "no node is kept for it");
+	world_end(&W);
+}
+
+static void several_qos(void)
+{
+	begin("", "", "");
+	Q[1].max_jobs_pu = 0;
+	Q[1].max_submit_jobs_pu = 2;
+	accounts_tell();
+	for (int i = 0; i < 2; i++)
+		ok(streq(text_of(job_with(1000, NULL, NULL, "normal,high,normal"), JS_QOS), "normal"), "a job runs in its second QOS");
+	world_restart(&W);
+	ok(!job_with(1000, NULL, NULL, "normal,high"), "and counts as submitted in the first");
+	ok(job_with(1000, NULL, NULL, "normal"), "which is nothing to jobs of the second");
+	world_end(&W);
+}
+
+/* ---- updates ------------------------------------------------------------- */
+
+static void refused_update(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin(COUNTED ",license/mat", "", "");
+	d = desc(&W, true);
+	d->tres_per_node = "gres/gpu:1";
+	d->licenses = "Mat:1";
+	id = submit(&W, d);
+	d = change(id);
+	d->tres_per_node = "gres/gpu:3";
+	d->licenses = "Mat:4";
+	d->time_limit = 5000;
+	ok(update(1000, d) == E_ACCESS_DENIED, "an update is refused for its time");
+	sched(&W);
+	ok(strstr(text_of(id, JS_TRES_ALLOC), "gres/gpu=1,license/mat=1"), "its gres and licenses do not count: %s",
+	   text_of(id, JS_TRES_ALLOC));
+	world_end(&W);
+}
+
+static void denied_by_new_size(void)
+{
+	static const struct { uint32_t cpus, minutes, new_cpus, new_minutes; const char *gres; int rc; } row[] = {
+		{ 8, 100, 2, 10, NULL, E_OK }, { 2, 10, 8, 10, NULL, E_ACCOUNTING_POLICY },
+		{ 2, 10, 2, 100, NULL, E_ACCOUNTING_POLICY }, { 2, 10, 2, 10, "gres/gpu:2", E_ACCOUNTING_POLICY },
+	};
+
+	begin(COUNTED, "", "");
+	Q[1].flags = QOS_DENY_LIMIT;
+	Q[1].max_tres_pj = "1=4,gres/gpu=1";
+	Q[1].max_wall_pj = 60;
+	accounts_tell();
+	for (size_t i = 0; i < sizeof(row) / sizeof(*row); i++) {
+		struct job_desc_msg *d = desc(&W, true);
+
+		d->min_cpus = row[i].cpus;
+		d->time_limit = row[i].minutes;
+		d = change(submit(&W, d));
+		d->qos = "high";
+		d->min_cpus = row[i].new_cpus;
+		d->time_limit = row[i].new_minutes;
+		d->tres_per_node = row[i].gres;
+		ok(update(1000, d) == row[i].rc, "DenyOnLimit goes by what an update makes of the job, row %zu", i);
+	}
+	world_end(&W);
+}
+
+static void task_counts_once(void)
+{
+	struct job_desc_msg *d;
+	char task[40];
+
+	begin("", "", "");
+	Q[0].max_submit_jobs_pu = Q[1].max_submit_jobs_pu = 3;
+	Q[1].flags = QOS_DENY_LIMIT;
+	Q[1].max_wall_pj = 1;
+	accounts_tell();
+	d = desc(&W, true);
+	d->array_inx = "1-3";
+	snprintf(task, sizeof(task), "%u_2", submit(&W, d));
+	d = change(NO_VAL);
+	d->job_id_str = task;
+	d->qos = "high";
+	update(1000, d);
+	ok(streq(job_str(W.c->job_last, JS_QOS), "normal"), "a task of a full array is within the limits, and has to stay so");
+	task[strlen(task) - 1] = '3';
+	update(0, d);
+	ok(streq(job_str(W.c->job_last, JS_QOS), "high"), "an operator may move one, as any other job");
+	world_end(&W);
+}
+
+/* ---- what a start must not lose ------------------------------------------ */
+
+static void closed_partition(void)
+{
+	struct update_partition_msg m;
+
+	begin("", "AllowGroups=\"\"", "");
+	part_unchanged(&m);
+	m.name = "p";
+	m.max_time = 100;
+	rpc_as(&W, 0, REQUEST_UPDATE_PARTITION, &m);
+	world_restart(&W);
+	ok(state_of(&W, job_with(1000, NULL, NULL, NULL)) == JOB_PENDING, "an empty AllowGroups lets no user in, also after a start");
+	edit("", "", true);
+	ok(state_of(&W, job_with(1000, NULL, NULL, NULL)) == JOB_RUNNING, "until it leaves slurm.conf");
+	world_end(&W);
+}
+
+static void stays_suspended(void)
+{
+	struct suspend_msg m;
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin("PreemptType=preempt/partition_prio\nPreemptMode=REQUEUE", "", "");
+	id = job_with(1000, NULL, NULL, NULL);
+	wire_init(&suspend_msg_desc, &m);
+	m.op = SUSPEND_JOB;
+	m.step_id.job_id = id;
+	rpc_as(&W, 0, REQUEST_SUSPEND, &m);
+	d = change(id);
+	d->priority = INFINITE;
+	update(0, d);
+	world_restart(&W);
+	sched(&W);
+	ok(state_of(&W, id) == JOB_SUSPENDED, "neither a release nor a start resumes what an administrator has suspended");
+	world_end(&W);
+}
+
+static void array_stays_one(void)
+{
+	struct job_desc_msg *d;
+	char after[40];
+	uint32_t id;
+
+	begin("", "", "");
+	id = job_with(1000, NULL, NULL, NULL);
+	snprintf(after, sizeof(after), "aftercorr:%u", id);
+	d = desc(&W, true);
+	d->array_inx = "1-3000";
+	d->dependency = after;
+	submit(&W, d);
+	batch_complete(&W, id, 0);
+	clean(&W, id);
+	tick(&W, 1);
+	sched(&W);
+	ok(W.c->job_count < 100 && W.c->stats.started == 33, "tasks that are all free at once start without %u records", 3000);
+	world_end(&W);
+}
+
+int main(void)
+{
+	routes();
+	counted_in_any_capitals();
+	counted_since_an_edit(false);
+	counted_since_an_edit(true);
+	never_keeps_nothing(false);
+	never_keeps_nothing(true);
+	several_qos();
+	refused_update();
+	denied_by_new_size();
+	task_counts_once();
+	closed_partition();
+	stays_suspended();
+	array_stays_one();
+	return tap_done();
+}
