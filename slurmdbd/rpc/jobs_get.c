@@ -329,7 +329,7 @@ enum err jobs_each(struct request *r, struct slurmdb_job_cond *c,
 	enum err e = E_OK;
 
 	for (uint32_t i = 0; i < n && !e; i++) {
-		struct pass p = { .r = r, .c = c, .cluster = cluster[i] };
+		struct pass p = { .r = r, .c = c, .cluster = cluster[i], .last_job = -1 };
 		struct slurmdb_job_rec *job = NULL;
 		uint32_t jobs = 0, cap = 0;
 		struct query q;

@@ -568,6 +568,8 @@ static uint32_t gate_ask(struct gate *g)
 	/* whole nodes are more than it may have asked for */
 	if (part_gives_whole_nodes(g->p, j) && v[TRES_CPU] < v[TRES_NODE] * g->p->least_cpus)
 		v[TRES_CPU] = v[TRES_NODE] * g->p->least_cpus;
+	if (g->p != j->part && !(j->bitflags & JOB_MEM_SET))     /* that is another partition's default */
+		v[TRES_MEM] = 0;
 	if (g->p != j->part)
 		v[TRES_BILLING] = tres_billing(g->c, g->p, v);
 	reason = gate_have_least(g, &(struct want){ .tres = v, .least = true });

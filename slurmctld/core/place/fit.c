@@ -442,7 +442,8 @@ static enum err fit_within_limits(struct core *c, struct requirements *r, enum f
 				  struct placement *out)
 {
 	struct requirements liked;
-	enum err e;
+	struct placement plain;
+	enum err e = E_NODES_BUSY;
 
 	if (r->max_nodes < r->min_nodes)
 		return E_NODES_BUSY;
@@ -453,13 +454,15 @@ static enum err fit_within_limits(struct core *c, struct requirements *r, enum f
 		liked.alt_count = r->prefer.alt_count;
 		liked.feat = r->prefer.need;
 		liked.feat_count = r->prefer.need_count;
-		if (fit_sized(c, &liked, view, mem, out) == E_OK)
-			return fit_limits(c, r, mem, out);
+		e = fit_sized(c, &liked, view, mem, out);
+		if (e == E_OK)
+			e = fit_limits(c, r, mem, out);
 	}
-	if (c->placer->preferred_only && view == FIT_NOW)
-		return E_NODES_BUSY;
-	e = fit_sized(c, r, view, mem, out);
-	return e == E_OK && (view == FIT_NOW || c->placer->trial) ? fit_limits(c, r, mem, out) : e;
+	/* where those that it prefers cost more than it may have, others may not */
+	if (e == E_OK || (c->placer->preferred_only && view == FIT_NOW) || fit_sized(c, r, view, mem, &plain) != E_OK)
+		return e;
+	*out = plain;
+	return view == FIT_NOW || c->placer->trial ? fit_limits(c, r, mem, out) : E_OK;
 }
 
 /* The nodes closed to the request, plus the placement's nodes that are still being cleaned.  NULL: none is being cleaned. */

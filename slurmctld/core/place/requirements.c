@@ -416,7 +416,8 @@ static enum err request_gres(struct core *c, struct requirements *r, struct err_
 		const char *text = job_str(j, kind[k].s);
 		enum err e;
 
-		if (!text || !*text)
+		/* an update may have left it both: memory that is named goes first */
+		if (!text || !*text || (kind[k].s == JS_MEM_PER_TRES && j->bitflags & JOB_MEM_SET))
 			continue;
 		if (!r->gres)
 			r->gres = arena_zalloc(&c->placer->mem, (c->gres_type_count + 1) *

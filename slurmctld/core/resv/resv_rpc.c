@@ -10,6 +10,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/resv/resv_i.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/tres.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/resv.h"
 
@@ -60,35 +61,24 @@ static void read_lists(struct change *k)
 	}
 }
 
-/* Is it one of those that are counted here? */
-static bool tres_known(const struct change *k, const char *name)
-{
-	static const char base[] = "cpu,mem,energy,node,billing,fs/disk,vmem,pages";
-	const char *list[] = { base, k->c->conf->accountingstoragetres };
-	size_t n = strcspn(name, "=");
-
-	for (size_t i = 0; i < sizeof(list) / sizeof(list[0]); i++)
-		for (const char *p = list[i]; p && *p; p += strcspn(p, ","), p += *p == ',')
-			if (strcspn(p, ",") == n && strncasecmp(p, name, n) == 0)
-				return true;
-	return false;
-}
-
 /* "gpu:tesla=2" becomes "gpu:tesla:2", behind those before it. */
-static enum err read_gres(struct change *k, const char *p, uint32_t units)
+static enum err read_gres(struct change *k, const char *p)
 {
 	struct arena *mem = &k->out->mem;
 	const char *one;
+	bool any = false;
 	uint64_t *v = arena_zalloc(mem, (k->c->gres_type_count + 1) * sizeof(*v));
 
 	if (!(k->flags & RESV_TRES_PER_NODE) &&
 	    conf_gres_shared(arena_strndup(mem, p, strcspn(p, ":="))))
 		return resv_rpc_refuse(k, E_NODES_BUSY, "Parts of devices are reserved of "
 				       "each node: TRESPerNode=gres/...");
-	one = arena_printf(mem, "%.*s:%u", (int)strcspn(p, "="), p, units);
+	one = arena_printf(mem, "%.*s:%s", (int)strcspn(p, "="), p, strchr(p, '=') + 1);
 	if (gres_parse(k->c, one, v, NULL) != E_OK)
 		return E_INVALID_GRES;
-	if (units)
+	for (uint32_t t = 0; t < k->c->gres_type_count; t++)
+		any |= v[t] != 0;
+	if (any)
 		k->gres = k->gres ? arena_printf(mem, "%s,%s", k->gres, one) : one;
 	return E_OK;
 }
@@ -97,7 +87,7 @@ static enum err read_tres(struct change *k, char *p)
 {
 	uint32_t n = (uint32_t)strtoul(p + strcspn(p, "=") + (strchr(p, '=') != NULL), NULL, 10);
 
-	if (!tres_known(k, p))
+	if (tres_find(k->c, p, strcspn(p, "=")) == NO_VAL || isdigit((unsigned char)*p) || !strchr(p, '='))
 		return E_INVALID_TRES;
 	if (strncasecmp(p, "node=", 5) == 0) {
 		if (k->node_cnt != NO_VAL)
@@ -120,7 +110,7 @@ static enum err read_tres(struct change *k, char *p)
 		k->tres_licenses = k->tres_licenses ? arena_printf(&k->out->mem, "%s,%s", k->tres_licenses, p + 8) : p + 8;
 		node_set_str(&k->r->licenses, k->tres_licenses);
 	} else if (strncasecmp(p, "gres/", 5) == 0) {
-		return read_gres(k, p + 5, n);
+		return read_gres(k, p + 5);
 	}
 	return E_OK;
 }

@@ -157,6 +157,15 @@ static bool names_own_parts(const struct core *c, const struct job *j, const cha
 	       (job_is_pending(j) || part_next_named(c, &names) == j->part);
 }
 
+/* With another account or QOS of its user's choice a job has to meet EnforcePartLimits again. */
+static bool enters_anew(const struct core *c, const struct job *j, const struct change *k)
+{
+	const struct job_desc_msg *d = k->d;
+
+	return !k->admin && job_is_pending(j) && c->conf->enforcepartlimits && c->conf->accountingstorageenforce & ENFORCE_LIMITS &&
+	       ((d->qos && !streq(d->qos, job_str(j, JS_QOS))) || (d->account && !streq(d->account, job_str(j, JS_ACCOUNT))));
+}
+
 static enum err change_part(struct core *c, struct job *j, const struct change *k)
 {
 	struct job_desc_msg d = *k->d;
@@ -169,13 +178,16 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 			     j->max_nodes ? j->max_nodes : NO_VAL,
 		.time_limit = d.time_limit != NO_VAL ? d.time_limit : j->time_limit_min,
 	};
+	bool stays = !d.partition || names_own_parts(c, j, d.partition);
 	enum err rc;
 
-	if (!d.partition || names_own_parts(c, j, d.partition))
+	if (stays && !enters_anew(c, j, k))
 		return E_OK;
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;
-	if (!*d.partition)              /* the default one */
+	if (stays)
+		d.partition = job_str(j, JS_PARTITION);
+	else if (!*d.partition)         /* the default one */
 		d.partition = NULL;
 	if (!d.account)
 		d.account = job_str(j, JS_ACCOUNT);
@@ -186,6 +198,8 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 	if (!d.reservation || !*d.reservation)
 		d.reservation = job_str(j, JS_RESERVATION);
 	rc = submit_parts_choose(c, &t);
+	if (stays)                      /* it may wait in one that takes no more jobs */
+		return rc == E_PARTITION_NOT_AVAIL ? E_OK : rc;
 	if (rc != E_OK)
 		return rc;
 	submit_parts_set(j, &t);
@@ -221,6 +235,17 @@ static enum err change_node_list(struct core *c, struct job *j, enum job_string 
 
 /* ---- times ------------------------------------------------------------- */
 
+/* The highest MaxTime of its partitions. */
+static uint32_t longest_time(const struct core *c, const struct job *j)
+{
+	const struct part *p;
+	uint32_t most = 0;
+
+	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); )
+		most = p->max_time_min > most ? p->max_time_min : most;
+	return most;
+}
+
 static enum err change_limit(struct core *c, struct job *j, const struct change *k)
 {
 	uint32_t want = k->d->time_limit;
@@ -232,8 +257,7 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 	if (want == NO_VAL || want == j->time_limit_min)
 		return E_OK;
 	if (!k->admin && want > j->time_limit_min &&
-	    !(job_is_pending(j) && j->part &&
-	      (j->part->max_time_min >= want || assoc_lifts(c, j, QOS_PART_TIME))))
+	    !(job_is_pending(j) && (longest_time(c, j) >= want || assoc_lifts(c, j, QOS_PART_TIME))))
 		return E_ACCESS_DENIED;
 	if (least != NO_VAL && want < least)
 		return E_INVALID_TIME_MIN_LIMIT;

@@ -46,6 +46,10 @@ static void shape_take(struct job *j, const struct gres_shape *s)
 	if (j->max_nodes || s->min_nodes != j->min_nodes)
 		j->max_nodes = value_or(s->max_nodes, 0);
 	j->min_nodes = s->min_nodes;
+	if (s->num_tasks != j->num_tasks) {     /* --ntasks-per-gpu */
+		j->num_tasks = s->num_tasks;
+		j->min_cpus = j->num_tasks > j->min_nodes ? j->num_tasks : j->min_nodes;
+	}
 	if (s->min_cpus)
 		j->min_cpus = s->min_cpus;
 	if (s->cpus_per_task != NO_VAL16)

@@ -306,6 +306,26 @@ static void refused_update(void)
 	world_end(&W);
 }
 
+static void tasks_follow_gpus(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin(COUNTED, "", "");
+	d = desc(&W, true);
+	d->tres_per_job = "gres/gpu:2";
+	d->ntasks_per_tres = 2;
+	d->num_tasks = NO_VAL;
+	id = submit(&W, d);
+	d = change(id);
+	d->tres_per_job = "gres/gpu:3";
+	update(1000, d);
+	sched(&W);
+	ok(streq(text_of(id, JS_TRES_ALLOC), "cpu=6,mem=1800M,node=1,billing=6,gres/gpu=3"),
+	   "with --ntasks-per-gpu another GPU brings its tasks: %s", text_of(id, JS_TRES_ALLOC));
+	world_end(&W);
+}
+
 static void denied_by_new_size(void)
 {
 	static const struct { uint32_t cpus, minutes, new_cpus, new_minutes; const char *gres; int rc; } row[] = {
@@ -427,6 +447,7 @@ int main(void)
 	never_keeps_nothing(true);
 	several_qos();
 	refused_update();
+	tasks_follow_gpus();
 	denied_by_new_size();
 	task_counts_once();
 	closed_partition();
