@@ -404,6 +404,8 @@ static void start_alloc(struct core *c, struct job *j, const struct placement *p
 	job_part_take(j);
 	job_past(j, NULL);
 	j->alloc = alloc_from_placement(c, p);
+	if (j->run->restart_cnt && j->submit_time + 1 >= c->now)        /* nodes refuse those of the second of its requeue */
+		j->alloc->cred_from = c->now + 1;
 	job_run(j)->total_cpus = p->total_cpus;
 	job_run(j)->total_nodes = p->node_count;
 	nodes = job_nodes_text(c, j);

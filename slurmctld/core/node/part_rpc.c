@@ -102,11 +102,12 @@ static void change_strings(struct part *p, const struct update_partition_msg *m)
 		{ &p->job_defaults, m->job_defaults_str },
 	};
 
-	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
+	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
+		const char *unset = all[i].to == &p->alternate ? "NONE" : all[i].to == &p->deny_accounts ? "" : "ALL";
+
 		if (all[i].from)
-			node_set_str(all[i].to, strcasecmp(all[i].from, all[i].to == &p->alternate ?
-							   "NONE" : "ALL") == 0 ? NULL :
-				     all[i].from);
+			node_set_str(all[i].to, strcasecmp(all[i].from, unset) ? all[i].from : NULL);
+	}
 }
 
 /* "cpu=1.0,mem=0.25G": of resources that are counted here. */

@@ -150,6 +150,15 @@ double tres_weight(const char *text, uint32_t tres)
 	return w;
 }
 
+/* Of two weights for one resource the last counts. */
+static bool named_again(const char *item, size_t len)
+{
+	for (const char *p = strchr(item, ','); p; p = strchr(p + 1, ','))
+		if (!strncasecmp(p + 1, item, len + 1))
+			return true;
+	return false;
+}
+
 double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 {
 	const char *list = p ? p->billing_weights : NULL;
@@ -163,7 +172,7 @@ double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 		uint32_t i = tres_find(c, list, len);
 		double cost;
 
-		if (i == NO_VAL || i == TRES_BILLING || list[len] != '=')
+		if (i == NO_VAL || i == TRES_BILLING || list[len] != '=' || named_again(list, len))
 			continue;
 		cost = (double)v[i] * tres_weight(list + len + 1, i);
 		/* of a node's own resources the dearest, if so configured, with its gres or without */
@@ -174,7 +183,7 @@ double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 		else
 			sum += cost;
 	}
-	return most + sum;
+	return most + sum > 0 ? most + sum : 0;         /* weights may be negative */
 }
 
 uint64_t tres_billing(const struct core *c, const struct part *p, const uint64_t *v)

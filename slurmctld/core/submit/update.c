@@ -102,9 +102,9 @@ static enum err trial_begin(struct core *c, const struct job *j, const struct ch
 	job_parts_copied(then);
 	job_texts_copied(then);
 	if (!job_is_pending(j))
-		return update_gres(c, then, k->d);
+		return update_gres(c, then, k);
 	(void)update_size(c, then, k, NULL);
-	rc = update_gres(c, then, k->d);
+	rc = update_gres(c, then, k);
 	update_licenses(c, then, k->licenses);
 	if (k->d->time_limit != NO_VAL && k->d->time_limit != j->time_limit_min) {
 		then->time_limit_min = k->d->time_limit;
@@ -383,6 +383,7 @@ static enum err change_absent(const struct job *j, const struct change *k)
 static enum err change_features(struct core *c, const struct job *j, const struct change *k)
 {
 	const char *const expr[] = { k->d->features, k->d->prefer };
+	const char *batch = k->d->batch_features ? k->d->batch_features : job_str(j, JS_BATCH_FEATURES);
 	struct feat_expr f;
 
 	for (int i = 0; i < 2; i++) {
@@ -391,6 +392,8 @@ static enum err change_features(struct core *c, const struct job *j, const struc
 		if (!expr[i] || !*expr[i] || !job_is_pending(j))
 			continue;
 		rc = i ? feature_prefer_valid(c, expr[i]) : feature_constraint(c, expr[i], false, &f, NULL);
+		if (rc == E_OK && !i && batch && *batch && feature_batch_valid(c, batch, expr[i]) != E_OK)
+			rc = E_INVALID_FEATURE;
 		arena_reset(&c->placer->mem);
 		if (rc != E_OK)
 			return rc;
@@ -595,7 +598,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		rc = nice != E_OK ? nice : rc;
 	}
 	if (rc == E_OK)
-		rc = update_gres(c, j, k.d);
+		rc = update_gres(c, j, &k);
 	if (rc == E_OK)
 		update_licenses(c, j, k.licenses);
 	free(k.licenses);

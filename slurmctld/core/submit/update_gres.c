@@ -59,8 +59,10 @@ static void shape_take(struct job *j, const struct gres_shape *s)
 		j->min_cpus = (uint32_t)of_tasks;
 }
 
-enum err update_gres(struct core *c, struct job *j, const struct job_desc_msg *d)
+enum err update_gres(struct core *c, struct job *j, const struct change *k)
 {
+	const struct job_desc_msg *d = k->d;
+	uint32_t cpus = j->min_cpus, nodes = j->min_nodes;
 	const struct gres_texts x = {
 		.cpus_per = gres_text_of(j, d, JS_CPUS_PER_TRES), .mem_per = gres_text_of(j, d, JS_MEM_PER_TRES),
 		.per_job = gres_text_of(j, d, JS_TRES_PER_JOB), .per_node = gres_text_of(j, d, JS_TRES_PER_NODE),
@@ -87,6 +89,10 @@ enum err update_gres(struct core *c, struct job *j, const struct job_desc_msg *d
 	if (rc != E_OK)
 		return rc;
 	shape_take(j, &s);
+	if (j->min_cpus != cpus)
+		update_note_who(j, k, JOB_LIFT_CPUS);
+	if (j->min_nodes != nodes)
+		update_note_who(j, k, JOB_LIFT_NODE);
 	for (size_t i = 0; i < sizeof(gres_strings) / sizeof(*gres_strings); i++)
 		job_str_set(j, gres_strings[i], gres_text_of(j, d, gres_strings[i]));
 	if (d->cpus_per_task != NO_VAL16)

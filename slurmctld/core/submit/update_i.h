@@ -39,7 +39,7 @@ void update_cpus_in_text(struct job *j);
 /* Does the update say anything of gres? */
 bool update_asks_gres(const struct job_desc_msg *d);
 /* Gres and the job's numbers have to agree as they had to when it was submitted. */
-enum err update_gres(struct core *c, struct job *j, const struct job_desc_msg *d);
+enum err update_gres(struct core *c, struct job *j, const struct change *k);
 /* For change.licenses; then: the job with its new size and gres. */
 char *update_licenses_wanted(const struct core *c, const struct job *j, const struct job *then, const struct job_desc_msg *d);
 enum err update_licenses_allowed(const struct core *c, const struct job *j, const struct change *k);

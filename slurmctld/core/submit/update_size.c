@@ -183,7 +183,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	if (want.max_cpus && want.max_cpus != NO_VAL && want.max_cpus < want.min_cpus)
 		return E_INVALID_CPU_COUNT;
 	if (d->min_nodes != NO_VAL)
-		job_str_set(j, JS_JOB_SIZE, NULL);
+		job_str_set(j, JS_JOB_SIZE, d->job_size_str);
 	if (want.min_nodes != j->min_nodes || (j->max_nodes && want.max_nodes && want.max_nodes != j->max_nodes))
 		update_note_who(j, k, JOB_LIFT_NODE);
 	if (want.min_cpus != j->min_cpus || want.max_cpus != j->max_cpus || (d->cpus_per_task != NO_VAL16 && !k->admin))

@@ -4,6 +4,7 @@
  * update, a requeue, an edit of slurm.conf with a reconfigure or with a restart. */
 #include "slurmctld/core/test/accounts.h"
 #include "slurmctld/core/test/devices.h"
+#include "wire/proto/alloc.h"
 
 static const char conf_text[] =
 	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
@@ -315,7 +316,7 @@ static void tasks_follow_gpus(void)
 	d = desc(&W, true);
 	d->tres_per_job = "gres/gpu:2";
 	d->ntasks_per_tres = 2;
-	d->num_tasks = NO_VAL;
+	d->num_tasks = d->min_cpus = 4;
 	id = submit(&W, d);
 	d = change(id);
 	d->tres_per_job = "gres/gpu:3";
@@ -374,6 +375,31 @@ static void task_counts_once(void)
 	task[strlen(task) - 1] = '3';
 	update(0, d);
 	ok(streq(job_str(W.c->job_last, JS_QOS), "high"), "an operator may move one, as any other job");
+	world_end(&W);
+}
+
+static void again_at_once(void)
+{
+	const struct kill_job_msg *order;
+	const struct effect *launch;
+	struct job_desc_msg *d;
+	int64_t revoked;
+	uint32_t id;
+
+	begin("", "", "");
+	id = job_with(1000, NULL, NULL, NULL);
+	tick(&W, 30);
+	rpc_as(&W, 0, REQUEST_JOB_REQUEUE, &(struct job_requeue_msg){ .step_id.job_id = id });
+	order = find_effect(&W, EFF_NODES, REQUEST_TERMINATE_JOB)->body;
+	revoked = order->time;
+	clean(&W, id);
+	d = change(id);
+	d->begin_time = W.now;
+	update(0, d);
+	sched(&W);
+	launch = find_effect(&W, EFF_NODES, REQUEST_BATCH_JOB_LAUNCH);
+	ok(launch && ((const struct batch_job_launch_msg *)launch->body)->cred.cred.ctime > revoked,
+	   "a job that starts in the second of its requeue has a credential that its node takes");
 	world_end(&W);
 }
 
@@ -450,6 +476,7 @@ int main(void)
 	tasks_follow_gpus();
 	denied_by_new_size();
 	task_counts_once();
+	again_at_once();
 	closed_partition();
 	stays_suspended();
 	array_stays_one();
