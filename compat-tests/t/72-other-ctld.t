@@ -137,6 +137,7 @@ def newer():
 
 def older():
     """Back: an older one does not speak what the node daemons last did."""
+    c.kill("slurmctld")     # which might write there meanwhile
     shutil.rmtree(c.path("state"))
     os.makedirs(c.path("state"))
     shutil.chown(c.path("state"), "slurm", "slurm")

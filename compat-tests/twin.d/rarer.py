@@ -66,6 +66,7 @@ delete user alice account=chem\ndelete user bob account=phys\ndelete account sub
 add qos tmp priority=3 MaxJobsPerUser=1\nmodify user alice set qos+=tmp\nmodify account sub set qos=high defaultqos=high\ndelete qos tmp
 add coordinator account=phys names=bob\ndelete coordinator account=phys names=bob\nmodify account sub set GrpJobs=1
 modify account phys set GrpJobs=2\nmodify user bob where partition=main set MaxJobs=1\nmodify user alice set DefaultAccount=sub
+add user alice account=phys partition=main MaxJobs=1 MaxWall=10\ndelete user alice account=phys partition=main
 add user alice account=chem\nmodify account sub set fairshare=parent\nmodify user bob set AdminLevel=Operator
 show assoc format=account,user,partition,qos,grpjobs,maxjobs,parentname -P\nshow user withcoord format=user,defaultaccount,admin,coord -P""")
 OF_PEOPLE = rows("-A sub\n-A sub\n-A phys\n-A chem\n-q tmp\n-A sub -q high")
@@ -81,6 +82,7 @@ delete coordinator account=phys names=bob
 delete coordinator account=sub names=alice,bob
 delete user bob account=phys
 delete user carol,dave
+delete user alice account=phys partition=main
 delete user bob account=sub
 delete account sub,sub2
 delete qos tmp

@@ -132,25 +132,35 @@ struct assoc *const *assoc_all_of_user(const struct core *c, uint32_t uid, uint3
 	return *count ? &a->by_user[first] : NULL;
 }
 
+/* Of the user's associations with the default account only one need be marked. */
+static const char *default_account(const struct core *c, uint32_t uid, struct assoc *const *own, uint32_t count)
+{
+	const struct slurmdb_user_rec *u = account_user(c, uid);
+
+	if (u && u->default_acct)
+		return u->default_acct;
+	for (uint32_t i = 0; i < count; i++)
+		if (own[i]->rec->is_def)
+			return own[i]->rec->acct;
+	return NULL;
+}
+
 struct assoc *assoc_of_user(const struct core *c, uint32_t uid, const char *acct,
 			    const char *part)
 {
-	const struct accounts *a = c->accounts;
-	const struct slurmdb_user_rec *u = account_user(c, uid);
+	uint32_t count;
+	struct assoc *const *own = assoc_all_of_user(c, uid, &count);
 	struct assoc *any = NULL;
 
-	if (!acct && u)
-		acct = u->default_acct;
-	for (uint32_t i = a ? user_start(a, uid) : 0;
-	     a && i < a->by_user_count && a->by_user[i]->rec->uid == uid; i++) {
-		struct assoc *s = a->by_user[i];
-
-		if (acct ? !assoc_same_name(s->rec->acct, acct) : !s->rec->is_def)
+	if (!acct)
+		acct = default_account(c, uid, own, count);
+	for (uint32_t i = 0; acct && i < count; i++) {
+		if (!assoc_same_name(own[i]->rec->acct, acct))
 			continue;
-		if (part && *part && assoc_same_name(s->rec->partition, part))
-			return s;
-		if (!s->rec->partition || !*s->rec->partition)
-			any = s;
+		if (part && *part && assoc_same_name(own[i]->rec->partition, part))
+			return own[i];
+		if (!own[i]->rec->partition || !*own[i]->rec->partition)
+			any = own[i];
 	}
 	return any;
 }

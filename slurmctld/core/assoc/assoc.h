@@ -164,8 +164,9 @@ bool assoc_allows_qos(const struct assoc *a, uint32_t qos_id);
 
 /* ---- entry.c ----------------------------------------------------------- */
 /* Find the association and QOS of a job (new, or changed by its owner or an admin), fill in the
- * defaults, and refuse what may not be: E_INVALID_ACCOUNT, E_INVALID_QOS, E_INVALID_WCKEY. */
-enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j);
+ * defaults, and refuse what may not be: E_INVALID_ACCOUNT, E_INVALID_QOS, E_INVALID_WCKEY.
+ * A job that keeps its QOS waits (InvalidQOS) in an association that lacks it. */
+enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, bool keeps_qos);
 /* Do their limits take it, in each of its partitions?  E_ACCOUNTING_POLICY. */
 enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_text *why);
 /* A waiting job whose time nobody chose has what its account and QOS allow.  True: that is another now. */

@@ -359,7 +359,7 @@ enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_
 	return E_OK;
 }
 
-enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j)
+enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, bool keeps_qos)
 {
 	const char *part = j->part ? j->part->name : NULL;
 	struct assoc *a;
@@ -379,7 +379,7 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 	j->assoc_id = a ? a->rec->id : 0;
 	if (a)
 		job_str_set(j, JS_ACCOUNT, a->rec->acct);
-	rc = enter_qos(c, ev, j, a);
+	rc = keeps_qos ? E_OK : enter_qos(c, ev, j, a);
 	if (rc == E_OK)
 		rc = enter_parts(c, j);
 	if (rc == E_OK)

@@ -220,19 +220,22 @@ static int by_name(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static bool part_exists(const struct core *c, const char *name)
+/* How the partition or QOS of that name is written; NULL: there is none. */
+static const char *part_spelling(const struct core *c, const char *name)
 {
-	return part_find(c, name) != NULL;
+	return part_find(c, name) ? name : NULL;
 }
 
-static bool qos_exists(const struct core *c, const char *name)
+static const char *qos_spelling(const struct core *c, const char *name)
 {
-	return qos_named(c, name) != NULL;
+	const struct qos *q = qos_named(c, name);
+
+	return q ? q->rec->name : NULL;
 }
 
 /* Names of things that exist, in the order of the alphabet. */
 static enum err change_known(struct change *k, char **text, const char *change,
-			     bool (*exists)(const struct core *c, const char *name), enum err bad)
+			     const char *(*spelling)(const struct core *c, const char *name), enum err bad)
 {
 	bool not = *text && **text == '-';
 	struct name_list l;
@@ -245,9 +248,11 @@ static enum err change_known(struct change *k, char **text, const char *change,
 		return rc;
 	list_read(&k->out->mem, *text, &l);
 	for (uint32_t i = 0; i < l.n; i++) {
-		l.name[i] += not;
-		if (!exists(k->c, l.name[i]))
+		const char *name = spelling(k->c, l.name[i] + not);
+
+		if (!name)
 			return bad;
+		l.name[i] = arena_strdup(&k->out->mem, name);
 	}
 	qsort(l.name, l.n, sizeof(l.name[0]), by_name);
 	list_write(text, &l, not);
@@ -299,9 +304,9 @@ enum err resv_change_people(struct change *k)
 	enum err rc = E_OK;
 
 	if (m->qos)
-		rc = change_known(k, &r->qos, m->qos, qos_exists, E_INVALID_QOS);
+		rc = change_known(k, &r->qos, m->qos, qos_spelling, E_INVALID_QOS);
 	if (rc == E_OK && m->allowed_parts)
-		rc = change_known(k, &r->allowed_parts, m->allowed_parts, part_exists,
+		rc = change_known(k, &r->allowed_parts, m->allowed_parts, part_spelling,
 				  E_INVALID_PARTITION_NAME);
 	if (rc == E_OK && m->accounts)
 		rc = names_change(k, &r->accounts, &r->account_not, m->accounts, E_INVALID_ACCOUNT);

@@ -26,13 +26,13 @@ static const char *assocs_text(struct core *c, const struct resv *r)
 		struct assoc *const *own = assoc_all_of_user(c, r->uids[i], &n);
 
 		for (uint32_t k = 0; k < n; k++)
-			if (!r->accounts || resv_listed(r->accounts, own[k]->rec->acct) != r->account_not)
+			if (!r->accounts || resv_listed_nocase(r->accounts, own[k]->rec->acct) != r->account_not)
 				strbuf_printf(&b, ",%u", own[k]->rec->id);
 	}
 	for (uint32_t i = 0; of_accounts && i < c->accounts->assoc_count; i++) {
 		const struct slurmdb_assoc_rec *a = c->accounts->assoc[i].rec;
 
-		if ((!a->user || !*a->user) && resv_listed(r->accounts, a->acct))
+		if ((!a->user || !*a->user) && resv_listed_nocase(r->accounts, a->acct))
 			strbuf_printf(&b, ",%u", a->id);
 	}
 	text = b.len ? arena_strdup(&c->record_mem, b.s + 1) : NULL;

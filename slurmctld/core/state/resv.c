@@ -9,6 +9,7 @@
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
+#include "wire/base/words.h"
 
 #define YEAR_SEC (365 * 86400)
 #define OCCURRENCES_MAX 800     /* of repeating reservations compared with each other */
@@ -362,17 +363,27 @@ int64_t resv_next_edge(const struct core *c, int64_t t)
 	return best;
 }
 
-bool resv_listed(const char *list, const char *name)
+static bool listed_by(const char *list, const char *name, words_compare *compare)
 {
 	size_t n = name ? strlen(name) : 0;
 
 	for (const char *p = list; n && p && *p; p += strcspn(p, ","), p += *p == ',') {
 		const char *s = *p == '-' ? p + 1 : p;
 
-		if (strcspn(s, ",") == n && strncmp(s, name, n) == 0)
+		if (strcspn(s, ",") == n && compare(s, name, n) == 0)
 			return true;
 	}
 	return false;
+}
+
+bool resv_listed(const char *list, const char *name)
+{
+	return listed_by(list, name, strncmp);
+}
+
+bool resv_listed_nocase(const char *list, const char *name)
+{
+	return listed_by(list, name, strncasecmp);
 }
 
 /* The members of one of its groups, of which there may be others now. */

@@ -26,7 +26,7 @@ static bool account_listed(const struct core *c, const struct resv *r, const cha
 	uint32_t most = c->conf->accountingstorageenforce & ENFORCE_ASSOCS ? c->account_link_count : 0;
 
 	for (uint32_t up = 0; account && up <= most; up++, account = account_above(c, account))
-		if (resv_listed(r->accounts, account))
+		if (resv_listed_nocase(r->accounts, account))
 			return true;
 	return false;
 }
@@ -41,9 +41,9 @@ bool resv_allows(const struct core *c, const struct resv *r, uint32_t uid, const
 }
 
 /* A list that begins with '-' names who is kept out. */
-static bool list_admits(const char *list, const char *name)
+static bool list_admits(const char *list, bool listed)
 {
-	return !list || resv_listed(list, name) != (*list == '-');
+	return !list || listed != (*list == '-');
 }
 
 /* Root's jobs go anywhere.  part: NULL for any. */
@@ -51,7 +51,8 @@ static bool allows_in(const struct core *c, const struct resv *r, const struct j
 		      const char *qos)
 {
 	return j->uid == 0 || j->uid == c->conf->slurm_uid ||
-		((!part || list_admits(r->allowed_parts, part)) && list_admits(r->qos, qos));
+		((!part || list_admits(r->allowed_parts, resv_listed(r->allowed_parts, part))) &&
+		 list_admits(r->qos, resv_listed_nocase(r->qos, qos)));
 }
 
 static bool allows_in_any_part(const struct core *c, const struct resv *r, const struct job *j, const char *qos)

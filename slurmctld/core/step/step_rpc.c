@@ -40,7 +40,8 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 		return E_INVALID_JOB_ID;
 	if (j->bitflags & EXTERNAL_JOB)
 		return E_NOT_SUPPORTED;
-	if (ev->caller.uid != j->uid && !ev->caller.root_or_slurm)
+	/* Root may ask in the owner's name (srun --uid), not in its own: no node would start that. */
+	if (ev->caller.uid != j->uid && !(ev->caller.root_or_slurm && m->user_id == j->uid))
 		return E_ACCESS_DENIED;
 	*out = j;
 	if (job_base(j) == JOB_SUSPENDED)

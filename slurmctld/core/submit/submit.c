@@ -710,7 +710,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	copy_scalars(c, j, &t);
 	job_note_tres(c, j);
 	j->array = t.array;             /* its tasks count */
-	rc = assoc_job_enter(c, ev, j);
+	rc = assoc_job_enter(c, ev, j, false);
 	if (rc == E_OK)
 		rc = assoc_job_limits(c, j, why);
 	j->array = NULL;

@@ -458,7 +458,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k, 
 			job_str_set(j, JS_QOS_LIST, NULL);
 			j->bitflags &= ~USE_DEFAULT_QOS;
 		}
-		rc = assoc_job_enter(c, k->ev, j);
+		rc = assoc_job_enter(c, k->ev, j, !d->qos && j->qos_id);
 		if (rc == E_OK && limited)
 			rc = limits_allow(c, j, k);
 	}
@@ -607,7 +607,9 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	job_memory_follow(c, j);
 	if (rc == E_OK)
 		rc = update_fits_part(c, j);
-	update_note_tres(c, j, k.d);    /* also after an error: limits go by it */
+	/* Limits go by it, so also after an error.  A size that no partition has leaves the old figures, as in stock. */
+	if (rc != E_REQUESTED_PART_CONFIG_UNAVAILABLE || k.d->licenses || update_asks_gres(k.d))
+		update_note_tres(c, j, k.d);
 	if (raised && j->part && !strchr(job_str(j, JS_PARTITION), ','))
 		mem_limit_apply(c, j->part, j);
 	update_weigh(c, j);

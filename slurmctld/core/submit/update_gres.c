@@ -18,7 +18,9 @@ static const enum job_string gres_strings[] = {
 /* What the job has said stands where the update is silent. */
 static const char *gres_text_of(const struct job *j, const struct job_desc_msg *d, enum job_string s)
 {
-	return job_text_told(s, d) ? job_text_told(s, d) : job_str(j, s);
+	const char *told = job_text_told(s, d);
+
+	return told ? told : job_str(j, s);
 }
 
 bool update_asks_gres(const struct job_desc_msg *d)
