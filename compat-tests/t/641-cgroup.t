@@ -98,7 +98,8 @@ if "ours" in DAEMONS.split(",")[-1]:
         os.makedirs(os.path.dirname(procs))
         subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "mount", "--bind", "/dev/full", procs])
     r = run(f"srun --jobid={j} --overlap echo runs", c=d, timeout=60)
-    ok(r.rc and not r.out and "cannot enter its control groups" in r.err, "a task that cannot enter its groups does not run", r)
+    ok(not r.out and "cannot enter its control groups" in r.err and "launch failed" in r.err,
+       "a task that cannot enter its groups does not run", r)
     run(f"scancel {j}", c=d)
     wait_end(j, 30, d)
     subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "sh", "-c", READ_ONLY])

@@ -98,8 +98,9 @@ void rpc_job_ready(struct core *c, const struct core_event *ev, struct effects *
 	struct return_code_msg *r;
 	bool runs;
 
+	/* After any other error `scontrol wait_job` asks again and again. */
 	if (!j || job_is_hidden(c, ev, j)) {
-		effect_reply_rc(out, ev, j ? E_ACCESS_DENIED : E_INVALID_JOB_ID);
+		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 		return;
 	}
 	if (j->state & JOB_CONFIGURING) {

@@ -488,7 +488,7 @@ static void private_jobs(void)
 		ok(reply_rc(&w) == -999, "... but for the owner");
 	}
 	rpc_as(&w, 4711, REQUEST_JOB_READY, &r);
-	ok(reply_rc(&w) == E_ACCESS_DENIED, "nor is its state");
+	ok(reply_rc(&w) == E_INVALID_JOB_ID, "nor is its state, and they are told so that they do not ask again");
 	world_end(&w);
 }
 
