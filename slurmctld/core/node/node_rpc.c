@@ -344,13 +344,13 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 	struct each_node each;
 	char **names = NULL;
 	struct arena *mem = &c->scratch;
-	enum err rc = E_OK, one, named;
+	enum err rc = E_OK, one;
 	uint32_t count = 0;
 
 	if (!m->node_names || !*m->node_names)
 		return E_INVALID_NODE_NAME;
-	/* As in stock, the nodes before an unknown name are changed, and then it is told. */
-	named = node_names_expand(c, m->node_names, mem, &names, &count, NULL, NULL);
+	if (node_names_expand(c, m->node_names, mem, &names, &count, NULL, NULL) != E_OK)
+		return E_INVALID_NODE_NAME;
 	if (!count || each_node_read(m, count, mem, &each) != E_OK)
 		return E_INVALID_NODE_NAME;
 	if (m->power_action_name && !power_action_valid(c, deed_of(m), m->power_action_name))
@@ -377,7 +377,7 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 	}
 	node_ask_register(c, ask, out);
 	c->wants_sched = true;
-	return named != E_OK ? E_INVALID_NODE_NAME : rc;
+	return rc;
 }
 
 void rpc_update_node(struct core *c, const struct core_event *ev, struct effects *out)
