@@ -561,6 +561,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_per_gpu_forget(j);
 	job_part_first(c, j);
 	job_memory_follow(c, j);
+	job_tres_complete(c, j);
 	assoc_time_follow(c, j);
 	job_dirty(c, j);
 	if (j->listed)

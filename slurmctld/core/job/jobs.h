@@ -369,7 +369,8 @@ bool job_memory_follow(struct core *c, struct job *j);
 
 /* Write JS_TRES_ALLOC from its allocation. */
 void job_tres_note(struct core *c, struct job *j);
-/* At a start: add what AccountingStorageTRES did not name when the lists were written.  True: there was some. */
+/* At a start or requeue: add to the list that limits count what AccountingStorageTRES did not name when it was written.
+ * True: there was some. */
 bool job_tres_complete(struct core *c, struct job *j);
 
 /* ---- requests ------------------------------------------------------------------ */

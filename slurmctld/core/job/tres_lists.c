@@ -56,11 +56,9 @@ static bool list_complete(struct core *c, struct job *j, enum job_string which, 
 
 bool job_tres_complete(struct core *c, struct job *j)
 {
-	bool asked, given;
-
 	if (c->tres_count == TRES_FIXED || job_is_finished(j))
 		return false;
-	asked = list_complete(c, j, JS_TRES_REQ, job_tres_asked(c, j));
-	given = j->alloc && !job_is_pending(j) && list_complete(c, j, JS_TRES_ALLOC, tres_given(c, j));
-	return asked || given;
+	if (job_is_pending(j))
+		return list_complete(c, j, JS_TRES_REQ, job_tres_asked(c, j));
+	return j->alloc && list_complete(c, j, JS_TRES_ALLOC, tres_given(c, j));
 }

@@ -211,12 +211,6 @@ static bool has_other_qos(const struct job *j)
 	return job_str(j, JS_QOS_LIST) && !sched_is_het(j);
 }
 
-/* Do the reservations that it names take that QOS? */
-static bool qos_may_reserve(const struct core *c, const struct job *j, const struct qos *q)
-{
-	return resv_job_valid(c, j, job_str(j, JS_RESERVATION), q->rec->name) != E_RESERVATION_ACCESS;
-}
-
 /* The job changes its QOS only by starting: else all that wait would go where there is room for one. */
 static bool start_in_other_qos(struct core *c, struct backfill *b, const struct sched_ops *ops,
 			       struct effects *out, const struct part_queue *q, struct job *j)
@@ -229,7 +223,8 @@ static bool start_in_other_qos(struct core *c, struct backfill *b, const struct 
 	for (uint32_t i = 0; i < count; i++) {
 		there.qos_id = named[i]->rec->id;
 		arena_reset(&b->plan.place);
-		if (there.qos_id == j->qos_id || !qos_may_reserve(c, j, named[i]) ||
+		if (there.qos_id == j->qos_id ||
+		    resv_job_valid(c, j, job_str(j, JS_RESERVATION), named[i]->rec->name) == E_RESERVATION_ACCESS ||
 		    plan_job(c, &b->plan, &there, q->part, q->part_count, false, false, &a))
 			continue;
 		a.place.qos_id = there.qos_id;
@@ -239,12 +234,6 @@ static bool start_in_other_qos(struct core *c, struct backfill *b, const struct 
 	return false;
 }
 
-static bool start_in_any_qos(struct core *c, struct backfill *b, const struct sched_ops *ops,
-			     struct effects *out, const struct part_queue *q, struct job *j)
-{
-	return start_now(c, b, ops, out, q, j) || (has_other_qos(j) && start_in_other_qos(c, b, ops, out, q, j));
-}
-
 /* Those who had to go were suspended: their cores are there now. */
 static bool start_there(struct core *c, struct backfill *b, const struct sched_ops *ops,
 			struct effects *out, const struct part_queue *q, struct job *j)
@@ -252,7 +241,7 @@ static bool start_there(struct core *c, struct backfill *b, const struct sched_o
 	c->placer->usable_valid = false;
 	fit_prepare(c);
 	plan_renew(c, &b->plan);
-	return start_in_any_qos(c, b, ops, out, q, j);
+	return start_now(c, b, ops, out, q, j);
 }
 
 /* How many promises the job has, counted up to `most`. */
@@ -276,25 +265,6 @@ static bool is_promised(const struct plan *p, const struct job *j)
 	return promises_of(p, j, want) == want;
 }
 
-/* With the rights of its QOS, or else with those of another that it names. */
-static enum preempt_answer ask_for_room(struct core *c, struct backfill *b, const struct sched_ops *ops, struct effects *out,
-					struct job *j, const struct sched_key *key, bool *free_now)
-{
-	const struct part_queue *q = group_of_job(j)->queue;
-	const struct qos *named[JOB_QOS_MAX];
-	uint32_t own = j->qos_id, count = has_other_qos(j) && preempt_by_qos(c) ? qos_ranked(c, job_str(j, JS_QOS_LIST), named) : 0;
-	enum preempt_answer a = preempt_behind(c, ops, out, q, j, key, &b->plan, free_now);
-
-	for (uint32_t i = 0; i < count && a == PREEMPT_NONE; i++) {
-		if (named[i]->rec->id == own || !qos_may_reserve(c, j, named[i]))
-			continue;
-		j->qos_id = named[i]->rec->id;
-		a = preempt_behind(c, ops, out, q, j, key, &b->plan, free_now);
-		j->qos_id = own;
-	}
-	return a;
-}
-
 /* Less important jobs give way to those who are not the first of their partition, too.
  * Equal requests follow each other: what one gets the next may get as well. */
 static enum outcome make_room(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -316,7 +286,7 @@ static enum outcome make_room(struct core *c, struct backfill *b, const struct s
 			n = tree_node_above(g->jobs, &n->key);
 			continue;
 		}
-		a = ask_for_room(c, b, ops, out, j, &key, &free_now);
+		a = preempt_behind(c, ops, out, g->queue, j, &key, &b->plan, &free_now);
 		b->preempts += c->placer->work != before;       /* not who may ask nobody */
 		if (a == PREEMPT_NONE)
 			break;
@@ -429,13 +399,12 @@ static enum outcome bf_try_elsewhere(struct core *c, struct backfill *b, const s
 }
 
 /* The first of a partition has others give way in the main pass, and is promised its start here if none do.  But the main
- * pass may have stopped at a job that is promised nothing, and it asks with one QOS only. */
+ * pass may have stopped at a job that is promised nothing. */
 static bool asks_before_promise(const struct core *c, const struct backfill *b, const struct sched_entry *e)
 {
 	bool must;
 
-	return preempt_enabled(c) && (e->group->pass != c->sched->pass || has_other_qos(e->job)) &&
-		may_promise(c, b, e->group->queue, e->job, &must);
+	return preempt_enabled(c) && e->group->pass != c->sched->pass && may_promise(c, b, e->group->queue, e->job, &must);
 }
 
 /* One for whom others made room has it kept until they are gone. */
@@ -451,7 +420,7 @@ static enum outcome bf_try(struct core *c, struct backfill *b, const struct sche
 
 		return soon != BF_WAITS || !group_of_job(j) ? soon : bf_try_elsewhere(c, b, ops, out, j->queued);
 	}
-	if (start_in_any_qos(c, b, ops, out, q, j)) {
+	if (start_now(c, b, ops, out, q, j)) {
 		rooms_close(c, NULL);
 		return BF_STARTED;
 	}

@@ -270,32 +270,6 @@ static void never_keeps_nothing(bool het)
 	world_end(&W);
 }
 
-/* The QOS that may preempt is the job's second. */
-static void preempts_in_second_qos(void)
-{
-	struct bitset *below = bitset_new(3);
-	struct job_desc_msg *d;
-	uint32_t victim, id;
-
-	begin("PreemptType=preempt/qos\nPreemptMode=CANCEL", "", "");
-	bitset_set(below, 2);
-	Q[0].preempt_bitstr = below;
-	accounts_tell();
-	d = desc(&W, true);
-	d->min_nodes = d->min_cpus = d->num_tasks = 2;
-	d->shared = JOB_SHARED_NONE;
-	d->qos = "high";
-	victim = submit(&W, d);
-	sched(&W);
-	id = job_with(1000, NULL, NULL, "high,normal");
-	ok((state_of(&W, victim) & JOB_STATE_BASE) == JOB_PREEMPTED, "a job has others give way with the rights of its second QOS");
-	clean(&W, victim);
-	sched(&W);
-	ok(state_of(&W, id) == JOB_RUNNING, "and starts when they are gone");
-	world_end(&W);
-	bitset_free(below);
-}
-
 static void several_qos(void)
 {
 	begin("", "", "");
@@ -498,7 +472,6 @@ int main(void)
 	never_keeps_nothing(false);
 	never_keeps_nothing(true);
 	several_qos();
-	preempts_in_second_qos();
 	refused_update();
 	tasks_follow_gpus();
 	denied_by_new_size();
