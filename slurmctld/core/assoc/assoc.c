@@ -132,7 +132,7 @@ struct assoc *const *assoc_all_of_user(const struct core *c, uint32_t uid, uint3
 	return *count ? &a->by_user[first] : NULL;
 }
 
-/* Of the user's associations with the default account only one need be marked. */
+/* The user's default account, or NULL.  The database may mark only one of its associations as the default. */
 static const char *default_account(const struct core *c, uint32_t uid, struct assoc *const *own, uint32_t count)
 {
 	const struct slurmdb_user_rec *u = account_user(c, uid);

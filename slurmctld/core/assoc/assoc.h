@@ -167,7 +167,7 @@ bool assoc_allows_qos(const struct assoc *a, uint32_t qos_id);
  * defaults, and refuse what may not be: E_INVALID_ACCOUNT, E_INVALID_QOS, E_INVALID_WCKEY.
  * A job that keeps its QOS waits (InvalidQOS) in an association that lacks it. */
 enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, bool keeps_qos);
-/* Do their limits take it, in each of its partitions?  E_ACCOUNTING_POLICY. */
+/* Do the limits of its association and QOS take the job, in each of its partitions?  E_ACCOUNTING_POLICY. */
 enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_text *why);
 /* A waiting job whose time nobody chose has what its account and QOS allow.  True: that is another now. */
 bool assoc_time_follow(const struct core *c, struct job *j);
@@ -233,8 +233,8 @@ uint32_t assoc_may_have(const struct core *c, const struct job *j, const struct 
 			const uint64_t *v, const struct bitset *nodes);
 /* The first QOS of "high,normal", or NULL; *names goes on to the next. */
 struct qos *qos_next_named(const struct core *c, const char **names);
-/* Those of the names that exist, each once, the highest priority first; how many they are. */
 #define JOB_QOS_MAX 512         /* as many names as fit in a request */
+/* Fill v with the existing QOS of a list "a,b", each once, the highest priority first.  Returns their number. */
 uint32_t qos_ranked(const struct core *c, const char *names, const struct qos *v[JOB_QOS_MAX]);
 /* The nodes that already count against the node limits of the job's user, account and QOS, in mem; NULL: none. */
 const struct bitset *assoc_nodes_counted(const struct core *c, const struct job *j, const struct part *p, struct arena *mem);

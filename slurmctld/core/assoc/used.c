@@ -224,7 +224,7 @@ static uint32_t part_qos_id(const struct core *c, const struct part *p)
 	return q ? q->rec->id : 0;
 }
 
-/* A submission is held against that one, so there it counts, to whichever it has gone since. */
+/* The highest QOS that the job names.  The job counts as submitted there, to whichever QOS it has gone since. */
 static uint32_t first_qos_id(const struct core *c, const struct job *j)
 {
 	const struct qos *named[JOB_QOS_MAX];

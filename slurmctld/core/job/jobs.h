@@ -42,8 +42,8 @@ void job_part_take(struct job *j);
  * none does, the job stays.  True: its QOS has changed.
  * in_pass: the scheduler asks, so limits are also tested with the nodes that the job would get. */
 bool job_qos_choose(struct core *c, struct job *j, bool in_pass);
-/* The job is in that one of them from now on. */
 struct qos;
+/* Move the job to q, one of the QOS that it names, with the priority that follows. */
 void job_qos_take(struct core *c, struct job *j, const struct qos *q);
 
 /* ---- launch.c: the job gets its nodes ------------------------------------ */
@@ -362,7 +362,7 @@ int64_t gang_due(const struct core *c);
 
 /* ---- memory.c ------------------------------------------------------------------- */
 
-/* Derive them anew for a job that waits.  True: it has changed. */
+/* Derive a waiting job's default memory, and the CPUs that MaxMemPerCPU adds, anew.  True: the job has changed. */
 bool job_memory_follow(struct core *c, struct job *j);
 
 /* ---- tres_lists.c --------------------------------------------------------------- */

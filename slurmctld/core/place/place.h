@@ -265,7 +265,7 @@ bool features_may_come(const struct core *c);
 struct bitset *feature_set_new(struct core *c);
 /* feature_parse() for a job's --constraint.  accepted: it was good once, and stays so while "a|b" finds nodes without a. */
 enum err feature_constraint(struct core *c, const char *expr, bool accepted, struct feat_expr *out, struct err_text *why);
-/* The same for an accepted --prefer, or NULL.  False: it prefers nothing. */
+/* Parse the --prefer of an accepted job; expr may be NULL.  False: the job prefers nothing. */
 bool feature_preferred(struct core *c, const char *expr, struct feat_expr *out);
 /* What the job's nodes were chosen for: its --prefer if they are such, else its --constraint; NULL neither. */
 const char *job_features_had(struct core *c, const struct job *j);
@@ -384,7 +384,7 @@ bool mem_limit_desc(const struct core *c, const struct part *p, const struct job
 		    uint64_t mem, uint32_t tasks);
 /* What a job that says nothing of memory gets in a partition, as pn_min_memory tells it. */
 uint64_t mem_default(const struct core *c, const struct part *p);
-/* What stands in the record of such a job; single: it names no other partition than j->part. */
+/* The pn_min_memory of a job that asks for no memory; single: it names no other partition than j->part. */
 uint64_t mem_usual(const struct core *c, const struct job *j, bool single);
 /* What a job would get in one of its partitions, as pn_min_memory tells it. */
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);

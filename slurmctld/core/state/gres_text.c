@@ -138,7 +138,7 @@ static void add_count(struct strbuf *b, const char *what, uint64_t v)
 	strbuf_addu(b, v);
 }
 
-/* Of "gpu" or "gpu:a100", as AccountingStorageTRES has it: in any capitals. */
+/* The sum of units for a name of AccountingStorageTRES ("gpu", "gpu:a100"), whatever its capitals. */
 static uint64_t units_named(const struct core *c, const uint64_t *units, const char *name)
 {
 	uint64_t sum = 0;

@@ -133,7 +133,7 @@ void resv_cores_alloc(struct resv *r, uint32_t nodes);
 uint64_t *resv_gres_alloc(const struct core *c, struct resv *r, uint32_t node);
 /* Is the name in a list "a,b" or "-a,-b"? */
 bool resv_listed(const char *list, const char *name);
-/* The same for accounts and QOS, whose names may be written in capitals. */
+/* resv_listed() for accounts and QOS, whose names may be written in capitals. */
 bool resv_listed_nocase(const char *list, const char *name);
 /* Move start and end to the next repetition. */
 void resv_next_times(uint64_t flags, int32_t utc_offset, int64_t *start, int64_t *end);
