@@ -48,6 +48,12 @@ enum err image_load(struct core *c, enum journal_table t, uint64_t key, const ui
 void row_put(struct core *c, struct effects *out, enum journal_table t, uint64_t key,
 	     const struct wire_desc *d, const void *row);
 
+/* ---- rows_job.c, rows_conf.c: the larger objects, for image_load() -------------- */
+
+enum err image_load_job(struct core *c, struct wire_in *in, uint64_t key, struct err_text *why);
+enum err image_load_node(struct core *c, struct wire_in *in, uint64_t key, struct err_text *why);
+enum err image_load_part(struct core *c, struct wire_in *in, uint64_t key, struct err_text *why);
+
 /* ---- progress.c: what a job's nodes have reported, beside its row --------------- */
 
 /* Nodes that are still cleaning up, over the allocation's shares; NULL: it has not ended. */

@@ -45,6 +45,11 @@ char *mem_strndup(const char *s, size_t n)
 	return d;
 }
 
+void *mem_dup(const void *p, size_t n)
+{
+	return n ? memcpy(mem_alloc(n), p, n) : NULL;
+}
+
 char *mem_strdup(const char *s)
 {
 	return s ? mem_strndup(s, strlen(s)) : NULL;

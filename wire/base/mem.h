@@ -14,6 +14,7 @@
 void *mem_alloc(size_t n);
 void *mem_zalloc(size_t n);
 void *mem_realloc(void *p, size_t n);
+void *mem_dup(const void *p, size_t n);         /* no bytes give NULL */
 char *mem_strdup(const char *s);                /* NULL gives NULL */
 char *mem_strndup(const char *s, size_t n);
 char *mem_printf(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
