@@ -80,9 +80,11 @@ static void check_wishes(struct vcluster *v, const struct job *j)
 
 /* ---- beside other jobs ------------------------------------------------- */
 
+/* Under OverSubscribe=FORCE an exclusive job has all cores and shares them, as in Slurm also with sharers of other partitions. */
 static bool keeps_out(const struct job *a, const struct job *b)
 {
-	bool forced = a->part->max_share & SHARED_FORCE && (a->part->max_share & ~SHARED_FORCE) > 1 && a->part == b->part;
+	bool forced = a->part->max_share & SHARED_FORCE && (a->part->max_share & ~SHARED_FORCE) > 1 &&
+		(a->part == b->part || b->alloc->shares);
 
 	return (a->shared == JOB_SHARED_NONE && !forced) || (a->shared == JOB_SHARED_USER && a->uid != b->uid);
 }

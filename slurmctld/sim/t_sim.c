@@ -34,6 +34,10 @@ int main(int argc, char **argv)
 
 	for (uint64_t s = first; s < first + seeds; s++)
 		run(s, steps, true);
+	if (argc == 1) {
+		run(2318, steps, true);         /* the cores that victims leave cost more than a limit allows */
+		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
+	}
 	ok(run(first, steps, false) == run(first, steps, false), "a seed is a run");
 	return tap_done();
 }

@@ -12,6 +12,8 @@
 
 #define ROOM_SEC 300            /* beyond the time they were given to leave */
 #define IN_VAIN_SEC 600         /* a job for which others were suspended in vain leaves them alone */
+#define IN_VAIN_FREE 2          /* how often room may go to jobs that have to leave in turn, before the job pauses */
+#define IN_VAIN_MOST 8          /* beyond that its pause does not grow */
 
 /* Kept for a job that had others go.  It is freed when a round begins: until then the
  * round's plan may point into it. */
@@ -19,6 +21,7 @@ struct room {
 	struct room *next;
 	struct arena mem;               /* of all below */
 	uint32_t job_id;
+	uint32_t pass;                  /* in which it was made */
 	int64_t until;
 	struct promise **promise;       /* of each component */
 	uint32_t promises;
@@ -67,6 +70,43 @@ static bool stopped_in_vain(const struct core *c, const struct job *j)
 	return e && e->stopped_left == tasks_left(j) && (uint32_t)c->now - e->stopped_at < IN_VAIN_SEC;
 }
 
+/* Have all victims started since others left for j?  Then that room was of no use to it. */
+static bool left_in_vain(const struct job *j, const struct victims *v)
+{
+	const struct sched_entry *e = j->queued;
+
+	if (!e || !e->evicted_at || e->evicted_left != tasks_left(j))
+		return false;
+	for (uint32_t i = 0; i < v->count; i++)
+		if (v->job[i]->start_time < e->evicted_at)
+			return false;
+	return true;
+}
+
+/* A trial goes by numbers, so a start may yet fail, as when the cores that became free cost more than a limit allows.
+ * Such a job would end one job after the other: it pauses, twice as long each time. */
+static bool eviction_pauses(const struct core *c, const struct job *j, const struct victims *v)
+{
+	const struct sched_entry *e = j->queued;
+
+	return left_in_vain(j, v) && e->evicted_in_vain >= IN_VAIN_FREE &&
+		(uint32_t)c->now - e->evicted_at < (uint32_t)IN_VAIN_SEC << (e->evicted_in_vain - IN_VAIN_FREE);
+}
+
+static void eviction_note(const struct core *c, const struct job *j, const struct victims *v)
+{
+	struct sched_entry *e = j->queued;
+
+	if (!e)
+		return;
+	if (!left_in_vain(j, v))
+		e->evicted_in_vain = 0;
+	else if (e->evicted_in_vain < IN_VAIN_MOST)
+		e->evicted_in_vain++;
+	e->evicted_at = (uint32_t)c->now;
+	e->evicted_left = tasks_left(j);
+}
+
 /* As preempt_choose(), but nobody is suspended while the job has to wait for others to leave: the suspended ones
  * would go on with the next pass, and be suspended again. */
 static enum preempt_answer victims_now(struct core *c, struct job *j, struct part *p, const struct plan *plan,
@@ -79,7 +119,7 @@ static enum preempt_answer victims_now(struct core *c, struct job *j, struct par
 		j->queued->stops_soon = false;
 	for (uint32_t i = 0; i < v->count; i++)
 		leave += preempt_mode_of(c, v->job[i]) != PREEMPT_MODE_SUSPEND;
-	if (v->count && !leave && stopped_in_vain(c, j))
+	if (v->count && (leave ? eviction_pauses(c, j, v) : stopped_in_vain(c, j)))
 		return PREEMPT_NONE;
 	if (leave == v->count || (!leave && place_is_clear(c, j, v->place)))
 		return a;
@@ -100,6 +140,8 @@ static bool victims_go(struct core *c, const struct sched_ops *ops, struct effec
 {
 	bool free_now = true;
 
+	if (preempt_mode_of(c, v->job[0]) != PREEMPT_MODE_SUSPEND)
+		eviction_note(c, by, v);
 	for (uint32_t k = 0; k < v->count; k++)
 		free_now &= ops->preempt(c, v->job[k], by, preempt_mode_of(c, v->job[k]), out);
 	if (free_now && by->queued) {
@@ -139,6 +181,7 @@ static struct room *room_new(struct core *c, const struct job *j, const struct v
 	struct room *r = mem_zalloc(sizeof(*r));
 
 	r->job_id = j->id;
+	r->pass = c->sched->pass;
 	r->until = c->now + v->leave_sec + ROOM_SEC;
 	r->gone = arena_alloc(&r->mem, v->count * sizeof(*r->gone));
 	for (uint32_t i = 0; i < v->count; i++) {
@@ -233,7 +276,8 @@ void rooms_give_up(struct core *c)
 
 		if (room_is_kept(c, r) && again < c->sched->preempt_at)
 			c->sched->preempt_at = again;
-		r->done |= !somebody_leaves(c, r);
+		/* victims that no node knew of are gone at once, and the job has not been tried since */
+		r->done |= !somebody_leaves(c, r) && r->pass != c->sched->pass;
 	}
 	rooms_tidy(c);
 }

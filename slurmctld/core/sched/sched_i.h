@@ -80,6 +80,8 @@ struct sched_entry {
 	struct job_wait wait;
 	enum sched_where where;
 	uint32_t stopped_at, stopped_left;      /* when others were last suspended for it, and how many tasks of it waited then */
+	uint32_t evicted_at, evicted_left;      /* when others were last requeued or cancelled for it, and its tasks then */
+	uint8_t evicted_in_vain;        /* how often in a row that room went to jobs which had to leave in turn */
 	bool fresh;             /* no reason was noted since it came */
 	bool stops_soon;        /* others are suspended for it as soon as its nodes are clean */
 	bool passed_over;       /* turns.c: not in this round, when it gives turns */
