@@ -103,7 +103,7 @@ void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, i
 	const struct bitset *contested = cores_contested(c, pl, r, c->now + limit);
 	const struct bitset *set = nodes_asked(c, r, fit_open_nodes(c, r));
 
-	profile_loads(c, p, set, c->now, c->now + limit, PL_PROMISES | gres_flag(r));
+	profile_loads(c, p, r->part, set, c->now, c->now + limit, PL_PROMISES | gres_flag(r));
 	bitset_foreach(i, set) {
 		struct load *l = &p->load[i];
 		const struct load *base = &p->base[i];
@@ -145,7 +145,7 @@ static enum err request_at(struct core *c, struct plan *p, struct requirements *
 	if (limit && !window_set(c, r, at))
 		return E_NODES_BUSY;
 	before = arena_mark(&c->placer->mem);
-	profile_loads(c, &p->prof, nodes_asked(c, r, r->cand), at, limit ? at + limit : at + 1,
+	profile_loads(c, &p->prof, r->part, nodes_asked(c, r, r->cand), at, limit ? at + limit : at + 1,
 		      gres_flag(r) | (limit ? PL_PROMISES : 0));
 	profile_loads_for(c, &p->prof, r, at);
 	c->placer->load = p->prof.load;

@@ -205,7 +205,7 @@ static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_
 	stopped_keep_cores(c, r);
 	before = arena_mark(&c->placer->mem);
 	if (t->plan)
-		profile_loads(c, t->p, r->alone ? r->alone->nodes : r->cand, c->now,
+		profile_loads(c, t->p, r->part, r->alone ? r->alone->nodes : r->cand, c->now,
 			      c->now + limit_sec + t->leave_sec,
 			      PL_PROMISES | (r->any_gres || r->whole ? PL_GRES : 0));
 	c->placer->load = t->plan ? t->p->load : t->p->base;

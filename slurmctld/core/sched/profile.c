@@ -373,8 +373,9 @@ void profile_add(struct core *c, struct profile *p, const struct promise *pr)
 		const struct promise_node *n = &pr->node[i];
 		struct profile_event e = {.at = pr->start, .cpus = (int32_t)n->cpus, .jobs = 1,
 					  .mem = (int64_t)n->mem, .gres = n->gres, .sign = 1,
-					  .promised = true};
+					  .rest = n->rest, .rest_in = pr->rest_in, .promised = true};
 
+		last.good &= i && n->rest == n[-1].rest;
 		if (n->node >= p->node_count || events_repeat(p, &last, n->node, n->cpus, n->mem, n->gres))
 			continue;
 		event_add(p, n->node, &e);
@@ -428,8 +429,8 @@ static void load_gres(struct core *c, struct profile *p, uint32_t node, int64_t 
 	}
 }
 
-void profile_loads(struct core *c, struct profile *p, const struct bitset *set, int64_t from,
-		   int64_t to, unsigned what)
+void profile_loads(struct core *c, struct profile *p, const struct part *part, const struct bitset *set,
+		   int64_t from, int64_t to, unsigned what)
 {
 	const struct load *known = NULL, *base = NULL;  /* of the last node that was summed up */
 	uint32_t head = 0;
@@ -456,6 +457,8 @@ void profile_loads(struct core *c, struct profile *p, const struct bitset *set, 
 			if (e->at > from)
 				sums_max(l, &s);
 			s.cpus += e->cpus;
+			if (e->rest_in == part->index + 1)
+				s.cpus += e->sign * (int64_t)e->rest;
 			s.jobs += e->jobs;
 			s.mem += e->mem;
 		}
@@ -532,8 +535,7 @@ static bool wants_whole_promise(const struct core *c, const struct job *j, const
 	if ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 ||
 	    (devices && (gres_bound(c, j) || job_str(j, JS_TRES_PER_SOCKET))))
 		return true;
-	return p && (p->flags & PART_FLAG_EXCLUSIVE_USER || value_or(p->max_cpus_per_node, INFINITE) < p->node_cpus ||
-		     value_or(p->max_cpus_per_socket, INFINITE) != INFINITE);
+	return p && (p->flags & PART_FLAG_EXCLUSIVE_USER || value_or(p->max_cpus_per_socket, INFINITE) != INFINITE);
 }
 
 /* A node that is now another user's, or a label's, is promised whole, too, and one with cores that belong to its GPUs. */
@@ -562,7 +564,9 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 	bool whole = rest || wants_whole_promise(c, j, pl);
 
 	p->job_id = j->id;
-	if (!whole && job_mixes(j, pl->part) && (pl->part->max_share & ~SHARED_FORCE) > 1)
+	if (!whole && pl->part && value_or(pl->part->max_cpus_per_node, INFINITE) < pl->part->node_cpus)
+		p->rest_in = pl->part->index + 1;
+	if (!whole && !p->rest_in && job_mixes(j, pl->part) && (pl->part->max_share & ~SHARED_FORCE) > 1)
 		p->shares_in = pl->part->index + 1;
 	p->key = *key;
 	p->start = start;
@@ -573,7 +577,9 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 		struct share_kept kept = share_promised(c, pl, i);
 
 		p->node[i].node = s->node;
-		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus : kept.cpus;
+		p->node[i].cpus = whole || is_owned(c->node[s->node], j) ? c->node[s->node]->cpus : (uint16_t)kept.cpus;
+		if (p->rest_in && p->node[i].cpus < c->node[s->node]->cpus)
+			p->node[i].rest = (uint16_t)(c->node[s->node]->cpus - p->node[i].cpus);
 		p->node[i].mem = kept.mem_mb;
 		if (s->gres) {
 			size_t size = (c->gres_type_count + 1) * sizeof(uint64_t);

@@ -12,6 +12,7 @@ struct profile_event {
 	int64_t at;
 	uint32_t next;                  /* of the same node, by time; 0 none */
 	int32_t cpus, jobs;
+	uint32_t rest, rest_in;         /* as in the promise; times sign */
 	int64_t mem;
 	const uint64_t *gres;           /* times sign, per type; or NULL */
 	const struct job *job;          /* that ends; NULL for a promise */
@@ -48,11 +49,14 @@ struct promise {
 	struct promise *next;
 	uint32_t job_id;
 	uint32_t shares_in;             /* 1 + index of the partition in which the job will share its cores; 0: it will not */
+	uint32_t rest_in;               /* 1 + index of its partition, if that has MaxCPUsPerNode: its other jobs would use that up */
 	struct sched_key key;
 	int64_t start, end;
 	uint32_t node_count;
 	struct promise_node {
-		uint32_t node, cpus;
+		uint32_t node;
+		uint16_t cpus;
+		uint16_t rest;          /* the node's other CPUs, which are closed to the partition of rest_in alone */
 		uint64_t mem;
 		uint64_t *gres;
 	} node[];
@@ -74,12 +78,12 @@ void profile_add(struct core *c, struct profile *p, const struct promise *pr);
 struct bitset *profile_alone_nodes(struct core *c, const struct job *j, const struct part *p, const struct bitset *nodes);
 /* What is in use now, as if this job were (not) there; all: its memory and gres too. */
 void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool all, bool there);
-/* For all nodes of set: the highest load in [from, to) into p->load.  PL_GRES:
- * gres too, else NULL. */
+/* For all nodes of set: the highest load in [from, to) into p->load, for a request in that partition.
+ * PL_GRES: gres too, else NULL. */
 #define PL_GRES     1u
 #define PL_PROMISES 2u          /* promises count */
-void profile_loads(struct core *c, struct profile *p, const struct bitset *set, int64_t from,
-		   int64_t to, unsigned what);
+void profile_loads(struct core *c, struct profile *p, const struct part *part, const struct bitset *set,
+		   int64_t from, int64_t to, unsigned what);
 /* Add to p->load what the jobs that still run at that time close to this request beyond their own CPUs: the rest of
  * a node that is for one user or label, and what is beyond MaxCPUsPerNode or MaxCPUsPerSocket of its partition. */
 void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at);

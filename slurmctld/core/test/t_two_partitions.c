@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A job for two partitions that fits a node of only one keeps its place there, and holds up nobody in the other.
- * This is no scene of the twin: stock does not always come out the same. */
+ * A waiting job keeps its place in one partition, and holds up no more than that needs in another.
+ * These are no scenes of the twin: stock does not always come out the same. */
 #include "slurmctld/core/test/world.h"
 
 static struct world W;
@@ -21,7 +21,7 @@ static uint32_t put(const char *partitions, const char *node, uint16_t cpus, uin
 	return id;
 }
 
-int main(void)
+static void fits_one_of_two(void)
 {
 	uint32_t early, both;
 
@@ -40,5 +40,33 @@ int main(void)
 	sched(&W);
 	ok(state_of(&W, both) == JOB_RUNNING, "the job starts when its node is free");
 	world_end(&W);
+}
+
+static void quota_is_promised(void)
+{
+	uint32_t early, first;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nNodeName=n CPUs=16\n"
+		"PartitionName=some Nodes=n Default=YES MaxCPUsPerNode=6\nPartitionName=all Nodes=n\n");
+	register_all(&W);
+	early = put("some", NULL, 4, 10);
+	first = put("some", NULL, 6, 30);
+	ok(state_of(&W, first) == JOB_PENDING, "a job waits for MaxCPUsPerNode");
+	ok(state_of(&W, put("some", NULL, 2, 30)) == JOB_PENDING, "a later job of its partition does not use that up");
+	ok(state_of(&W, put("all", NULL, 10, 30)) == JOB_RUNNING, "a job of another partition has the rest of the node");
+	ok(state_of(&W, put("all", NULL, 1, 30)) == JOB_PENDING, "but nothing that was promised");
+	batch_complete(&W, early, 0);
+	clean(&W, early);
+	tick(&W, 10);
+	sched(&W);
+	ok(state_of(&W, first) == JOB_RUNNING, "the job starts when it was promised to");
+	world_end(&W);
+}
+
+int main(void)
+{
+	fits_one_of_two();
+	quota_is_promised();
 	return tap_done();
 }
