@@ -385,7 +385,7 @@ static enum err lines_append(struct ctld *c, const char *more, struct err_text *
 	return e;
 }
 
-/* The nodes before the first that cannot be added are there, and the
+/* A name that is taken adds no node.  After another fault those before it are there, and the
  * answer is an error all the same. */
 enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char *addr,
 		     struct err_text *why)
@@ -411,7 +411,7 @@ enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char
 		dynamic_put_node(&b, line, &fresh->nodes[n], addr);
 	}
 	conf_unref(fresh);
-	e = n ? lines_append(c, b.s, why) : E_OK;
+	e = n && bad != E_NODE_ALREADY_EXISTS ? lines_append(c, b.s, why) : E_OK;
 	free(b.s);
 	return e ? e : bad;
 }

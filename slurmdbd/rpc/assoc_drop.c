@@ -140,7 +140,7 @@ static bool default_removed(struct request *r, const struct victims *f)
 		if (!v->user[0])
 			continue;
 		query_begin(&q, r->db,
-			    "SELECT count(*) AND NOT sum(o.acct=a.acct) FROM assoc a JOIN assoc o ON"
+			    "SELECT count(*) AND NOT sum(o.is_def) FROM assoc a JOIN assoc o ON"
 			    " o.cluster=a.cluster AND o.user=a.user AND o.deleted=0 WHERE"
 			    " a.is_def=1 AND a.cluster=");
 		query_str(&q, "", v->cluster);

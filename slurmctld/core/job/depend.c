@@ -307,7 +307,7 @@ static bool depend_known(struct core *c, const struct cond *d)
 {
 	if (d->task != NO_VAL && d->task != INFINITE)
 		return job_find_task(c, d->job_id, d->task) != NULL;
-	return job_find(c, d->job_id) || job_array_first(c, d->job_id);
+	return (d->task == NO_VAL && job_find(c, d->job_id)) || job_array_first(c, d->job_id);
 }
 
 /* A task may wait for another of its array. */

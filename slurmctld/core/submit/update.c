@@ -428,6 +428,7 @@ static enum err change_depend(struct core *c, struct job *j, const struct change
 	rc = depend_set(c, j, k->d->dependency, NULL);
 	if (rc != E_OK)
 		return rc;
+	job_str_set(j, JS_ORIG_DEPENDENCY, job_str(j, JS_DEPENDENCY));
 	j->bitflags &= ~JOB_DEPENDENT;
 	if (j->reason == WAIT_DEPENDENCY || j->reason == WAIT_DEP_INVALID)
 		job_reason(c, j, j->rare->begin_time > c->now && !job_str(j, JS_DEPENDENCY) ?
