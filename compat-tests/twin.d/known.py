@@ -158,7 +158,7 @@ TABLE: tuple[Known, ...] = (
           "when the clock jumps the signal and the limit are due together: either ends the script", "TIMEOUT"),
     Known(ANY, "^set |reconf|^restart| away", r"^sacct \S+ [^.]+$", r".*\|TIMEOUT\|0:1[05]\|.*", r".*\|TIMEOUT\|0:0\|.*",
           "when stock starts anew it writes the record of such a job again, now with the signal"),
-    Known(ANY, "(?i)flags=(maint|overlap|time_float)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
+    Known(ANY, r"(?i)flags=\S*(maint|overlap|time_float)", r"^node \S+ ReservationName$", r"\w+", r"\w+", "the node is in two reservations: either is named"),
     Known(ANY, "sacctmgr| -q small", r"^job \S+ Reason$", "Priority", LIMIT, "stock has not come as far as to this job; ours tells its limit at once", "BEHIND"),
     Known(ANY, r"-d aftercorr", r"^sacct \S+ \S+_\d+$", "", r".*\|PENDING\|.*", "tasks that wait have records of their own on both: stock tells the "
           "accounts later"),
@@ -288,7 +288,7 @@ TABLE: tuple[Known, ...] = (
           "stock does not tell a user that he may not"),
     Known(ANY, r"bob. sacctmgr -i add user .*(qos|wckey)=", "^command (err|out)$", "(.*permission denied.*|.*Nothing added.*)?",
           "(.*permission denied.*|.*Nothing added.*)?", "the user is there, and a coordinator may not give him that: either is told"),
-    Known(ANY, "adminlevel=", "^command err$", ".*can add an admin/operator.", ".*can add accounts.", "it is refused for two reasons: either is told"),
+    Known(ANY, "adminlevel=", "^command err$", r".*can add an admin/operator.(\n.*DBD_FINI)?", ".*can add accounts.", "it is refused for two reasons: either is told"),
     Known(ANY, "modify resource .*cluster=", "^command (err|out)$", "(.*Data has not changed.*)?", "(Nothing modified)?", "nothing was there"),
     Known(ANY, ANY, r"^job \S+ Reason$", f"Resources|Priority|None|{KEPT}", KEPT, TURN, "BEHIND"),
     Known(ANY, ANY, r"^job \S+ Reason$", KEPT, "Resources|Priority", TURN, "BEHIND"),
@@ -304,7 +304,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "priority/basic", r"^job \S+ Priority$", r"4294\d{6}", r"4294\d{6}", "stock also counts jobs that it refused; the order is compared"),
     Known(ANY, r"NodeList=\w", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "a job that gave nodes back has asked for no more than is left; "
           "stock says so only where their number was named", "RUNNING"),
-    Known(ANY, "MaxMemPerCPU=", r"^job \S+ TresPerTask$", r"cpu=\d+", r"cpu=\d+", "ours also shows there the CPUs that come with memory"),
     Known(ANY, r" -p \w+,", r"^sacct ", r".*\|FAILED\|.*\|\w+,\w+\|\w+\|\w+\|\w+", r".*\|FAILED\|.*", "the partition of a job that "
           "could not start at once: all that it named, or the first"),
     Known(ANY, "update jobid=", "^command err$", r"Job has already finished.*|.*Invalid job id specified", r"Job has already finished.*|"
@@ -351,7 +350,6 @@ TABLE: tuple[Known, ...] = (
           "in what a job has asked for stock counts the memory of one type of GPU"),
     Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^sacct \S+ j\d+$", r".*\|(PENDING|CANCELLED).*", r".*\|(PENDING|CANCELLED).*",
           "stock counts the memory of one type of GPU"),
-    Known(ANY, r"-p learn.*a100:\d,(gpu:)?v100", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "stock counts the memory of one type of GPU"),
     Known(ANY, r"--gpus-per-task=\w+:\d.*--cpus-per-gpu", r"^job \S+ CPUs/Task$", "2", r"\d+",
           "with a type stock shows the partition's CPUs of a GPU, and gives those that were asked for"),
     Known(ANY, r"scontrol (u?hold|update jobid)", "^command err$", r".*j\d+_\S+: Job has already finished.*",
@@ -566,8 +564,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -p \w+,(?!.* job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
           "the record of a job that could not start at once has what was tried last", "FAILED|CANCELLED"),
     Known(ANY, r"update jobid=\S+ NodeList=", r"^job \S+ ResizeTime$", TIME, "", "the job keeps all its nodes: ours notes no new size"),
-    Known(ANY, r" -c\d.* --mem=", r"^job \S+ env SLURM_TRES_PER_TASK$", r"cpu=\d+", r"cpu=\d+",
-          "MaxMemPerCPU has raised -c: stock leaves the old number here, and the job's srun ends at the contradiction"),
     Known(ANY, "-q nosuch", r"^job \S+ (QOS|env SLURM_JOB_QOS)$", "", "nosuch", "where QOS are not enforced ours keeps the name of one that is not there"),
     Known(ANY, "modify user .* qos-?=", r"^job \S+ Reason$", LIMIT, "InvalidQOS", TWO),
     Known(ANY, r"--reservation=\w+,", r"^job \S+ (Ages|EligibleTime)$", "from the first|" + TIME, "no|Unknown",
@@ -583,7 +579,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "modify user .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}PENDING\|.*", "stock's sacct no longer lists a job whose QOS was taken away"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
           "it cannot start at once for two reasons: either is told"),
-    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE|USER", "stock shows that of the partition which it has looked at last"),
+    Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "NO|NODE|USER", "NO|NODE|USER", "stock shows that of the partition which it has looked at last"),
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "^(?!.*UNPLACED)"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
@@ -653,9 +649,25 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "NumNodes=", r"^job \S+ ReqTRES$", r".*gres/gpu=.*", r".*gres/gpu=.*", "stock leaves the sum of the GPUs of all nodes as it was"),
     Known(ANY, "requeue", r"^job \S+ ResizeTime$", TIME, "", "stock goes on showing when the job's last run became smaller"),
     Known(ANY, "-d aftercorr", r"^job \S+_\d+ env SLURM_JOB_?ID$", r"j\d+(_\d+)?", r"j\d+(_\d+)?", "which task has the id of the array"),
+    Known(ANY, "NumNodes=3", r"^job \S+ NumTasks$", "1|2", "3", "a job has a task on each node: stock says so only where it works its CPUs out anew"),
+    Known(ANY, r"sbatch.* -p \w+,", "^command err$", r".*: Requested partition configuration not available now", r".*: Requested node configuration is not available.*",
+          "no node will do: stock holds the job for that in its first partition, and then finds that the second takes no held job"),
+    Known(ANY, r"sbatch.* -p \w+,.* --mem(-per-cpu)?=", "^command err$", r".*is not available\nsbatch: error: CPU count per node can not be satisfied",
+          r".*is not available(\nsbatch: error: Memory specification can not be satisfied)?", "it lacks memory, and the CPUs that MaxMemPerCPU wants for that: either is told"),
+    Known(ANY, r"--test-only -n\d", "^command out$", r"TIME a using \d+ processors on nodes \S+ in partition main", "",
+          "the partition would never start the job: stock names a time all the same"),
+    Known(ANY, r"jobid=\S+ Account=$", "^command (err|status)$", "1|Invalid account.*", "0|", "the job goes back to the default account, as scontrol(1) has it"),
+    Known(ANY, r"^(?!.* -n\d).*--mincpus=.* --mem-per-cpu=", r"^job \S+ MinCPUsNode$", r"\d+", r"\d+", "where MaxMemPerCPU raises the CPUs, stock forgets --mincpus"),
+    Known(ANY, "^kill ", r"^node \S+ State$", r"IDLE\+COMPLETING", r"MIXED\+COMPLETING\+NOT_RESPONDING",
+          "a job has ended on a node whose daemon is dead: ours notices that at once, and " + KEEPS),
+    Known(ANY, "scontrol suspend", r"^job \S+ said$", r".*exit 137\n.*task 0: Killed", r".*exit 143\n.*task 0: Terminated", "stock kills a suspended job at once, ours lets it end itself"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^job \S+ TresPerTask$", r"^cpu=\d+(?=,|$)", "ours also shows there the CPUs that come with memory", "MaxMemPerCPU="),
+    Idle(r"^job \S+ env SLURM_TRES_PER_TASK$", r"^cpu=\d+(?=,|$)",
+         "MaxMemPerCPU has raised -c: stock leaves the old number here, and the job's srun ends at the contradiction", r" -c\d.* --mem="),
+    Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "stock counts the memory of one type of GPU", r"a100:\d,(gpu:)?v100"),
     Idle(r"^node \S+ State$", r"\+BLOCKED", "in a tree stock shows nodes as blocked that it gives to anybody", "conf .*topology/tree"),
     Idle(r"^command err$|^job \S+ said$", r"\nsalloc: Waiting for resource configuration", "the nodes may be ready when salloc first asks",
          "conf PrologFlags"),
@@ -943,6 +955,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, " : ", "JobState", "RUNNING", "PENDING", "the leader has lost its node: stock requeues it alone, and the other components run on without a script",
           "state=down", waits="BeginTime"),
     Apart(ANY, " -k", "NodeList", "", r"\w+", "stock leaves a job without any node when it is made smaller after it has lost one", "NumNodes="),
+    Apart(ANY, r"^(?!.* -n\d).*--mincpus=.* --mem-per-cpu=", "NumCPUs", r"\d+", r"\d+", "where MaxMemPerCPU raises the CPUs, stock forgets --mincpus"),
+    Apart(ANY, r"(?=.* -n\d).* --mem=", "NumCPUs", "6|9", "8|12", "stock gives some node fewer CPUs than MaxMemPerCPU wants for the job's memory there"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -102,7 +102,17 @@ static bool devices_for_task(const struct offers *of, const struct job_share *s)
 	return true;
 }
 
-/* Whole nodes: tasks in turn over all CPUs and devices. */
+/* How many of these CPUs a job uses that has asked for fewer threads than a core has. */
+static uint16_t threads_used(const struct requirements *r, const struct node *n, uint16_t cpus)
+{
+	uint32_t tpc = node_tpc(n);
+
+	if (!r->use_threads || r->use_threads >= tpc || !(r->cr_type & (CR_CORE | CR_SOCKET)))
+		return cpus;
+	return (uint16_t)(cpus / tpc * r->use_threads);
+}
+
+/* Whole nodes: tasks in turn over all devices, and all CPUs that the job uses. */
 static void spread_whole(struct spread *d, const struct offers *of)
 {
 	const struct requirements *r = d->r;
@@ -116,8 +126,9 @@ static void spread_whole(struct spread *d, const struct offers *of)
 		moved = false;
 		for (uint32_t i = 0; i < d->count && d->tid < d->max; i++) {
 			struct job_share *s = &d->share[i];
+			const struct node *n = d->c->node[s->node];
 
-			if ((uint32_t)(s->tasks + 1) * r->cpt > d->c->node[s->node]->cpus || !devices_for_task(of, s))
+			if ((uint32_t)(s->tasks + 1) * r->cpt > threads_used(r, n, n->cpus) || !devices_for_task(of, s))
 				continue;
 			s->tasks++;
 			d->tid++;
@@ -381,16 +392,6 @@ static bool share_enough(const struct core *c, const struct requirements *r, con
 			return false;
 	}
 	return !r->mem_counts || (r->whole && !v->mem_used) || v->mem_used + s->mem_mb <= v->mem_total;
-}
-
-/* How many of these CPUs a job uses that has asked for fewer threads than a core has. */
-static uint16_t threads_used(const struct requirements *r, const struct node *n, uint16_t cpus)
-{
-	uint32_t tpc = node_tpc(n);
-
-	if (!r->use_threads || r->use_threads >= tpc || !(r->cr_type & (CR_CORE | CR_SOCKET)))
-		return cpus;
-	return (uint16_t)(cpus / tpc * r->use_threads);
 }
 
 /* Only the cores of the offer are to be had. */

@@ -433,7 +433,7 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 	struct bitset *used;
 
 	if (r->tps || r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn) ||
-	    !(r->cr_type & CR_CORE))
+	    !(r->cr_type & (CR_CORE | CR_SOCKET)))
 		return NULL;
 	left = (cpus_taken(r, tpc, cores_avail(r, n, v)) + tpc - 1) / tpc;
 	used = bitset_new(n->cores);
@@ -489,14 +489,15 @@ static bool spreads_over_sockets(const struct requirements *r, const struct node
 		!(r->mem_counts && r->mem_per_cpu && v->mem_used + r->mem * cores * node_tpc(n) > v->mem_total);
 }
 
-static uint32_t pick_sockets(const struct requirements *r, const struct core_view *v,
+/* open: the view without the cores that the job's tasks cannot use. */
+static uint32_t pick_sockets(const struct requirements *r, const struct core_view *v, const struct core_view *open,
 			     const struct node *n, uint32_t cores, struct bitset *taken, uint32_t off)
 {
 	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, got = 0;
 
 	if (!spreads_over_sockets(r, n, v))
 		return pick_block(v, n, (cores + cps - 1) / cps * cps, taken, off);
-	pick_cyclic(r, v, n, cores, taken, off);
+	pick_cyclic(r, open, n, cores, taken, off);
 	for (uint32_t first = off; first < off + n->cores; first += cps) {
 		if (bitset_next(taken, first) >= first + cps)
 			continue;
@@ -524,7 +525,7 @@ uint32_t cores_pick(const struct requirements *r, const struct node *n, const st
 	if (beyond)
 		first.used = beyond;
 	if (r->cr_type & CR_SOCKET)
-		cores = pick_sockets(r, v, n, cores, taken, off);
+		cores = pick_sockets(r, v, &first, n, cores, taken, off);
 	else if (r->cyclic)
 		cores = pick_cyclic(r, &first, n, cores, taken, off);
 	else

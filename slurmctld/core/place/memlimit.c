@@ -28,14 +28,14 @@ static uint32_t memlimit_max32(uint32_t a, uint32_t b)
 static void more_cpus(struct ask *a, uint64_t limit)
 {
 	uint64_t mem = a->mem & ~MEM_PER_CPU;
-	uint32_t ratio = memlimit_roundup(mem, limit);
+	uint32_t ratio = memlimit_roundup(mem, limit), cpt = memlimit_max32(a->cpt, 1);
 
 	if (mem <= limit)
 		return;
-	a->cpt = (a->cpt ? a->cpt : 1) * ratio;
+	a->cpt = cpt * ratio;
 	a->mem = memlimit_roundup(mem, ratio) | MEM_PER_CPU;
-	if (!a->tasks) {
-		a->pn_cpus = a->cpt;
+	if (!a->tasks) {        /* then --mincpus is what it gets of a node */
+		a->pn_cpus = a->pn_cpus > cpt * memlimit_max32(a->per_node, 1) ? a->pn_cpus * ratio : a->cpt;
 		return;
 	}
 	a->min_cpus = a->tasks * a->cpt;
@@ -43,8 +43,9 @@ static void more_cpus(struct ask *a, uint64_t limit)
 		a->max_cpus = a->min_cpus;
 }
 
-/* Memory of a node under a limit per CPU: as many CPUs as it takes, and for no task fewer than it asked for. */
-static void cpus_for_node(struct ask *a, uint64_t mem, uint64_t limit)
+/* Memory of a node under a limit per CPU: as many CPUs as it takes, and for no task fewer than it asked for.
+ * most: MaxCPUsPerNode. */
+static void cpus_for_node(struct ask *a, uint64_t mem, uint64_t limit, uint32_t most)
 {
 	uint32_t cpus = memlimit_roundup(mem, limit);
 
@@ -61,9 +62,10 @@ static void cpus_for_node(struct ask *a, uint64_t mem, uint64_t limit)
 		a->pn_cpus = memlimit_max32(a->cpt * a->per_node, a->pn_cpus);
 	} else if (a->tasks && a->min_nodes) {
 		uint32_t each = memlimit_roundup((uint64_t)cpus * a->min_nodes, a->tasks);
+		uint32_t together = each * a->tasks / a->min_nodes;     /* larger tasks may lie on more nodes */
 
 		a->cpt = memlimit_max32(a->cpt, each);
-		a->pn_cpus = memlimit_max32(a->cpt, each * a->tasks / a->min_nodes);    /* larger tasks may lie on more nodes */
+		a->pn_cpus = memlimit_max32(a->cpt, together <= most ? together : cpus);
 		a->min_cpus = memlimit_max32(a->min_cpus, a->pn_cpus);
 	} else {
 		a->cpt = memlimit_max32(a->pn_cpus, a->cpt);
@@ -104,7 +106,7 @@ static bool memlimit_within(const struct core *c, const struct part *p, struct a
 		return mem <= limit;
 	if (mem & MEM_PER_CPU)
 		return (mem & ~MEM_PER_CPU) * cpus_on_node(p, a) <= limit;
-	cpus_for_node(a, mem, limit);
+	cpus_for_node(a, mem, limit, p->max_cpus_per_node);
 	return true;
 }
 
@@ -209,6 +211,7 @@ void mem_limit_request(const struct core *c, struct requirements *r)
 
 	if (!ask_raised(c, r->part, r->job, &a) || memory_goes_by_gpus(c, r->job))
 		return;
+	r->cpus_raised = true;
 	r->cpt = memlimit_max32(a.cpt, 1);
 	r->pn_cpus = a.pn_cpus;
 	r->min_cpus = memlimit_max32(r->min_cpus, a.min_cpus);
@@ -241,6 +244,11 @@ void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
 		j->max_cpus = a.max_cpus;
 	if (a.cpt != cpt)
 		tell_cpus(j, a.cpt);
+}
+
+uint32_t mem_limit_cpus_asked(const struct job *j)
+{
+	return j->rare->asked_cpus ? j->rare->asked_cpus : j->min_cpus;
 }
 
 bool mem_limit_undo(struct job *j)

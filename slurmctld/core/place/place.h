@@ -53,6 +53,7 @@ struct requirements {
 	bool one_node;                  /* it may have no more */
 	const struct bitset *sizes;     /* the numbers of nodes that it may have, or NULL: any */
 	uint32_t min_cpus, max_cpus;    /* max: never NO_VAL, at least min */
+	bool cpus_raised;               /* by this partition's MaxMemPerCPU, beyond what the job's record has */
 	uint32_t tasks;                 /* 0: unknown */
 	bool tasks_set;                 /* by the user; else they follow from the CPUs */
 	uint32_t cpt, tpn, tps, tpcore; /* CPUs per task; tasks per node, socket, core; 0 unset */
@@ -392,7 +393,9 @@ uint64_t mem_asked(const struct core *c, const struct part *p, const struct job 
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j);
 /* Restores the job's request as it was before mem_limit_apply().  False: the request was never raised. */
 bool mem_limit_undo(struct job *j);
-/* Gives a request with memory by node the CPUs that MaxMemPerCPU demands.  The record of a job for several partitions
+/* The job's CPUs without those that mem_limit_apply() has added. */
+uint32_t mem_limit_cpus_asked(const struct job *j);
+/* Gives a request the CPUs that MaxMemPerCPU demands.  The record of a job for several partitions
  * gets them only when the job starts. */
 void mem_limit_request(const struct core *c, struct requirements *r);
 

@@ -307,8 +307,7 @@ static void request_sizes(struct core *c, struct requirements *r)
 		r->sizes = set;
 }
 
-/* Memory, and what a limit per CPU makes of the CPUs: a job that wants more
- * than MaxMemPerCPU per CPU gets more CPUs instead. */
+/* Memory.  A job that wants more than MaxMemPerCPU has it spread over the CPUs that mem_limit_request() adds. */
 static void request_mem(struct core *c, struct requirements *r)
 {
 	const struct part *p = r->part;
@@ -326,10 +325,8 @@ static void request_mem(struct core *c, struct requirements *r)
 	if (r->mem_per_cpu) {
 		uint64_t ratio = (r->mem + limit - 1) / limit;
 
-		r->mem = (r->mem + ratio - 1) / ratio;
-		r->cpt = (uint32_t)(r->cpt * ratio);
-		r->min_cpus = (uint32_t)(r->min_cpus * ratio);
-		r->max_cpus = (uint32_t)(r->max_cpus * ratio);
+		if (r->cpus_raised)
+			r->mem = (r->mem + ratio - 1) / ratio;
 	} else {
 		uint32_t cpus = (uint32_t)((r->mem + limit - 1) / limit);
 
@@ -356,8 +353,7 @@ static void request_cpus(struct core *c, struct requirements *r)
 	r->min_cpus = requirements_set32(j->min_cpus);
 	if (!r->min_cpus)
 		r->min_cpus = 1;
-	if (!(mem_asked(c, r->part, j) & MEM_PER_CPU))
-		mem_limit_request(c, r);
+	mem_limit_request(c, r);
 	/* an update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was */
 	if (r->tasks_set && !r->overcommit && r->min_cpus < (uint64_t)r->tasks * r->cpt)
 		r->min_cpus = (uint64_t)r->tasks * r->cpt < NO_VAL ? r->tasks * r->cpt : NO_VAL - 1;

@@ -69,7 +69,7 @@ static uint32_t part_shape_refuses(const struct core *c, const struct job *j, co
 		return WAIT_PART_CONFIG;
 	if (!(p->state_up & PARTITION_SCHED))
 		return p->state_up & PARTITION_SUBMIT ? WAIT_PART_DOWN : WAIT_PART_INACTIVE;
-	if (gate_number(j->min_cpus) > part_most_cpus(p) && j->rare->overcommit != 1)
+	if (gate_number(mem_limit_cpus_asked(j)) > part_most_cpus(p) && j->rare->overcommit != 1)
 		return WAIT_PART_CONFIG;
 	wait = part_nodes_refuse(c, j, p);
 	if (wait)

@@ -27,7 +27,7 @@ static bool beyond_part(const struct core *c, const struct job *j)
 	    !assoc_lifts(c, j, QOS_PART_MAX_NODES))
 		return false;
 	return j->min_nodes > p->total_nodes ||
-		(j->rare->overcommit != 1 && j->min_cpus > part_most_cpus(p));
+		(j->rare->overcommit != 1 && mem_limit_cpus_asked(j) > part_most_cpus(p));
 }
 
 static enum err possible_in(struct core *c, const struct job *j, const struct part *p,
@@ -50,11 +50,22 @@ static bool kept_out(const struct core *c, const struct job *j, const struct par
 	return part_job_may_use(c, p, j) != E_OK || assoc_part_refuses(c, j, p) || job_may_start(c, j, p) == WAIT_PART_CONFIG;
 }
 
-static bool too_large_for(const struct core *c, const struct job *j, const struct part *p)
+/* Do the partition's limits keep the job out, so that it does not count what its nodes could do? */
+static bool limits_exclude(const struct core *c, const struct job *j, const struct part *p)
 {
-	uint32_t wait = job_may_start(c, j, p);
+	uint32_t wait = part_refuses(c, j, p);
 
-	return wait == WAIT_PART_NODE_LIMIT || wait == WAIT_PART_CONFIG;
+	return wait == WAIT_PART_NODE_LIMIT || wait == WAIT_PART_CONFIG ||
+		(c->conf->enforcepartlimits && (wait == WAIT_PART_TIME_LIMIT || wait == WAIT_PN_MEM_LIMIT));
+}
+
+/* EnforcePartLimits=ALL also holds for the memory that a job has by default. */
+static bool memory_beyond_any(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts)
+{
+	for (uint32_t i = 0; i < parts && c->conf->enforcepartlimits == ENFORCE_ALL; i++)
+		if (part_refuses(c, j, part[i]) == WAIT_PN_MEM_LIMIT)
+			return true;
+	return false;
 }
 
 /* The partition whose state Slurm answers with: of the lowest tier, the one that was named last. */
@@ -77,12 +88,20 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 	enum err rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	struct err_text own = { "" };
+	bool but_for_limits = false;    /* some partition has nodes for it */
 
 	*later = E_OK;
+	if (memory_beyond_any(c, j, part, parts))
+		return rc;
 	for (uint32_t i = 0; i < parts && rc != E_OK; i++) {
 		enum err before = rc;
 
 		rc = possible_in(c, j, part[i], &own);
+		if (rc == E_OK && limits_exclude(c, j, part[i])) {
+			but_for_limits = true;
+			rc = before;
+			continue;
+		}
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && kept_out(c, j, part[i]))
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN && part[i] == last_part(c, j))
@@ -92,7 +111,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 			return E_OK;
 		/* a partition that is too small for it does not undo what the nodes of another lack */
 		if (before == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE &&
-		    too_large_for(c, j, part[i]))
+		    limits_exclude(c, j, part[i]))
 			rc = before;
 	}
 	/* Held: looked at when it is released, names apart. */
@@ -101,13 +120,13 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	switch (rc) {
 	case E_REQUESTED_PART_CONFIG_UNAVAILABLE:
 		/* 24.11 refuses what the others let wait for more nodes */
-		if (beyond_part(c, j) && wire_version_in(client, ONLY(24_11))) {
+		if (!but_for_limits && beyond_part(c, j) && wire_version_in(client, ONLY(24_11))) {
 			unfit_words(c, j, why);
 			return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 		}
 		if (c->conf->enforcepartlimits)
 			return rc;
-		*later = rc;
+		*later = but_for_limits ? E_OK : rc;
 		return E_OK;
 	case E_NODES_BUSY:
 	case E_PARTITION_DOWN:

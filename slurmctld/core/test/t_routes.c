@@ -463,6 +463,37 @@ static void array_stays_one(void)
 	world_end(&W);
 }
 
+/* MaxMemPerCPU turns memory into CPUs: the job has all that it asked for, in one partition as in several. */
+static void memory_as_cpus(const char *partitions)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin("MaxMemPerCPU=1500", "MaxCPUsPerNode=6", "MaxCPUsPerNode=6");
+	d = desc(&W, true);
+	d->partition = partitions;
+	d->num_tasks = NO_VAL;
+	d->pn_min_cpus = 3;
+	d->pn_min_memory = 2500 | MEM_PER_CPU;
+	id = submit(&W, d);
+	sched(&W);
+	ok(strstr(text_of(id, JS_TRES_ALLOC), "cpu=6,mem=7500M"), "-p %s: --mincpus has the memory of each CPU: %s", partitions,
+	   text_of(id, JS_TRES_ALLOC));
+	batch_complete(&W, id, 0);
+	clean(&W, id);
+	d = desc(&W, true);
+	d->partition = partitions;
+	d->min_nodes = NO_VAL;
+	d->num_tasks = d->min_cpus = 8;
+	d->bitflags = JOB_NTASKS_SET;
+	d->pn_min_memory = 8192;
+	id = submit(&W, d);
+	sched(&W);
+	ok(strstr(text_of(id, JS_TRES_ALLOC), "cpu=12,mem=16G"), "-p %s: tasks beyond MaxCPUsPerNode go to a second node: %s", partitions,
+	   text_of(id, JS_TRES_ALLOC));
+	world_end(&W);
+}
+
 int main(void)
 {
 	routes();
@@ -480,5 +511,7 @@ int main(void)
 	closed_partition();
 	stays_suspended();
 	array_stays_one();
+	memory_as_cpus("p");
+	memory_as_cpus("p,other");
 	return tap_done();
 }
