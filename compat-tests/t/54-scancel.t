@@ -87,6 +87,10 @@ while ! wait; do :; done
     j = sbatch("-p normal -N2 --signal=B:USR1@58 -t 1 -o warn-%j", script="trap 'echo warned; exit 0' USR1\nwhile :; do sleep .2; done\n")
     ok(wait_for(lambda: "warned" in slurp(shared(f"warn-{j}")), 30), "--signal")
     wait_end(j)
+    if OURS:
+        j = sbatch("-p normal --signal=B:USR1@60 -t 1 -o soon-%j", script="sleep .5\ntrap 'echo warned; exit 0' USR1\nwhile :; do sleep .2; done\n")
+        ok(wait_for(lambda: "warned" in slurp(shared(f"soon-{j}")), 30), "a warning that is due at the start leaves time for a trap")
+        wait_end(j)
 
 
 def end():

@@ -15,6 +15,8 @@
 #define KILL_AGAIN_SEC 120
 /* So long the next task of an array with a throttle waits for the nodes of the one that has ended. */
 #define TURN_SEC 10
+/* So long a job runs before it is warned of its end. */
+#define WARN_LEAST_SEC 2
 /* How exactly delays of dependencies are kept. */
 #define DEPEND_DELAY_SEC 15
 
@@ -32,6 +34,14 @@ static bool waits_for_component(const struct core *c, const struct job *j)
 	return false;
 }
 
+/* The time for the warning of --signal.  A script whose limit is shorter than that gets a moment to set its trap. */
+static int64_t warn_due(const struct job *j)
+{
+	int64_t t = j->run->end_time - j->rare->warn_time;
+
+	return t > j->start_time + WARN_LEAST_SEC ? t : j->start_time + WARN_LEAST_SEC;
+}
+
 static int64_t running_due(const struct core *c, const struct job *j)
 {
 	int64_t t;
@@ -42,7 +52,7 @@ static int64_t running_due(const struct core *c, const struct job *j)
 	t = timer_sooner(job_limit_end(c, j), mail_time_due(j));
 	t = timer_sooner(t, job_memory_due(j));
 	if (j->rare->warn_time && !j->run->warned && j->run->end_time)
-		t = timer_sooner(t, j->run->end_time - j->rare->warn_time);
+		t = timer_sooner(t, warn_due(j));
 	if (j->run->preempt_time)
 		t = timer_sooner(t, j->run->end_time);
 	for (const struct step *s = j->steps; s; s = s->next)
@@ -174,7 +184,7 @@ static void running_warn(struct core *c, struct job *j, struct effects *out)
 	struct cancel_tasks_msg *m;
 	struct effect *e;
 
-	if (!j->rare->warn_time || j->run->warned || !j->run->end_time || c->now < j->run->end_time - j->rare->warn_time)
+	if (!j->rare->warn_time || j->run->warned || !j->run->end_time || c->now < warn_due(j))
 		return;
 	job_run(j)->warned = 1;
 	job_dirty(c, j);
