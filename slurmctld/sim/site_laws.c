@@ -55,7 +55,7 @@ static void check_share(struct vcluster *v, const struct job *j, const struct jo
 		vcluster_fault(v, "job %u wants %s and starts on %s", j->id, features, n->name);
 	if (n->state & NODE_STATE_DRAIN || !bitset_test(j->part->nodes, s->node))
 		vcluster_fault(v, "job %u starts on %s, which is drained or not in %s", j->id, n->name, j->part->name);
-	if (n->cpus < j->pn_min_cpus || s->cpus < j->cpus_per_task)
+	if (n->cpus < j->pn_min_cpus || s->cpus < (j->rare->overcommit == 1 ? 1u : s->tasks) * j->cpus_per_task)
 		vcluster_fault(v, "job %u starts with %u CPUs of %s", j->id, s->cpus, n->name);
 	if (selects(v, CR_MEMORY) && j->bitflags & JOB_MEM_SET && !job_str(j, JS_MEM_PER_TRES) && s->mem_mb < mem)
 		vcluster_fault(v, "job %u starts with %llu MB of %s", j->id, (unsigned long long)s->mem_mb, n->name);

@@ -38,6 +38,7 @@ int main(int argc, char **argv)
 		run(2318, steps, true);         /* the cores that victims leave cost more than a limit allows */
 		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
 		run(62123, steps, true);        /* whole nodes, and one thread of each core */
+		run(73407, steps, true);        /* whole nodes with specialized cores */
 	}
 	ok(run(first, steps, false) == run(first, steps, false), "a seed is a run");
 	return tap_done();

@@ -112,6 +112,17 @@ static uint16_t threads_used(const struct requirements *r, const struct node *n,
 	return (uint16_t)(cpus / tpc * r->use_threads);
 }
 
+/* The CPUs that a job uses of a whole node. */
+static uint16_t whole_cpus(struct core *c, const struct requirements *r, const struct node *n)
+{
+	struct core_view v;
+
+	if (!r->core_spec && !n->conf->core_spec_cnt && !n->conf->cpu_spec_list)
+		return threads_used(r, n, n->cpus);
+	node_view(c, r, n, FIT_EMPTY, &v);
+	return threads_used(r, n, (uint16_t)(n->cpus - v.spec_cores * node_tpc(n) - v.spec_threads));
+}
+
 /* Whole nodes: tasks in turn over all devices, and all CPUs that the job uses. */
 static void spread_whole(struct spread *d, const struct offers *of)
 {
@@ -120,15 +131,15 @@ static void spread_whole(struct spread *d, const struct offers *of)
 
 	for (uint32_t i = 0; i < d->count; i++) {
 		d->share[i].tasks = 1;
+		d->share[i].cpus = whole_cpus(d->c, r, d->c->node[d->share[i].node]);
 		d->tid++;
 	}
 	while (d->tid < d->max && moved) {
 		moved = false;
 		for (uint32_t i = 0; i < d->count && d->tid < d->max; i++) {
 			struct job_share *s = &d->share[i];
-			const struct node *n = d->c->node[s->node];
 
-			if ((uint32_t)(s->tasks + 1) * r->cpt > threads_used(r, n, n->cpus) || !devices_for_task(of, s))
+			if ((uint32_t)(s->tasks + 1) * r->cpt > s->cpus || !devices_for_task(of, s))
 				continue;
 			s->tasks++;
 			d->tid++;

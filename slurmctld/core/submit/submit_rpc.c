@@ -97,7 +97,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		enum err before = rc;
 
 		rc = possible_in(c, j, part[i], &own);
-		if (rc == E_OK && limits_exclude(c, j, part[i])) {
+		if (rc == E_OK && !job_str(j, JS_QOS_LIST) && limits_exclude(c, j, part[i])) {  /* another QOS may lift them */
 			but_for_limits = true;
 			rc = before;
 			continue;
