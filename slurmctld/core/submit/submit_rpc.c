@@ -88,7 +88,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 	enum err rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	struct err_text own = { "" };
-	bool but_for_limits = false;    /* some partition has nodes for it */
+	bool excluded = false;          /* from some partition, by its limits alone */
 
 	*later = E_OK;
 	if (memory_beyond_any(c, j, part, parts))
@@ -97,8 +97,10 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		enum err before = rc;
 
 		rc = possible_in(c, j, part[i], &own);
-		if (rc == E_OK && !job_str(j, JS_QOS_LIST) && limits_exclude(c, j, part[i])) {  /* another QOS may lift them */
-			but_for_limits = true;
+		/* EnforcePartLimits asks for limits before nodes; another QOS of the job may lift them */
+		if ((rc == E_OK || (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && c->conf->enforcepartlimits)) &&
+		    !job_str(j, JS_QOS_LIST) && limits_exclude(c, j, part[i])) {
+			excluded = true;
 			rc = before;
 			continue;
 		}
@@ -114,19 +116,21 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		    limits_exclude(c, j, part[i]))
 			rc = before;
 	}
+	if (excluded && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE)
+		return c->conf->enforcepartlimits ? rc : E_OK;
 	/* Held: looked at when it is released, names apart. */
 	if (!j->priority && rc != E_INVALID_FEATURE)
 		return E_OK;
 	switch (rc) {
 	case E_REQUESTED_PART_CONFIG_UNAVAILABLE:
 		/* 24.11 refuses what the others let wait for more nodes */
-		if (!but_for_limits && beyond_part(c, j) && wire_version_in(client, ONLY(24_11))) {
+		if (beyond_part(c, j) && wire_version_in(client, ONLY(24_11))) {
 			unfit_words(c, j, why);
 			return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 		}
 		if (c->conf->enforcepartlimits)
 			return rc;
-		*later = but_for_limits ? E_OK : rc;
+		*later = rc;
 		return E_OK;
 	case E_NODES_BUSY:
 	case E_PARTITION_DOWN:
