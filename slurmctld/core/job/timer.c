@@ -15,7 +15,7 @@
 #define KILL_AGAIN_SEC 120
 /* So long the next task of an array with a throttle waits for the nodes of the one that has ended. */
 #define TURN_SEC 10
-/* So long a job runs before it is warned of its end. */
+/* The warning of --signal comes no sooner than this after a job's start. */
 #define WARN_LEAST_SEC 2
 /* How exactly delays of dependencies are kept. */
 #define DEPEND_DELAY_SEC 15
@@ -34,7 +34,7 @@ static bool waits_for_component(const struct core *c, const struct job *j)
 	return false;
 }
 
-/* The time for the warning of --signal.  A script whose limit is shorter than that gets a moment to set its trap. */
+/* When the warning of --signal is due.  If it is due at the start, the script first gets a moment to set its trap. */
 static int64_t warn_due(const struct job *j)
 {
 	int64_t t = j->run->end_time - j->rare->warn_time;

@@ -34,7 +34,7 @@ static void more_cpus(struct ask *a, uint64_t limit)
 		return;
 	a->cpt = cpt * ratio;
 	a->mem = memlimit_roundup(mem, ratio) | MEM_PER_CPU;
-	if (!a->tasks) {        /* then --mincpus is what it gets of a node */
+	if (!a->tasks) {        /* without -n, --mincpus says how many CPUs the job gets on a node */
 		a->pn_cpus = a->pn_cpus > cpt * memlimit_max32(a->per_node, 1) ? a->pn_cpus * ratio : a->cpt;
 		return;
 	}

@@ -53,7 +53,7 @@ struct requirements {
 	bool one_node;                  /* it may have no more */
 	const struct bitset *sizes;     /* the numbers of nodes that it may have, or NULL: any */
 	uint32_t min_cpus, max_cpus;    /* max: never NO_VAL, at least min */
-	bool cpus_raised;               /* by this partition's MaxMemPerCPU, beyond what the job's record has */
+	bool cpus_raised;               /* this partition's MaxMemPerCPU demands more CPUs than the job's record has */
 	uint32_t tasks;                 /* 0: unknown */
 	bool tasks_set;                 /* by the user; else they follow from the CPUs */
 	uint32_t cpt, tpn, tps, tpcore; /* CPUs per task; tasks per node, socket, core; 0 unset */

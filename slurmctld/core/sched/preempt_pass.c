@@ -12,8 +12,8 @@
 
 #define ROOM_SEC 300            /* beyond the time they were given to leave */
 #define IN_VAIN_SEC 600         /* a job for which others were suspended in vain leaves them alone */
-#define IN_VAIN_FREE 2          /* how often room may go to jobs that have to leave in turn, before the job pauses */
-#define IN_VAIN_MOST 8          /* beyond that its pause does not grow */
+#define IN_VAIN_FREE 2          /* repeated evictions without a start, after which the evicting job pauses */
+#define IN_VAIN_MOST 8          /* the pause stops doubling after this many repeated evictions */
 
 /* Kept for a job that had others go.  It is freed when a round begins: until then the
  * round's plan may point into it. */
@@ -21,7 +21,7 @@ struct room {
 	struct room *next;
 	struct arena mem;               /* of all below */
 	uint32_t job_id;
-	uint32_t pass;                  /* in which it was made */
+	uint32_t pass;                  /* the main pass in which the room was made */
 	int64_t until;
 	struct promise **promise;       /* of each component */
 	uint32_t promises;
@@ -70,7 +70,7 @@ static bool stopped_in_vain(const struct core *c, const struct job *j)
 	return e && e->stopped_left == tasks_left(j) && (uint32_t)c->now - e->stopped_at < IN_VAIN_SEC;
 }
 
-/* Have all victims started since others left for j?  Then that room was of no use to it. */
+/* Did all victims start after j's last eviction?  Then j made no use of the room that it got. */
 static bool left_in_vain(const struct job *j, const struct victims *v)
 {
 	const struct sched_entry *e = j->queued;
@@ -140,7 +140,7 @@ static bool victims_go(struct core *c, const struct sched_ops *ops, struct effec
 {
 	bool free_now = true;
 
-	if (preempt_mode_of(c, v->job[0]) != PREEMPT_MODE_SUSPEND)
+	if (preempt_mode_of(c, v->job[0]) != PREEMPT_MODE_SUSPEND)      /* victims_now() never mixes suspensions with evictions */
 		eviction_note(c, by, v);
 	for (uint32_t k = 0; k < v->count; k++)
 		free_now &= ops->preempt(c, v->job[k], by, preempt_mode_of(c, v->job[k]), out);

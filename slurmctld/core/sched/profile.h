@@ -12,7 +12,7 @@ struct profile_event {
 	int64_t at;
 	uint32_t next;                  /* of the same node, by time; 0 none */
 	int32_t cpus, jobs;
-	uint32_t rest, rest_in;         /* as in the promise; times sign */
+	uint32_t rest, rest_in;         /* copied from promise_node and promise; rest counts times sign */
 	int64_t mem;
 	const uint64_t *gres;           /* times sign, per type; or NULL */
 	const struct job *job;          /* that ends; NULL for a promise */
@@ -49,14 +49,14 @@ struct promise {
 	struct promise *next;
 	uint32_t job_id;
 	uint32_t shares_in;             /* 1 + index of the partition in which the job will share its cores; 0: it will not */
-	uint32_t rest_in;               /* 1 + index of its partition, if that has MaxCPUsPerNode: its other jobs would use that up */
+	uint32_t rest_in;               /* 1 + index of the job's partition if that has MaxCPUsPerNode, else 0 */
 	struct sched_key key;
 	int64_t start, end;
 	uint32_t node_count;
 	struct promise_node {
 		uint32_t node;
 		uint16_t cpus;
-		uint16_t rest;          /* the node's other CPUs, which are closed to the partition of rest_in alone */
+		uint16_t rest;          /* the node's other CPUs: closed to jobs of rest_in, which would use up its limit */
 		uint64_t mem;
 		uint64_t *gres;
 	} node[];

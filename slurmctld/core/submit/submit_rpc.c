@@ -50,7 +50,7 @@ static bool kept_out(const struct core *c, const struct job *j, const struct par
 	return part_job_may_use(c, p, j) != E_OK || assoc_part_refuses(c, j, p) || job_may_start(c, j, p) == WAIT_PART_CONFIG;
 }
 
-/* Do the partition's limits keep the job out, so that it does not count what its nodes could do? */
+/* Do the partition's limits keep the job out, whether or not its nodes would fit? */
 static bool limits_exclude(const struct core *c, const struct job *j, const struct part *p)
 {
 	uint32_t wait = part_refuses(c, j, p);
@@ -88,7 +88,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 	enum err rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	struct err_text own = { "" };
-	bool excluded = false;          /* from some partition, by its limits alone */
+	bool excluded = false;          /* the limits of some partition keep the job out */
 
 	*later = E_OK;
 	if (memory_beyond_any(c, j, part, parts))
