@@ -21,6 +21,17 @@ HUNGRY = """\
 echo "$SLURM_MEM_PER_NODE run ${{SLURM_RESTART_COUNT:-0}}"
 srun -n1 --mem=0 {use} m{mb} s1
 """
+# The script ends as soon as srun has told of one task, while the other goes on.
+HASTY = """\
+#!/bin/sh
+#SBATCH -p normal -o /dev/null -N2 --mem=100
+#SLUICE retry=oom:1
+[ "$SLURM_RESTART_COUNT" ] && exit 0
+: > {said}
+srun -n2 sh -c '[ $SLURM_PROCID = 0 ] && exec sleep 100; exec {use} m400 s1' 2> {said} &
+until grep -q "task 1: Out Of Memory" {said}; do sleep .05; done
+exit 1
+"""
 SAVES = """\
 #!/bin/sh
 #SBATCH -p normal -o {out} -t 1 {more}
@@ -78,6 +89,8 @@ def memory():
     j = r.out.strip()
     ok(wait_end(j, 60, c) in ("OUT_OF_MEMORY", "FAILED"), "nobody gets more than a node has", job(j, c))
     same((job(j, c).get("Restarts"), job(j, c).get("MinMemoryNode")), ("1", "1000M"), "but all of that", job(j, c))
+    j = submit(HASTY.format(said=shared("hasty.err", c), use=shared("use", c)), "hasty.sh").out.strip()
+    same((wait_end(j, 60, c), job(j, c).get("Restarts")), ("COMPLETED", "1"), "a script that ends before its step does", job(j, c))
 
 
 def time_up():

@@ -325,6 +325,8 @@ static void out_of_memory_check(struct step *s)
 	s->out_of_memory = true;
 	log_error("Detected %u oom_kill event%s in StepId=%s. Some of the step tasks have been "
 		  "OOM Killed.", n, n == 1 ? "" : "s", s->name);
+	if (s->launch && s->kind != KIND_EXTERN && !(s->flags & LAUNCH_NO_ALLOC))
+		report_out_of_memory(s);
 	/* --oom-kill-step: its tasks on other nodes end too */
 	if (s->launch ? s->launch->oom_kill_step : s->batch && s->batch->oom_kill_step)
 		report_kill_step(s, SIGKILL);

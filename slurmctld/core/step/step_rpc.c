@@ -516,6 +516,14 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 		return;
 	}
+	if (m->step_id.step_id < STEP_MAX_NORMAL && (m->step_rc & 0xff) == SIG_OOM && job_is_running(j)) {
+		job_run(j)->out_of_memory = true;
+		job_dirty(c, j);
+	}
+	if (m->range_first > m->range_last) {           /* report_out_of_memory() of slurmstepd */
+		effect_reply_rc(out, ev, E_OK);
+		return;
+	}
 	/* The daemon's own steps are known to the accounting service only. */
 	if (!s && m->step_id.step_id == STEP_EXTERN)
 		record_extern_end(c, j, m);
@@ -529,10 +537,9 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	effect_reply_rc(out, ev, E_OK);
 	if (step_rpc_worse(m->step_rc, s->exit_code))
 		s->exit_code = m->step_rc;
-	if (m->range_first > m->range_last || m->range_first >= s->node_count)
+	if (m->range_first >= s->node_count)
 		return;
 	step_usage_add(&s->usage, &m->jobacct);
-	job_run(j)->out_of_memory |= (m->step_rc & 0xff) == SIG_OOM;
 	bitset_set_range(s->done, m->range_first,
 			 m->range_last < s->node_count ? m->range_last : s->node_count - 1);
 	job_dirty(c, j);

@@ -31,6 +31,7 @@
 
 #define PARENT_TRIES   9         /* within five seconds */
 #define MANAGER_TRIES  28       /* in about four minutes */
+#define CTLD_FIRST_SEC  5      /* how long a message to srun waits for those to the controller */
 #define AUTH_WAIT_SEC 300      /* how long a peer's message waits for a credential */
 
 struct message {
@@ -47,6 +48,7 @@ struct message {
 	const char *manager_host;       /* the job's step manager, in the controller's place */
 	uint16_t manager_port;
 	struct step_complete_msg *complete;     /* body, when it is one */
+	time_t ctld_first_until;        /* until then it lets messages to the controller go first */
 	uint32_t tries;                 /* failures so far */
 	time_t not_before;
 };
@@ -67,6 +69,7 @@ struct lane {
 struct reporter {
 	struct step *step;              /* main thread only */
 	void (*idle)(struct step *s);
+	time_t oom_told;                /* main thread only: when report_out_of_memory() was called */
 	struct event *ev;
 	struct event *threadless;       /* a lane waits for its thread */
 	int fd;
@@ -160,6 +163,8 @@ static void send_peer(struct reporter *r, const struct message *m)
 	useconds_t delay = 100000;
 	enum err e;
 
+	while (atomic_load(&r->ctld_lane.pending) && clock_mono_sec() < m->ctld_first_until)
+		usleep(10000);
 	for (uint32_t i = 1;; i++) {
 		e = send_once(r, &m->addr, m->version, m->uid, m);
 		if (e == E_OK)
@@ -493,8 +498,10 @@ static void exit_message(struct step *s, const struct peer *p, const uint32_t *i
 	b->return_code = (uint32_t)status;
 	if (WIFSIGNALED(status) && s->flags & LAUNCH_NO_SIG_FAIL)
 		b->return_code = 0;
-	if (s->out_of_memory)
+	if (s->out_of_memory) {
 		b->return_code = SIG_OOM;
+		m->ctld_first_until = s->reporter->oom_told + CTLD_FIRST_SEC;
+	}
 	b->num_tasks = b->task_id_list_count = n;
 	b->task_id_list = arena_alloc(&m->mem, n * sizeof *ids);
 	memcpy(b->task_id_list, ids, n * sizeof *ids);
@@ -637,6 +644,25 @@ void report_kill_step(struct step *s, uint16_t signal)
 	kill_it->signal = signal;
 	m->to_ctld = true;
 	m->version = s->version;
+	report_post(s, m);
+}
+
+/* A completion of no ranks, so the step goes on.  A stock controller logs it and does nothing. */
+void report_out_of_memory(struct step *s)
+{
+	struct step_complete_msg *b;
+	struct message *m;
+	void *body;
+
+	m = message_new(REQUEST_STEP_COMPLETE, &step_complete_msg_desc, &body);
+	b = body;
+	b->step_id = s->id;
+	b->range_first = 1;
+	b->range_last = 0;
+	b->step_rc = SIG_OOM;
+	m->to_ctld = true;
+	m->version = s->version;
+	s->reporter->oom_told = clock_mono_sec();
 	report_post(s, m);
 }
 

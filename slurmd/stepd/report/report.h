@@ -32,6 +32,9 @@ void report_batch(struct step *s, uint32_t job_rc);
 void report_over_memory(struct step *s);
 /* This node takes no more jobs, and why. */
 void report_drain(struct step *s, const char *reason);
+/* The kernel has ended a task for want of memory.  The controller hears that before srun does:
+ * when srun has heard it, the script may end, and the controller decides on a retry. */
+void report_out_of_memory(struct step *s);
 /* The controller shall end it on all its nodes. */
 void report_kill_step(struct step *s, uint16_t signal);
 
