@@ -25,6 +25,12 @@ def launch():
     same(sorted(r.out.splitlines()), ["0: c1", "1: c1", "2: c2", "3: c2"], "block distribution")
     r = run("srun -p normal -N2 -n4 -m cyclic -w c1,c2 -l hostname")
     same(sorted(r.out.splitlines()), ["0: c1", "1: c2", "2: c1", "3: c2"], "cyclic distribution")
+    r = run("srun -p normal -n3 -m arbitrary -w c1,c2,c2 -l hostname")
+    same(sorted(r.out.splitlines()), ["0: c1", "1: c2", "2: c2"], "arbitrary distribution, with a node named twice", r)
+    with open(shared("hosts.arbitrary"), "w") as f:
+        f.write("c2\nc1\nc1\nc2\n")
+    r = run(["env", "SLURM_HOSTFILE=" + shared("hosts.arbitrary"), *words("srun -p normal -l hostname")])
+    same(sorted(r.out.splitlines()), ["0: c2", "1: c1", "2: c1", "3: c2"], "the same from SLURM_HOSTFILE", r)
     r = run("srun -p normal -N2-3 -w c1,c2 hostname")
     ok(set(r.out.split()) >= {"c1", "c2"}, "-N min-max", r)
     check("srun -p normal -n1 -c2 bash -c 'echo $SLURM_CPUS_PER_TASK $SLURM_CPUS_ON_NODE'", out="2 2\n")

@@ -155,7 +155,7 @@ static void fill_gaps(struct bitset *b)
 }
 
 /* -w: in plain form a set; with an arbitrary distribution each mention of a
- * node is a task there. */
+ * node is a task there.  Clients before 23.11 name each node once: srun alone knows where the tasks go. */
 static enum err request_must(struct core *c, struct requirements *r, struct err_text *why)
 {
 	const struct job *j = r->job;
@@ -179,9 +179,9 @@ static enum err request_must(struct core *c, struct requirements *r, struct err_
 	if (!bitset_subset(r->must, r->part->nodes))
 		return err_set(why, E_REQUESTED_NODES_NOT_IN_PARTITION, "%s",
 			       err_str(E_REQUESTED_NODES_NOT_IN_PARTITION));
-	if ((j->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && r->tasks) {
+	if ((j->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && r->tasks && count >= r->tasks) {
 		r->must_tasks = arena_zalloc(&c->placer->mem, c->node_count * sizeof(uint16_t));
-		for (uint32_t i = 0; i < count && i < r->tasks; i++)
+		for (uint32_t i = 0; i < r->tasks; i++)
 			r->must_tasks[node_find_ever(c, names[i])->index]++;
 	}
 	return E_OK;
