@@ -11,6 +11,7 @@
 
 /* A large queue is gone through in slices, one a tick. */
 #define AGING_SLICE 2048
+#define PLACEMENT_COST 32               /* a look at all nodes counts as so many jobs of a slice */
 
 #define CALCULATE_RUNNING BIT(4)        /* PriorityFlags */
 #define INCR_ONLY BIT(6)
@@ -39,7 +40,32 @@ static void aging_begin(struct core *c, struct job *j)
 	assoc_job_follow(c, j);
 }
 
-static void aging_job(struct core *c, struct job *j)
+struct slice {
+	uint32_t spent;
+	uint32_t request, cpus;         /* the last request that was placed, and what it got: equal jobs come in a row */
+};
+
+/* PriorityWeightJobSize counts the CPUs that a waiting job will get, such as all of a node with --exclusive.  They are
+ * found once for each request. */
+static void note_cpus(struct core *c, const struct job *j, struct slice *s)
+{
+	uint32_t request;
+
+	if (!c->conf->priorityweightjobsize || !j->wait || j->alloc)
+		return;
+	request = sched_request_there(c, j);
+	if (j->wait->cpus_request == request)
+		return;
+	if (s->request != request) {
+		s->request = request;
+		s->cpus = sched_cpus_when_empty(c, j);
+		s->spent += PLACEMENT_COST;
+	}
+	j->wait->cpus = s->cpus;
+	j->wait->cpus_request = request;
+}
+
+static void aging_job(struct core *c, struct job *j, struct slice *s)
 {
 	uint32_t p;
 
@@ -47,6 +73,7 @@ static void aging_job(struct core *c, struct job *j)
 	if (!sched_is_multifactor(c) || !j->priority || j->direct_prio || job_is_finished(j) ||
 	    !(job_is_pending(j) || c->conf->priorityflags & CALCULATE_RUNNING))
 		return;
+	note_cpus(c, j, s);
 	p = sched_priority(c, j);
 	if (p == j->priority || (p < j->priority && c->conf->priorityflags & INCR_ONLY))
 		return;
@@ -79,8 +106,8 @@ void aging_run(struct core *c)
 	if (c->now < c->aging_at)
 		return;
 	j = aging_from(c, c->aging_next);
-	for (uint32_t n = 0; j && n < AGING_SLICE; n++, j = j->next)
-		aging_job(c, j);
+	for (struct slice s = { 0 }; j && s.spent < AGING_SLICE; s.spent++, j = j->next)
+		aging_job(c, j, &s);
 	c->aging_next = j ? j->id : 0;
 	c->aging_at = j ? c->now : c->now + c->conf->prioritycalcperiod;
 }

@@ -178,12 +178,29 @@ static double factor_size_in_time(const struct core *c, const struct job *j, dou
 	return f < 0 ? 0 : f > 1 ? 1 : f;
 }
 
+uint32_t sched_request_there(const struct core *c, const struct job *j)
+{
+	uint64_t h = request_hash(c, j);
+
+	return (uint32_t)(h ^ h >> 32) + (j->part ? j->part->index * 2654435761u + j->part->gen : 0);
+}
+
+/* The CPUs that a job has, or will have as far as that is known, or has asked for. */
+static uint32_t cpus_weighed(const struct core *c, const struct job *j)
+{
+	if (j->alloc)
+		return j->alloc->total_cpus;
+	if (j->wait && j->wait->cpus && j->wait->cpus_request == sched_request_there(c, j))
+		return j->wait->cpus;
+	return j->min_cpus ? j->min_cpus : 1;
+}
+
 static double factor_size(const struct core *c, const struct job *j)
 {
 	double nodes = (double)(c->node_count ? c->node_count : 1);
 	double cpus = (double)cluster_cpus(c), f;
 	uint32_t min_nodes = j->min_nodes ? j->min_nodes : 1;
-	uint32_t min_cpus = j->alloc ? j->alloc->total_cpus : j->min_cpus ? j->min_cpus : 1;
+	uint32_t min_cpus = cpus_weighed(c, j);
 
 	if (c->conf->priorityflags & SMALL_RELATIVE_TO_TIME)
 		return factor_size_in_time(c, j, min_nodes / nodes, min_cpus / cpus);

@@ -187,11 +187,10 @@ static bool own_fits(struct core *c, struct requirements *r)
 	return false;
 }
 
-enum err sched_possible(struct core *c, const struct job *j, const struct part *p,
-			struct err_text *why)
+static enum err place_when_empty(struct core *c, const struct job *j, const struct part *p, struct placement *pl,
+				 struct err_text *why)
 {
 	struct requirements r;
-	struct placement pl;
 	enum err e;
 
 	sched_follow(c);
@@ -213,13 +212,28 @@ enum err sched_possible(struct core *c, const struct job *j, const struct part *
 	if (r.max_nodes < r.min_nodes || cand_count(&r) < r.min_nodes)
 		return too_large(c, &r, why);
 	c->placer->topo_never = false;
-	e = fit_request(c, &r, FIT_EMPTY, &c->placer->mem, &pl);
+	e = fit_request(c, &r, FIT_EMPTY, &c->placer->mem, pl);
 	if (e && c->placer->topo_never)
 		return err_set(why, E_REQUESTED_TOPO_CONFIG_UNAVAILABLE, "%s",
 			       err_str(E_REQUESTED_TOPO_CONFIG_UNAVAILABLE));
 	if (e)
 		return too_large(c, &r, why);
 	return own_fits(c, &r) ? E_OK : E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+}
+
+enum err sched_possible(struct core *c, const struct job *j, const struct part *p,
+			struct err_text *why)
+{
+	struct placement pl;
+
+	return place_when_empty(c, j, p, &pl, why);
+}
+
+uint32_t sched_cpus_when_empty(struct core *c, const struct job *j)
+{
+	struct placement pl = { 0 };
+
+	return j->part && place_when_empty(c, j, j->part, &pl, NULL) == E_OK ? pl.total_cpus : 0;
 }
 
 /* ---- now --------------------------------------------------------------- */

@@ -60,6 +60,10 @@ bool sched_is_multifactor(const struct core *c);
  * E_TOO_MANY_REQUESTED_CPUS, E_REQUESTED_NODES_NOT_IN_PARTITION ...). */
 enum err sched_possible(struct core *c, const struct job *j, const struct part *p,
 			struct err_text *why);
+/* A hash of the job's request and of its partition as that is now. */
+uint32_t sched_request_there(const struct core *c, const struct job *j);
+/* The CPUs that the job would get if its partition were empty; 0: it would not start. */
+uint32_t sched_cpus_when_empty(struct core *c, const struct job *j);
 /* In the main pass: would the nodes that are free give the job more, or less, than a limit of accounts allows? */
 bool sched_limit_refuses(struct core *c, const struct job *j);
 /* possible.c.  Was a request like the job's found possible there since nodes or the partition

@@ -421,6 +421,35 @@ static void closed_partition(void)
 	world_end(&W);
 }
 
+static uint32_t priority_of(uint32_t id)
+{
+	return job_find(W.c, id)->priority;
+}
+
+/* Two nodes of 16 CPUs: a node is half of the cluster, and so are its CPUs. */
+static void size_as_it_will_be(void)
+{
+	static const char keys[] = "PriorityType=priority/multifactor\nPriorityWeightJobSize=6400\nPriorityCalcPeriod=1";
+	struct job_desc_msg *d;
+	uint32_t whole, small;
+
+	begin(keys, "State=DOWN", "");
+	small = submit(&W, desc(&W, true));
+	d = desc(&W, true);
+	d->shared = JOB_SHARED_NONE;
+	whole = submit(&W, d);
+	ok(priority_of(small) == 1700 && priority_of(whole) == 1700, "new jobs are weighed by the CPUs that they ask for");
+	tick(&W, 61);
+	ok(priority_of(small) == 1700 && priority_of(whole) == 3200, "after a period --exclusive weighs as a whole node: %u", priority_of(whole));
+	edit(keys, "State=DOWN OverSubscribe=EXCLUSIVE", false);
+	tick(&W, 1);
+	ok(priority_of(small) == 3200, "so does any job when its partition gives whole nodes: %u", priority_of(small));
+	edit(keys, "State=DOWN", true);
+	tick(&W, 61);
+	ok(priority_of(small) == 1700 && priority_of(whole) == 3200, "and both are found again after a restart");
+	world_end(&W);
+}
+
 static void stays_suspended(void)
 {
 	struct suspend_msg m;
@@ -509,6 +538,7 @@ int main(void)
 	task_counts_once();
 	again_at_once();
 	closed_partition();
+	size_as_it_will_be();
 	stays_suspended();
 	array_stays_one();
 	memory_as_cpus("p");
