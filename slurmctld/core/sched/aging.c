@@ -7,6 +7,7 @@
 #include "slurmctld/core/sched/aging.h"
 
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/sched_i.h"
 
 /* A large queue is gone through in slices, one a tick. */
@@ -51,7 +52,7 @@ static void note_cpus(struct core *c, const struct job *j, struct slice *s)
 {
 	uint32_t request;
 
-	if (!c->conf->priorityweightjobsize || !j->wait || j->alloc)
+	if (!c->conf->priorityweightjobsize || !j->wait || j->alloc || !j->part || part_refuses(c, j, j->part))
 		return;
 	request = sched_request_there(c, j);
 	if (j->wait->cpus_request == request)

@@ -224,7 +224,7 @@ enum err submit_parts(struct core *c, struct draft *t)
 		return E_INVALID_NODE_COUNT;
 	/* tasks that come with GPUs are counted again for those nodes */
 	if (t->num_tasks && t->num_tasks < least && t->min_nodes >= least &&
-	    (t->d->num_tasks != NO_VAL || t->d->ntasks_per_tres == NO_VAL16) &&
+	    (t->d->ntasks_per_tres == NO_VAL16 || c->conf->enforcepartlimits) &&
 	    wire_version_in(t->ev->caller.version, SINCE(26_05)))
 		return E_BAD_TASK_COUNT;
 	if (t->min_nodes == 0 && needs_nodes)

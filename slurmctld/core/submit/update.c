@@ -134,7 +134,8 @@ static enum err goods_allowed(struct core *c, const struct job *j, struct change
 	return rc == E_OK ? update_licenses_allowed(c, j, k) : rc;
 }
 
-/* Would the limits of its account, QOS and partitions take the job with all that is asked for? */
+/* Would the limits of its account, QOS and partitions take the job with all that is asked for?  As in Slurm, its time
+ * counts only where the update names one: else it may move, and waits there until that is shortened. */
 static enum err limits_allow(struct core *c, const struct job *j, const struct change *k)
 {
 	struct job then;
@@ -142,6 +143,10 @@ static enum err limits_allow(struct core *c, const struct job *j, const struct c
 
 	job_note_tres(c, &then);
 	assoc_time_follow(c, &then);
+	if (k->d->time_limit == NO_VAL) {
+		then.bitflags |= JOB_LIFT_TIME;
+		then.time_limit_min = 1;        /* for the limits on minutes of resources */
+	}
 	if (rc == E_OK)
 		rc = assoc_job_limits(c, &then, NULL);
 	trial_end(&then);

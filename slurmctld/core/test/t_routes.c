@@ -332,6 +332,7 @@ static void denied_by_new_size(void)
 	static const struct { uint32_t cpus, minutes, new_cpus, new_minutes; const char *gres; int rc; } row[] = {
 		{ 8, 100, 2, 10, NULL, E_OK }, { 2, 10, 8, 10, NULL, E_ACCOUNTING_POLICY },
 		{ 2, 10, 2, 100, NULL, E_ACCOUNTING_POLICY }, { 2, 10, 2, 10, "gres/gpu:2", E_ACCOUNTING_POLICY },
+		{ 2, 100, 2, NO_VAL, NULL, E_OK }, { 8, 10, 8, NO_VAL, NULL, E_ACCOUNTING_POLICY },
 	};
 
 	begin(COUNTED, "", "");
@@ -370,6 +371,7 @@ static void task_counts_once(void)
 	d = change(NO_VAL);
 	d->job_id_str = task;
 	d->qos = "high";
+	d->time_limit = 5;
 	update(1000, d);
 	ok(streq(job_str(W.c->job_last, JS_QOS), "normal"), "a task of a full array is within the limits, and has to stay so");
 	task[strlen(task) - 1] = '3';
@@ -433,7 +435,12 @@ static void size_as_it_will_be(void)
 	struct job_desc_msg *d;
 	uint32_t whole, small;
 
-	begin(keys, "State=DOWN", "");
+	begin(keys, "", "");
+	d = desc(&W, true);
+	d->min_nodes = d->min_cpus = 2;
+	d->shared = JOB_SHARED_NONE;
+	submit(&W, d);
+	sched(&W);
 	small = submit(&W, desc(&W, true));
 	d = desc(&W, true);
 	d->shared = JOB_SHARED_NONE;
@@ -441,10 +448,10 @@ static void size_as_it_will_be(void)
 	ok(priority_of(small) == 1700 && priority_of(whole) == 1700, "new jobs are weighed by the CPUs that they ask for");
 	tick(&W, 61);
 	ok(priority_of(small) == 1700 && priority_of(whole) == 3200, "after a period --exclusive weighs as a whole node: %u", priority_of(whole));
-	edit(keys, "State=DOWN OverSubscribe=EXCLUSIVE", false);
+	edit(keys, "OverSubscribe=EXCLUSIVE", false);
 	tick(&W, 1);
 	ok(priority_of(small) == 3200, "so does any job when its partition gives whole nodes: %u", priority_of(small));
-	edit(keys, "State=DOWN", true);
+	edit(keys, "", true);
 	tick(&W, 61);
 	ok(priority_of(small) == 1700 && priority_of(whole) == 3200, "and both are found again after a restart");
 	world_end(&W);
