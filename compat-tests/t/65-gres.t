@@ -117,8 +117,9 @@ def many_tasks():
     told("-w c2 -n2 --gres=gpu:2 --gpu-bind=map_gpu:1,0", each("10", 2))
     told("-w c2 -n2 --gres=gpu:2 --gpu-bind=mask_gpu:1,3", each(("0", "0,1"), 2))
     told("-N1 -w c2 -n4 --gpus=4 --ntasks-per-gpu=1", each("0123", 4))
-    if VER >= (23, 11):
+    if VER >= (23, 11) or OURS:         # older nodes of stock take the type for the number
         told("-w c2 -n2 --gpus-per-task=tesla:2", each(("0,1", "2,3"), 4))
+    if VER >= (23, 11):
         told("-w c1 -n1 --tres-per-task=gres/gpu:1", [gpus("0")])
     told("-N2 -w c1,c2 -n2 --gpus-per-node=2", [gpus("0,1")] * 2)
     idle()

@@ -194,6 +194,7 @@ static void test_gres(void)
 
 	ok(bound("gpu:per_task:2", 1, NULL) == 0xc, "two devices a task");
 	ok(bound("gres/gpu:verbose,per_task:2", 1, NULL) == 0xc, "and words about it");
+	ok(bound("gpu:per_task:a100:2", 1, NULL) == 0xc && bound("gpu:per_task:2080ti:1", 1, NULL) == 0x2, "with a type, as 22.05 says it");
 	ok(bound("gres/gpu:single:2", 3, NULL) == 0x2, "two tasks a device");
 	ok(bound("gpu:per_task:3", 1, NULL) == 0x8 && !bound("gpu:per_task:3", 2, NULL),
 	   "too few devices");
