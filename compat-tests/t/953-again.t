@@ -24,7 +24,7 @@ srun -n1 --mem=0 {use} m{mb} s1
 # The script ends as soon as srun has told of one task, while the other goes on.
 HASTY = """\
 #!/bin/sh
-#SBATCH -p normal -o /dev/null -N2 --mem=100
+#SBATCH -p normal -o /dev/null -N1 -n2 --mem=100 -t 2
 #SLUICE retry=oom:1
 [ "$SLURM_RESTART_COUNT" ] && exit 0
 : > {said}

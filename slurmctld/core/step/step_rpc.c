@@ -516,11 +516,12 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 		return;
 	}
-	if (m->step_id.step_id < STEP_MAX_NORMAL && (m->step_rc & 0xff) == SIG_OOM && job_is_running(j)) {
+	if (m->step_id.step_id < STEP_MAX_NORMAL && (m->step_rc & 0xff) == SIG_OOM &&
+	    (job_is_running(j) || job_base(j) == JOB_SUSPENDED)) {
 		job_run(j)->out_of_memory = true;
 		job_dirty(c, j);
 	}
-	if (m->range_first > m->range_last) {           /* report_out_of_memory() of slurmstepd */
+	if (m->range_first > m->range_last) {           /* no rank has ended: slurmstepd only tells of an OOM kill */
 		effect_reply_rc(out, ev, E_OK);
 		return;
 	}

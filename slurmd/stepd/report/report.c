@@ -448,6 +448,15 @@ static struct message *message_new(uint16_t type, const struct wire_desc *d, voi
 	return m;
 }
 
+static struct message *message_for_ctld(const struct step *s, uint16_t type, const struct wire_desc *d, void **body)
+{
+	struct message *m = message_new(type, d, body);
+
+	m->to_ctld = true;
+	m->version = s->version;
+	return m;
+}
+
 static void to_peer(struct step *s, struct message *m, const struct peer *p)
 {
 	m->addr = p->resp;
@@ -551,24 +560,26 @@ static void manager_find(const struct step *s, struct message *m)
 	m->manager_port = at.port;
 }
 
+static struct message *completion_new(const struct step *s, uint32_t first, uint32_t last, uint32_t rc)
+{
+	void *body;
+	struct message *m = message_for_ctld(s, REQUEST_STEP_COMPLETE, &step_complete_msg_desc, &body);
+
+	m->complete = body;
+	m->complete->step_id = s->id;
+	m->complete->range_first = first;
+	m->complete->range_last = last;
+	m->complete->step_rc = rc;
+	return m;
+}
+
 static void complete_message(struct step *s, uint32_t first, uint32_t last, uint32_t rc,
 			     const struct acct *a)
 {
+	struct message *m = completion_new(s, first, last, rc);
 	struct abode parent;
-	struct step_complete_msg *b;
-	struct message *m;
-	void *body;
 
-	m = message_new(REQUEST_STEP_COMPLETE, &step_complete_msg_desc, &body);
-	b = body;
-	b->step_id = s->id;
-	b->range_first = first;
-	b->range_last = last;
-	b->step_rc = rc;
-	acct_to_wire(a, &b->jobacct, false, &m->mem);
-	m->to_ctld = true;
-	m->version = s->version;
-	m->complete = b;
+	acct_to_wire(a, &m->complete->jobacct, false, &m->mem);
 	manager_find(s, m);
 	if (s->tree.parent >= 0 && s->parent_node && abode_find(s->conf, s->cred, s->parent_node, &parent)) {
 		m->parent_host = arena_strdup(&m->mem, parent.host);
@@ -617,7 +628,7 @@ void report_batch(struct step *s, uint32_t job_rc)
 	struct acct a;
 	void *body;
 
-	m = message_new(REQUEST_COMPLETE_BATCH_SCRIPT, &complete_batch_script_msg_desc, &body);
+	m = message_for_ctld(s, REQUEST_COMPLETE_BATCH_SCRIPT, &complete_batch_script_msg_desc, &body);
 	b = body;
 	acct_step(s, &a, false);
 	acct_to_wire(&a, &b->jobacct, false, &m->mem);
@@ -626,8 +637,6 @@ void report_batch(struct step *s, uint32_t job_rc)
 	b->slurm_rc = node_fault(s);
 	b->user_id = s->uid;
 	b->node_name = arena_strdup(&m->mem, s->start.node_name);
-	m->to_ctld = true;
-	m->version = s->version;
 	report_post(s, m);
 }
 
@@ -638,32 +647,18 @@ void report_kill_step(struct step *s, uint16_t signal)
 	struct message *m;
 	void *body;
 
-	m = message_new(REQUEST_CANCEL_JOB_STEP, &job_step_kill_msg_desc, &body);
+	m = message_for_ctld(s, REQUEST_CANCEL_JOB_STEP, &job_step_kill_msg_desc, &body);
 	kill_it = body;
 	kill_it->step_id = s->id;
 	kill_it->signal = signal;
-	m->to_ctld = true;
-	m->version = s->version;
 	report_post(s, m);
 }
 
-/* A completion of no ranks, so the step goes on.  A stock controller logs it and does nothing. */
+/* Sent as a completion with an empty range of ranks, so the step goes on.  A stock controller only logs it. */
 void report_out_of_memory(struct step *s)
 {
-	struct step_complete_msg *b;
-	struct message *m;
-	void *body;
-
-	m = message_new(REQUEST_STEP_COMPLETE, &step_complete_msg_desc, &body);
-	b = body;
-	b->step_id = s->id;
-	b->range_first = 1;
-	b->range_last = 0;
-	b->step_rc = SIG_OOM;
-	m->to_ctld = true;
-	m->version = s->version;
 	s->reporter->oom_told = clock_mono_sec();
-	report_post(s, m);
+	report_post(s, completion_new(s, 1, 0, SIG_OOM));
 }
 
 void report_over_memory(struct step *s)
@@ -672,12 +667,10 @@ void report_over_memory(struct step *s)
 	struct message *m;
 	void *body;
 
-	m = message_new(REQUEST_JOB_NOTIFY, &job_notify_desc, &body);
+	m = message_for_ctld(s, REQUEST_JOB_NOTIFY, &job_notify_desc, &body);
 	say = body;
 	say->step_id = s->id;
 	say->message = "Exceeded job memory limit";
-	m->to_ctld = true;
-	m->version = s->version;
 	report_post(s, m);
 	report_kill_step(s, SIGKILL);
 }
@@ -688,12 +681,10 @@ void report_drain(struct step *s, const char *reason)
 	struct message *m;
 	void *body;
 
-	m = message_new(REQUEST_UPDATE_NODE, &update_node_msg_desc, &body);
+	m = message_for_ctld(s, REQUEST_UPDATE_NODE, &update_node_msg_desc, &body);
 	b = body;
 	b->node_names = arena_strdup(&m->mem, s->start.node_name);
 	b->node_state = NODE_STATE_DRAIN;
 	b->reason = arena_strdup(&m->mem, reason);
-	m->to_ctld = true;
-	m->version = s->version;
 	report_post(s, m);
 }
