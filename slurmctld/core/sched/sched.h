@@ -60,7 +60,7 @@ bool sched_is_multifactor(const struct core *c);
  * E_TOO_MANY_REQUESTED_CPUS, E_REQUESTED_NODES_NOT_IN_PARTITION ...). */
 enum err sched_possible(struct core *c, const struct job *j, const struct part *p,
 			struct err_text *why);
-/* A hash of the job's request and of its partition as that is now. */
+/* A hash that changes when the job's request or its partition does. */
 uint32_t sched_request_there(const struct core *c, const struct job *j);
 /* The CPUs that the job would get if its partition were empty; 0: it would not start. */
 uint32_t sched_cpus_when_empty(struct core *c, const struct job *j);

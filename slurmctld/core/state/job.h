@@ -125,7 +125,8 @@ struct job_array {
 /* What is noted of a waiting job as it is looked at; the scheduler's. */
 struct job_wait {
 	int64_t switches_since;         /* it waits for fewer switches; 0 not looked at */
-	uint32_t cpus, cpus_request;    /* what it would get of an empty partition, and for which request (aging.c); 0 unknown */
+	uint32_t cpus;                  /* CPUs that the job would get in its empty partition; 0 unknown */
+	uint32_t cpus_request;          /* sched_request_there() when aging.c found them */
 };
 
 /* What few requests set.  Jobs that set the same share one. */

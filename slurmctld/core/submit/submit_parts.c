@@ -222,7 +222,7 @@ enum err submit_parts(struct core *c, struct draft *t)
 		t->min_nodes = least;
 	if (t->max_nodes != NO_VAL && c->conf->enforcepartlimits && t->max_nodes < least)
 		return E_INVALID_NODE_COUNT;
-	/* tasks that come with GPUs are counted again for those nodes */
+	/* with --ntasks-per-gpu, check_gres() counts the tasks again for MinNodes nodes */
 	if (t->num_tasks && t->num_tasks < least && t->min_nodes >= least &&
 	    (t->d->ntasks_per_tres == NO_VAL16 || c->conf->enforcepartlimits) &&
 	    wire_version_in(t->ev->caller.version, SINCE(26_05)))

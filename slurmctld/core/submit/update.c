@@ -134,18 +134,19 @@ static enum err goods_allowed(struct core *c, const struct job *j, struct change
 	return rc == E_OK ? update_licenses_allowed(c, j, k) : rc;
 }
 
-/* Would the limits of its account, QOS and partitions take the job with all that is asked for?  As in Slurm, its time
- * counts only where the update names one: else it may move, and waits there until that is shortened. */
+/* Would the limits of its account, QOS and partitions take the job with all that is asked for?  As in Slurm, the
+ * time limit counts only if the update names one.  Otherwise the job moves, and waits until its time is shortened. */
 static enum err limits_allow(struct core *c, const struct job *j, const struct change *k)
 {
 	struct job then;
 	enum err rc = trial_begin(c, j, k, &then);
 
 	job_note_tres(c, &then);
-	assoc_time_follow(c, &then);
-	if (k->d->time_limit == NO_VAL) {
-		then.bitflags |= JOB_LIFT_TIME;
-		then.time_limit_min = 1;        /* for the limits on minutes of resources */
+	if (k->d->time_limit != NO_VAL) {
+		assoc_time_follow(c, &then);
+	} else {
+		then.bitflags |= JOB_LIFT_TIME;         /* MaxWall and GrpWall */
+		then.time_limit_min = 1;                /* MaxTRESMins and its like */
 	}
 	if (rc == E_OK)
 		rc = assoc_job_limits(c, &then, NULL);
