@@ -83,6 +83,7 @@ TURN = "its nodes are kept for others: stock has the words of whichever of its s
 TWO = "it waits for two things: stock goes on telling the one that it found first"
 TOGETHER = "the components of a job are beyond a limit together"
 KEEPS = "ours counts what a job has on a node until that is clean; stock gives it back at once, and closes the node"
+STALE = "an update leaves the job the CPUs of its old size: stock never starts it, ours works them out again"
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
@@ -661,6 +662,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "^kill ", r"^node \S+ State$", r"IDLE\+COMPLETING", r"MIXED\+COMPLETING\+NOT_RESPONDING",
           "a job has ended on a node whose daemon is dead: ours notices that at once, and " + KEEPS),
     Known(ANY, "scontrol suspend", r"^job \S+ said$", r".*exit 137\n.*task 0: Killed", r".*exit 143\n.*task 0: Terminated", "stock kills a suspended job at once, ours lets it end itself"),
+    Known(ANY, r"jobid=\S+ (NumTasks|TresPerTask)=", r"^job \S+ TresPerJob$", r"gres\S+", r"gres\S+",
+          "on both the job gets the GPUs of all its tasks: stock goes on showing the old sum"),
+    Known(ANY, r"jobid=\S+ (NumTasks|TresPerTask)=", r"^job \S+ NtasksPerTRES$", r"[1-9]", "",
+          "on both the update overrides --ntasks-per-gpu: stock goes on showing it"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -943,7 +948,14 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-d afternotok:\S+ \./job\.sh", "JobState", "RUNNING", "", "it waits for a job that was refused, of which stock alone keeps a record"),
     Apart(ANY, " -q small -t 2:00:00", "JobState", "PENDING", "RUNNING", "with a least time the job fits its MaxWall: stock takes that into account at submission alone",
           updated="TimeMin="),
-    Apart(ANY, " -a ", r"on \w+ CPUs", "1", "2", "stock gives the task one CPU though it shows two", updated="CPUsPerTask="),
+    Apart(ANY, r"sbatch(?!.* -n\d)| -a ", r"on \w+ CPUs", "[0-4]", r"[2-9]|1\d", "stock gives the job its old CPUs, fewer than it shows for a task",
+          updated="CPUsPerTask="),
+    Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|NumNodes|TresPerTask)="),
+    Apart(ANY, "--ntasks-per-node=", "MinCPUsNode", r"\d+", r"\d+", STALE, r"jobid=\S+ (CPUsPerTask|TasksPerNode)="),
+    Apart(ANY, "--ntasks-per-gpu=", "NumTasks|NumCPUs|ReqTRES", r"\S+", r"\S+", "at this update stock forgets --ntasks-per-gpu: the job gets "
+          "too few CPUs, or no GPU", updated="(NumTasks|NumNodes|Gres|TresPerJob)="),
+    Apart(ANY, "--gpus-per-task=", "NumTasks|NumCPUs", r"\d+", r"\d+", "stock takes this update and gives the job its old GPUs; here the tasks follow",
+          r"jobid=\S+ TresPerJob="),
     Apart(ANY, r" -n\d", "JobState", "PENDING", "RUNNING", "that update leaves the job fewer CPUs than tasks: stock never starts it", updated="NumCPUs="),
     Apart(ANY, r"(?=.* -c\d)(?=.*--threads-per-core=1).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING", "stock wants a node more than the sockets need, and waits"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),

@@ -339,6 +339,7 @@ static void request_mem(struct core *c, struct requirements *r)
 static void request_cpus(struct core *c, struct requirements *r)
 {
 	const struct job *j = r->job;
+	uint64_t tasks;
 
 	r->overcommit = j->rare->overcommit == 1;
 	r->tasks = requirements_set32(j->num_tasks);
@@ -355,8 +356,13 @@ static void request_cpus(struct core *c, struct requirements *r)
 		r->min_cpus = 1;
 	mem_limit_request(c, r);
 	/* an update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was */
-	if (r->tasks_set && !r->overcommit && r->min_cpus < (uint64_t)r->tasks * r->cpt)
-		r->min_cpus = (uint64_t)r->tasks * r->cpt < NO_VAL ? r->tasks * r->cpt : NO_VAL - 1;
+	tasks = r->tasks_set ? r->tasks : 0;
+	if (!tasks && r->pn_cpus < r->cpt) {    /* no submission is like that */
+		r->pn_cpus = r->cpt;
+		tasks = r->tasks ? r->tasks : requirements_set32(j->min_nodes);
+	}
+	if (!r->overcommit && r->min_cpus < tasks * r->cpt)
+		r->min_cpus = tasks * r->cpt < NO_VAL ? (uint32_t)tasks * r->cpt : NO_VAL - 1;
 	r->max_cpus = requirements_set32(j->max_cpus);
 	if (r->max_cpus < r->min_cpus)
 		r->max_cpus = r->min_cpus;

@@ -112,8 +112,7 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 			units[t] = j->num_tasks / j->rare->ntasks_per_tres;
 }
 
-/* "gres/gpu:a100:2" does; "gres/gpu:0" and "gres/gpuspare:2" do not. */
-static bool names_gpu(const char *text)
+bool job_text_names_gpu(const char *text)
 {
 	for (const char *p = text; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		const char *name = p + (!strncmp(p, "gres", 4) && strcspn(p, "/:") == 4 ? 5 : 0), *last = p + strcspn(p, ",");
@@ -133,7 +132,7 @@ static bool asks_for_gpu(const struct job *j)
 	};
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
-		if (names_gpu(job_str(j, all[i])))
+		if (job_text_names_gpu(job_str(j, all[i])))
 			return true;
 	return j->rare->ntasks_per_tres && j->rare->ntasks_per_tres != NO_VAL16;
 }
@@ -143,7 +142,7 @@ const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, cha
 	const char *text = job_str(j, mem ? JS_MEM_PER_TRES : JS_CPUS_PER_TRES), *v = NULL;
 	uint64_t all = mem ? c->conf->defmempergpu : c->conf->defcpupergpu, n = 0;
 
-	if (names_gpu(text))            /* 0 is as if it had said nothing */
+	if (job_text_names_gpu(text))            /* 0 is as if it had said nothing */
 		return text;
 	if (!j->part || j->bitflags & JOB_PER_GPU_KEPT || !asks_for_gpu(j) || (!mem && j->bitflags & JOB_CPUS_SET))
 		return NULL;
@@ -191,7 +190,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j)
 	uint64_t *units, gpus = 0;
 	char buf[40];
 
-	if ((own > 1 && !j->rare->asked_cpus) || j->bitflags & JOB_CPUS_SET || !names_gpu(tasks))
+	if ((own > 1 && !j->rare->asked_cpus) || j->bitflags & JOB_CPUS_SET || !job_text_names_gpu(tasks))
 		return own;
 	per = job_per_gpu(c, j, false, buf);
 	if (!per || !strchr(per, ':'))

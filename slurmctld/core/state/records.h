@@ -128,6 +128,8 @@ void mcs_node_take(const struct core *c, const struct job *j, struct node *n);
 void account_str_set(struct job *j, enum job_string which, const char *name);
 /* An expression of features as it is kept: a comma is "&". */
 void feature_str_set(struct job *j, enum job_string which, const char *expr);
+/* Does a text of gres name a GPU?  "gres/gpu:a100:2" does; "gres/gpu:0" and "gres/gpuspare:2" do not. */
+bool job_text_names_gpu(const char *text);
 /* CPUs or memory that come with each of the job's GPUs: "gres/gpu:2" where the user says so,
  * "gpu:2", in buf, where the partition does; NULL: neither, or it asks for no GPU. */
 const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, char buf[40]);

@@ -126,7 +126,7 @@ static enum err goods_allowed(struct core *c, const struct job *j, struct change
 	struct job then;
 	enum err rc;
 
-	if (!update_asks_gres(k->d) && !k->d->licenses && !job_str(j, JS_TRES_PER_TASK))
+	if (!update_asks_gres(k->d) && !k->d->licenses && !update_names_size(k->d))
 		return E_OK;
 	rc = trial_begin(c, j, k, &then);
 	k->licenses = update_licenses_wanted(c, j, &then, k->d);
@@ -568,6 +568,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (k.d->wckey && job_is_pending(j) && !assoc_wckey_open(c, j->uid, k.d->wckey))
 		return E_INVALID_WCKEY;
 	raised = job_is_pending(j) && mem_limit_undo(j);
+	k.tasks_before = j->num_tasks;
+	k.node_cpus_before = update_node_cpus(j);
 	rc = change_label(c, j, &k);
 	if (rc == E_OK)
 		rc = change_absent(j, &k);
@@ -612,6 +614,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (rc == E_OK)
 		rc = change_depend(c, j, &k);
 	job_memory_follow(c, j);
+	if (rc == E_OK)
+		update_rescue(c, j, &k);
 	if (rc == E_OK)
 		rc = update_fits_part(c, j);
 	/* Limits go by it, so also after an error.  A size that no partition has leaves the old figures, as in stock. */

@@ -7,6 +7,7 @@
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/submit/update_i.h"
+#include "wire/base/strbuf.h"
 #include "wire/proto/job.h"
 
 /* ---- gres -------------------------------------------------------------- */
@@ -41,6 +42,11 @@ static bool tres_is_named(const char *text)
 	return !n;
 }
 
+static bool has_tasks_per_gpu(const struct job *j)
+{
+	return j->rare->ntasks_per_tres && j->rare->ntasks_per_tres != NO_VAL16;
+}
+
 static void shape_take(struct job *j, const struct gres_shape *s)
 {
 	uint64_t of_tasks;
@@ -48,10 +54,16 @@ static void shape_take(struct job *j, const struct gres_shape *s)
 	if (j->max_nodes || s->min_nodes != j->min_nodes)
 		j->max_nodes = value_or(s->max_nodes, 0);
 	j->min_nodes = s->min_nodes;
-	if (s->num_tasks != j->num_tasks) {     /* --ntasks-per-gpu */
+	if (s->num_tasks != j->num_tasks) {     /* they follow the GPUs */
 		j->num_tasks = s->num_tasks;
+		if (!has_tasks_per_gpu(j))
+			j->bitflags |= JOB_NTASKS_SET;
 		j->min_cpus = j->num_tasks > j->min_nodes ? j->num_tasks : j->min_nodes;
 	}
+	if (s->ntasks_per_tres != j->rare->ntasks_per_tres)
+		job_rare(j)->ntasks_per_tres = s->ntasks_per_tres;
+	if (s->ntasks_per_node != j->rare->ntasks_per_node)
+		job_rare(j)->ntasks_per_node = s->ntasks_per_node;
 	if (s->min_cpus)
 		j->min_cpus = s->min_cpus;
 	if (s->cpus_per_task != NO_VAL16)
@@ -61,11 +73,99 @@ static void shape_take(struct job *j, const struct gres_shape *s)
 		j->min_cpus = (uint32_t)of_tasks;
 }
 
+/* Units of each type that a text names; heap. */
+static uint64_t *units_of(const struct core *c, const char *text)
+{
+	uint64_t *units = mem_zalloc((c->gres_type_count + 1) * sizeof(*units));
+
+	if (text && *text)
+		(void)gres_parse(c, text, units, NULL);
+	return units;
+}
+
+/* The tasks among which the units of the whole job are shared out; 0: no gres is asked for in both ways. */
+static uint32_t tasks_for_units(const struct core *c, const struct gres_texts *x)
+{
+	uint64_t *job = units_of(c, x->per_job), *task = units_of(c, x->per_task), tasks = 0;
+
+	for (uint32_t t = 0; t < c->gres_type_count && !tasks; t++)
+		tasks = task[t] ? job[t] / task[t] : 0;
+	free(job);
+	free(task);
+	return tasks < NO_VAL ? (uint32_t)tasks : 0;
+}
+
+/* --gpus beside --gpus-per-task is the sum of the tasks' GPUs.  Returns that text on the heap; NULL: x has it already. */
+static char *units_of_all_tasks(const struct core *c, const struct gres_texts *x, uint32_t tasks)
+{
+	uint64_t *job = units_of(c, x->per_job), *task = units_of(c, x->per_task);
+	struct strbuf text = { 0 };
+	bool other = false;
+
+	for (uint32_t t = 0; tasks && t < c->gres_type_count; t++) {
+		uint64_t sum = task[t] ? task[t] * tasks : job[t];
+
+		if (!job[t])
+			continue;
+		other |= sum != job[t];
+		strbuf_printf(&text, "%sgres/%s:%llu", text.len ? "," : "", c->gres_type[t], (unsigned long long)sum);
+	}
+	free(job);
+	free(task);
+	if (!other)
+		strbuf_fini(&text);
+	return other ? text.s : NULL;
+}
+
+/* The update names the units of the whole job, and neither its tasks nor their units: the tasks follow. */
+static enum err tasks_follow_units(const struct core *c, const struct job_desc_msg *d, const struct gres_texts *x,
+				   struct gres_shape *s)
+{
+	uint32_t tasks = d->tres_per_job && !d->tres_per_task && d->num_tasks == NO_VAL ? tasks_for_units(c, x) : 0;
+
+	if (!tasks || tasks == s->num_tasks)
+		return E_OK;
+	if (s->ntasks_per_node && s->ntasks_per_node != NO_VAL16 && tasks > (uint64_t)s->ntasks_per_node * s->max_nodes)
+		return E_INVALID_GRES;
+	s->num_tasks = tasks;
+	return E_OK;
+}
+
+bool update_tasks_follow_nodes(const struct job *j)
+{
+	return !(j->bitflags & JOB_NTASKS_SET) && !has_tasks_per_gpu(j) &&
+	       !(j->num_tasks && job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)) && job_text_names_gpu(job_str(j, JS_TRES_PER_TASK)));
+}
+
+/* --ntasks-per-gpu gives way to an update that names the GPUs of each task, or other tasks for GPUs that are named. */
+static bool tasks_per_gpu_end(const struct job *j, const struct change *k, const struct gres_texts *x)
+{
+	return job_text_names_gpu(k->d->tres_per_task) ||
+	       (k->d->num_tasks != NO_VAL && j->num_tasks != k->tasks_before &&
+		(job_text_names_gpu(x->per_job) || job_text_names_gpu(x->per_node) || job_text_names_gpu(x->per_socket)));
+}
+
+/* Does the update name gres, or a size that the job's gres depend on?  j has its new size. */
+static bool touches_gres(const struct job *j, const struct change *k)
+{
+	bool has = has_tasks_per_gpu(j);
+
+	if (update_asks_gres(k->d))
+		return true;
+	if (!job_is_pending(j))
+		return false;
+	if (has && k->d->min_nodes != NO_VAL)
+		return true;
+	for (size_t i = 0; i < sizeof(gres_strings) / sizeof(*gres_strings); i++)
+		has |= job_str(j, gres_strings[i]) && strstr(job_str(j, gres_strings[i]), "gres");
+	return has && j->num_tasks != k->tasks_before;
+}
+
 enum err update_gres(struct core *c, struct job *j, const struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
 	uint32_t cpus = j->min_cpus, nodes = j->min_nodes;
-	const struct gres_texts x = {
+	struct gres_texts x = {
 		.cpus_per = gres_text_of(j, d, JS_CPUS_PER_TRES), .mem_per = gres_text_of(j, d, JS_MEM_PER_TRES),
 		.per_job = gres_text_of(j, d, JS_TRES_PER_JOB), .per_node = gres_text_of(j, d, JS_TRES_PER_NODE),
 		.per_socket = gres_text_of(j, d, JS_TRES_PER_SOCKET), .per_task = gres_text_of(j, d, JS_TRES_PER_TASK),
@@ -78,18 +178,30 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 		.ntasks_per_tres = j->rare->ntasks_per_tres, .sockets_per_node = j->rare->sockets_per_node,
 		.cpus_per_task = j->cpus_per_task > 1 ? j->cpus_per_task : NO_VAL16,
 	};
+	char *sum;
 	enum err rc;
 
-	if (!update_asks_gres(d))
+	if (!touches_gres(j, k))
 		return E_OK;
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;
 	if (!tres_is_named(d->tres_per_job) || !tres_is_named(d->tres_per_node) ||
 	    !tres_is_named(d->tres_per_socket) || !tres_is_named(d->tres_per_task))
 		return E_INVALID_TRES;
-	rc = gres_shape_settle(c, &x, &s, NULL);
-	if (rc != E_OK)
+	if (tasks_per_gpu_end(j, k, &x))
+		s.ntasks_per_tres = NO_VAL16;
+	rc = tasks_follow_units(c, d, &x, &s);
+	if (rc == E_OK)
+		rc = gres_shape_settle(c, &x, &s, NULL);
+	sum = rc == E_OK ? units_of_all_tasks(c, &x, s.num_tasks) : NULL;
+	if (sum) {
+		x.per_job = sum;
+		rc = gres_shape_settle(c, &x, &s, NULL);
+	}
+	if (rc != E_OK) {
+		free(sum);
 		return rc;
+	}
 	shape_take(j, &s);
 	if (j->min_cpus != cpus)
 		update_note_who(j, k, JOB_LIFT_CPUS);
@@ -97,6 +209,9 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 		update_note_who(j, k, JOB_LIFT_NODE);
 	for (size_t i = 0; i < sizeof(gres_strings) / sizeof(*gres_strings); i++)
 		job_str_set(j, gres_strings[i], gres_text_of(j, d, gres_strings[i]));
+	if (sum)
+		job_str_set(j, JS_TRES_PER_JOB, sum);
+	free(sum);
 	if (d->cpus_per_task != NO_VAL16)
 		update_cpus_in_text(j);
 	return E_OK;
@@ -121,7 +236,7 @@ char *update_licenses_wanted(const struct core *c, const struct job *j, const st
 {
 	char *own, *all, *full;
 
-	if (!d->tres_per_task && then->num_tasks == j->num_tasks)
+	if (!d->tres_per_task && (then->num_tasks == j->num_tasks || !job_str(j, JS_TRES_PER_TASK)))
 		return licenses_in_full(c, d->licenses);
 	own = licenses_of_job(j);
 	all = licenses_total(d->licenses ? d->licenses : own, job_str(then, JS_TRES_PER_TASK), then->num_tasks);

@@ -10,6 +10,8 @@ struct change {
 	const struct core_event *ev;
 	const struct job_desc_msg *d;
 	bool admin;
+	uint32_t tasks_before;          /* the job's tasks when the update came */
+	uint32_t node_cpus_before;      /* update_node_cpus() then */
 	char *licenses;                 /* that the job is to have, on the heap; NULL: those that it has */
 };
 
@@ -23,7 +25,14 @@ void update_note_who(struct job *j, const struct change *k, uint64_t what);
 
 /* ---- update_size.c ----------------------------------------------------- */
 
+/* Does the update say anything of nodes, CPUs, tasks or memory? */
+bool update_names_size(const struct job_desc_msg *d);
 enum err update_size(struct core *c, struct job *j, const struct change *k, struct effects *out);
+/* The CPUs that the job's tasks need on a node: its MinCPUsNode, unless it has named more. */
+uint32_t update_node_cpus(const struct job *j);
+/* An update leaves NumCPUs and MinCPUsNode as the old size made them, as in Slurm.  Where the job could never start with
+ * those, and could with the ones that sbatch works out for the new size, it gets these. */
+void update_rescue(struct core *c, struct job *j, const struct change *k);
 /* Would one of its partitions have the job as it is now?  Whatever was changed, and of a job that
  * runs, too; the changes stay. */
 enum err update_fits_part(struct core *c, struct job *j);
@@ -38,6 +47,8 @@ void update_cpus_in_text(struct job *j);
 
 /* Does the update say anything of gres? */
 bool update_asks_gres(const struct job_desc_msg *d);
+/* Has neither -n nor the number of its GPUs said how many tasks the job has? */
+bool update_tasks_follow_nodes(const struct job *j);
 /* Gres and the job's numbers have to agree as they had to when it was submitted. */
 enum err update_gres(struct core *c, struct job *j, const struct change *k);
 /* For change.licenses; then: the job with its new size and gres. */

@@ -5,10 +5,11 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/sched/gate.h"
+#include "slurmctld/core/sched/sched.h"
 #include "slurmctld/core/submit/update_i.h"
 #include "wire/proto/job.h"
 
-static bool sizes_given(const struct job_desc_msg *d)
+bool update_names_size(const struct job_desc_msg *d)
 {
 	return d->min_cpus != NO_VAL || d->max_cpus != NO_VAL || d->min_nodes != NO_VAL ||
 	       (d->max_nodes != NO_VAL && d->max_nodes) || d->num_tasks != NO_VAL ||
@@ -26,7 +27,7 @@ static bool names_own_tasks(const struct job *j, const struct job_desc_msg *d)
 	struct job_desc_msg rest = *d;
 
 	rest.num_tasks = NO_VAL;
-	return d->num_tasks == j->num_tasks && !sizes_given(&rest);
+	return d->num_tasks == j->num_tasks && !update_names_size(&rest);
 }
 
 bool update_holds_nodes(const struct job *j)
@@ -143,7 +144,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	struct job want = *j;
 	enum err rc;
 
-	if (!sizes_given(d) || (!job_is_pending(j) && names_own_tasks(j, d)))
+	if (!update_names_size(d) || (!job_is_pending(j) && names_own_tasks(j, d)))
 		return E_OK;
 	if (d->reboot != NO_VAL16 && !k->ev->caller.super)
 		return E_ACCESS_DENIED;
@@ -154,7 +155,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 		struct job_desc_msg rest = *d;
 
 		rest.min_nodes = rest.max_nodes = NO_VAL;
-		return range || sizes_given(&rest) ? E_JOB_NOT_PENDING :
+		return range || update_names_size(&rest) ? E_JOB_NOT_PENDING :
 			job_resize_count(c, j, d->min_nodes, out);
 	}
 	if (job_is_running(j) && d->pn_min_memory != NO_VAL64 &&
@@ -230,6 +231,61 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	return E_OK;
 }
 
+uint32_t update_node_cpus(const struct job *j)
+{
+	uint32_t tasks = j->rare->overcommit == 1 ? 0 : value_or16(j->rare->ntasks_per_node, 0);
+
+	return (tasks ? tasks : 1) * j->cpus_per_task;
+}
+
+static bool could_start(struct core *c, const struct job *j)
+{
+	struct part *part[JOB_PARTS_MAX];
+	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
+
+	for (uint32_t i = 0; i < parts; i++)
+		if (possible_known(c, j, part[i]) || sched_possible(c, j, part[i], NULL) == E_OK)
+			return true;
+	return false;
+}
+
+/* The numbers that follow from the job's size, but for those that the update names. */
+static void derive_numbers(struct job *j, const struct change *k)
+{
+	const struct job_desc_msg *d = k->d;
+	uint32_t each = value_or16(j->rare->ntasks_per_node, 0), of_node = update_node_cpus(j);
+	uint64_t cpus;
+
+	if (update_tasks_follow_nodes(j) && (each || job_text_names_gpu(job_str(j, JS_TRES_PER_TASK))))
+		j->num_tasks = j->min_nodes * (each ? each : 1);
+	if (d->pn_min_cpus == NO_VAL16 && of_node < NO_VAL16 &&
+	    (j->pn_min_cpus <= k->node_cpus_before || j->pn_min_cpus < of_node))
+		j->pn_min_cpus = (uint16_t)of_node;
+	cpus = (uint64_t)(j->num_tasks > j->min_nodes && j->rare->overcommit != 1 ? j->num_tasks : j->min_nodes) * j->cpus_per_task;
+	if (d->min_cpus == NO_VAL && cpus < NO_VAL)
+		j->min_cpus = (uint32_t)cpus;
+}
+
+void update_rescue(struct core *c, struct job *j, const struct change *k)
+{
+	const struct job_desc_msg *d = k->d;
+	uint32_t tasks = j->num_tasks, cpus = j->min_cpus;
+	uint16_t node_cpus = j->pn_min_cpus;
+
+	if (!job_is_pending(j) || (d->min_nodes == NO_VAL && d->num_tasks == NO_VAL && d->cpus_per_task == NO_VAL16 &&
+				   d->ntasks_per_node == NO_VAL16 && !d->tres_per_task) || could_start(c, j))
+		return;
+	derive_numbers(j, k);
+	if (could_start(c, j)) {
+		if (j->min_cpus > cpus && !k->admin)
+			update_note_who(j, k, JOB_LIFT_CPUS);
+		return;
+	}
+	j->num_tasks = tasks;
+	j->min_cpus = cpus;
+	j->pn_min_cpus = node_cpus;
+}
+
 /* Jobs that are not eligible keep their words. */
 static bool reason_stays(const struct job *j)
 {
@@ -264,6 +320,6 @@ enum err update_fits_part(struct core *c, struct job *j)
 
 void update_note_tres(struct core *c, struct job *j, const struct job_desc_msg *d)
 {
-	if (job_is_pending(j) && (d->licenses || sizes_given(d) || update_asks_gres(d)))
+	if (job_is_pending(j) && (d->licenses || update_names_size(d) || update_asks_gres(d)))
 		job_note_tres(c, j);
 }

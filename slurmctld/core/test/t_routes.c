@@ -80,18 +80,6 @@ static void edit(const char *keys, const char *p, bool restart)
 	conf_unref(old);
 }
 
-/* An update that says nothing yet. */
-static struct job_desc_msg *change(uint32_t id)
-{
-	struct job_desc_msg *d = desc(&W, false);
-
-	d->step_id.job_id = id;
-	d->min_nodes = d->min_cpus = d->num_tasks = d->time_limit = d->nice = NO_VAL;
-	d->cpus_per_task = d->reboot = NO_VAL16;
-	d->name = d->work_dir = d->std_out = NULL;
-	return d;
-}
-
 static int update(uint32_t uid, const struct job_desc_msg *d)
 {
 	rpc_as(&W, uid, REQUEST_UPDATE_JOB, d);
@@ -150,7 +138,7 @@ static char *given(enum route route, const struct ask *ask, const char *site, co
 	d->pn_min_memory = ask->mem;
 	id = submit(&W, d);
 	if (route == MOVED || route == GRES_CHANGED) {
-		d = change(id);
+		d = update_desc(&W, id);
 		d->partition = "p";
 		d->tres_per_node = route == MOVED ? NULL : ask->gres ? ask->gres : "";
 		update(1000, d);
@@ -296,7 +284,7 @@ static void refused_update(void)
 	d->tres_per_node = "gres/gpu:1";
 	d->licenses = "Mat:1";
 	id = submit(&W, d);
-	d = change(id);
+	d = update_desc(&W, id);
 	d->tres_per_node = "gres/gpu:3";
 	d->licenses = "Mat:4";
 	d->time_limit = 5000;
@@ -318,13 +306,66 @@ static void tasks_follow_gpus(void)
 	d->ntasks_per_tres = 2;
 	d->num_tasks = d->min_cpus = 4;
 	id = submit(&W, d);
-	d = change(id);
+	d = update_desc(&W, id);
 	d->tres_per_job = "gres/gpu:3";
 	update(1000, d);
 	sched(&W);
 	ok(streq(text_of(id, JS_TRES_ALLOC), "cpu=6,mem=1800M,node=1,billing=6,gres/gpu=3"),
 	   "with --ntasks-per-gpu another GPU brings its tasks: %s", text_of(id, JS_TRES_ALLOC));
 	world_end(&W);
+}
+
+/* Four tasks whose GPUs are named in two ways, and an update of one of the numbers. */
+static void gpus_of_tasks(void)
+{
+	static const struct {
+		const char *job, *node, *task;          /* submitted */
+		uint16_t per_gpu;
+		uint32_t new_tasks, new_nodes;
+		const char *new_job, *new_task;
+		int rc;
+		uint32_t has_tasks, has_gpus;
+	} row[] = {
+		{ .job = "gres/gpu:4", .task = "gres/gpu:1", .new_tasks = 2, .has_tasks = 2, .has_gpus = 2 },
+		{ .job = "gres/gpu:4", .task = "gres/gpu:1", .new_tasks = 6, .has_tasks = 6, .has_gpus = 6 },
+		{ .job = "gres/gpu:4", .task = "gres/gpu:1", .new_job = "gres/gpu:6", .has_tasks = 6, .has_gpus = 6 },
+		{ .job = "gres/gpu:4", .task = "gres/gpu:1", .new_job = "gres/gpu:3", .has_tasks = 3, .has_gpus = 3 },
+		{ .job = "gres/gpu:4", .task = "gres/gpu:1", .new_task = "gres/gpu:2", .has_tasks = 4, .has_gpus = 8 },
+		{ .job = "gres/gpu:2", .per_gpu = 2, .new_tasks = 2, .has_tasks = 2, .has_gpus = 2 },
+		{ .job = "gres/gpu:2", .per_gpu = 2, .new_task = "gres/gpu:1", .has_tasks = 4, .has_gpus = 4 },
+		{ .job = "gres/gpu:2", .per_gpu = 2, .new_nodes = 3, .rc = E_INVALID_GRES, .has_tasks = 4, .has_gpus = 2 },
+		{ .node = "gres/gpu:2", .per_gpu = 2, .new_nodes = 2, .has_tasks = 8, .has_gpus = 4 },
+		{ .per_gpu = 2, .new_tasks = 6, .has_tasks = 6, .has_gpus = 3 },
+		{ .per_gpu = 2, .new_tasks = 3, .rc = E_INVALID_GRES, .has_tasks = 4, .has_gpus = 2 },
+	};
+
+	for (size_t i = 0; i < sizeof(row) / sizeof(*row); i++) {
+		struct job_desc_msg *d;
+		char gpus[24];
+		uint32_t id;
+		int rc;
+
+		begin(COUNTED, "", "");
+		d = desc(&W, true);
+		d->tres_per_job = row[i].job;
+		d->tres_per_node = row[i].node;
+		d->tres_per_task = row[i].task;
+		d->ntasks_per_tres = row[i].per_gpu ? row[i].per_gpu : NO_VAL16;
+		d->num_tasks = d->min_cpus = 4;
+		id = submit(&W, d);
+		d = update_desc(&W, id);
+		d->num_tasks = row[i].new_tasks ? row[i].new_tasks : NO_VAL;
+		d->min_nodes = d->max_nodes = row[i].new_nodes ? row[i].new_nodes : NO_VAL;
+		d->tres_per_job = row[i].new_job;
+		d->tres_per_task = row[i].new_task;
+		rc = update(1000, d);
+		sched(&W);
+		snprintf(gpus, sizeof(gpus), "gres/gpu=%u", row[i].has_gpus);
+		ok(rc == row[i].rc && job_find(W.c, id)->num_tasks == row[i].has_tasks && strstr(text_of(id, JS_TRES_REQ), gpus) &&
+		   strstr(text_of(id, JS_TRES_ALLOC), gpus), "row %zu: %u tasks ask for and have %s: error %d, %s, %s", i, row[i].has_tasks,
+		   gpus, rc, text_of(id, JS_TRES_REQ), text_of(id, JS_TRES_ALLOC));
+		world_end(&W);
+	}
 }
 
 static void denied_by_new_size(void)
@@ -345,7 +386,7 @@ static void denied_by_new_size(void)
 
 		d->min_cpus = row[i].cpus;
 		d->time_limit = row[i].minutes;
-		d = change(submit(&W, d));
+		d = update_desc(&W, submit(&W, d));
 		d->qos = "high";
 		d->min_cpus = row[i].new_cpus;
 		d->time_limit = row[i].new_minutes;
@@ -368,7 +409,7 @@ static void task_counts_once(void)
 	d = desc(&W, true);
 	d->array_inx = "1-3";
 	snprintf(task, sizeof(task), "%u_2", submit(&W, d));
-	d = change(NO_VAL);
+	d = update_desc(&W, NO_VAL);
 	d->job_id_str = task;
 	d->qos = "high";
 	d->time_limit = 5;
@@ -395,7 +436,7 @@ static void again_at_once(void)
 	order = find_effect(&W, EFF_NODES, REQUEST_TERMINATE_JOB)->body;
 	revoked = order->time;
 	clean(&W, id);
-	d = change(id);
+	d = update_desc(&W, id);
 	d->begin_time = W.now;
 	update(0, d);
 	sched(&W);
@@ -469,7 +510,7 @@ static void stays_suspended(void)
 	m.op = SUSPEND_JOB;
 	m.step_id.job_id = id;
 	rpc_as(&W, 0, REQUEST_SUSPEND, &m);
-	d = change(id);
+	d = update_desc(&W, id);
 	d->priority = INFINITE;
 	update(0, d);
 	world_restart(&W);
@@ -541,6 +582,7 @@ int main(void)
 	several_qos();
 	refused_update();
 	tasks_follow_gpus();
+	gpus_of_tasks();
 	denied_by_new_size();
 	task_counts_once();
 	again_at_once();

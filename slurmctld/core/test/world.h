@@ -296,6 +296,18 @@ __attribute__((unused)) static struct job_step_create_request_msg *step_desc(con
 	return &m;
 }
 
+/* An update that says nothing yet. */
+__attribute__((unused)) static struct job_desc_msg *update_desc(struct world *w, uint32_t id)
+{
+	struct job_desc_msg *d = desc(w, false);
+
+	d->step_id.job_id = id;
+	d->min_nodes = d->min_cpus = d->num_tasks = d->time_limit = d->nice = NO_VAL;
+	d->cpus_per_task = d->reboot = NO_VAL16;
+	d->name = d->work_dir = d->std_out = NULL;
+	return d;
+}
+
 /* The accounts have all records. */
 __attribute__((unused)) static void acknowledge(struct world *w)
 {
