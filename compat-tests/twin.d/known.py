@@ -950,7 +950,7 @@ APART: tuple[Apart, ...] = (
           updated="TimeMin="),
     Apart(ANY, r"sbatch(?!.* -n\d)| -a ", r"on \w+ CPUs", "[0-4]", r"[2-9]|1\d", "stock gives the job its old CPUs, fewer than it shows for a task",
           updated="CPUsPerTask="),
-    Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|NumNodes|TresPerTask)="),
+    Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|MinCPUsNode|NumNodes|TresPerTask)="),
     Apart(ANY, "--ntasks-per-node=", "MinCPUsNode", r"\d+", r"\d+", STALE, r"jobid=\S+ (CPUsPerTask|TasksPerNode)="),
     Apart(ANY, "--ntasks-per-gpu=", "NumTasks|NumCPUs|ReqTRES", r"\S+", r"\S+", "at this update stock forgets --ntasks-per-gpu: the job gets "
           "too few CPUs, or no GPU", updated="(NumTasks|NumNodes|Gres|TresPerJob)="),

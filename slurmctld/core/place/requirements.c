@@ -357,7 +357,7 @@ static void request_cpus(struct core *c, struct requirements *r)
 	mem_limit_request(c, r);
 	/* an update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was */
 	tasks = r->tasks_set ? r->tasks : 0;
-	if (!tasks && r->pn_cpus < r->cpt) {    /* no submission is like that */
+	if (!tasks && r->pn_cpus < r->cpt) {    /* -c has grown since the submission */
 		r->pn_cpus = r->cpt;
 		tasks = r->tasks ? r->tasks : requirements_set32(j->min_nodes);
 	}

@@ -58,6 +58,8 @@ enum err memory_learnt(const struct core *c, struct draft *t);
 /* again.c: --array=failed:JOBID becomes the numbers of those tasks. */
 enum err array_again(const struct core *c, struct draft *t);
 
+/* submit_rpc.c: sched_possible(), which is asked once for equal requests. */
+enum err submit_possible_in(struct core *c, const struct job *j, const struct part *p, struct err_text *why);
 /* unfit.c: what the nodes lack that the job wants, if they lack anything. */
 void unfit_words(struct core *c, const struct job *j, struct err_text *why);
 

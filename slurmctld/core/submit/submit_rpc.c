@@ -30,8 +30,7 @@ static bool beyond_part(const struct core *c, const struct job *j)
 		(j->rare->overcommit != 1 && mem_limit_cpus_asked(j) > part_most_cpus(p));
 }
 
-static enum err possible_in(struct core *c, const struct job *j, const struct part *p,
-			    struct err_text *why)
+enum err submit_possible_in(struct core *c, const struct job *j, const struct part *p, struct err_text *why)
 {
 	enum err rc;
 
@@ -96,7 +95,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	for (uint32_t i = 0; i < parts && rc != E_OK; i++) {
 		enum err before = rc;
 
-		rc = possible_in(c, j, part[i], &own);
+		rc = submit_possible_in(c, j, part[i], &own);
 		/* EnforcePartLimits asks for limits before nodes; another QOS of the job may lift them */
 		if ((rc == E_OK || (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && c->conf->enforcepartlimits)) &&
 		    !job_str(j, JS_QOS_LIST) && limits_exclude(c, j, part[i])) {

@@ -117,11 +117,12 @@ static char *units_of_all_tasks(const struct core *c, const struct gres_texts *x
 	return other ? text.s : NULL;
 }
 
-/* The update names the units of the whole job, and neither its tasks nor their units: the tasks follow. */
-static enum err tasks_follow_units(const struct core *c, const struct job_desc_msg *d, const struct gres_texts *x,
-				   struct gres_shape *s)
+/* The tasks follow the units of the whole job where the update names these alone, or the job has never named its tasks. */
+static enum err tasks_follow_units(const struct core *c, const struct job *j, const struct job_desc_msg *d,
+				   const struct gres_texts *x, struct gres_shape *s)
 {
-	uint32_t tasks = d->tres_per_job && !d->tres_per_task && d->num_tasks == NO_VAL ? tasks_for_units(c, x) : 0;
+	bool follow = d->num_tasks == NO_VAL && (d->tres_per_task ? !(j->bitflags & JOB_NTASKS_SET) : d->tres_per_job != NULL);
+	uint32_t tasks = follow ? tasks_for_units(c, x) : 0;
 
 	if (!tasks || tasks == s->num_tasks)
 		return E_OK;
@@ -133,8 +134,7 @@ static enum err tasks_follow_units(const struct core *c, const struct job_desc_m
 
 bool update_tasks_follow_nodes(const struct job *j)
 {
-	return !(j->bitflags & JOB_NTASKS_SET) && !has_tasks_per_gpu(j) &&
-	       !(j->num_tasks && job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)) && job_text_names_gpu(job_str(j, JS_TRES_PER_TASK)));
+	return !(j->bitflags & JOB_NTASKS_SET) && !has_tasks_per_gpu(j);
 }
 
 /* --ntasks-per-gpu gives way to an update that names the GPUs of each task, or other tasks for GPUs that are named. */
@@ -190,7 +190,7 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 		return E_INVALID_TRES;
 	if (tasks_per_gpu_end(j, k, &x))
 		s.ntasks_per_tres = NO_VAL16;
-	rc = tasks_follow_units(c, d, &x, &s);
+	rc = tasks_follow_units(c, j, d, &x, &s);
 	if (rc == E_OK)
 		rc = gres_shape_settle(c, &x, &s, NULL);
 	sum = rc == E_OK ? units_of_all_tasks(c, &x, s.num_tasks) : NULL;

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/sched/gate.h"
-#include "slurmctld/core/sched/sched.h"
 #include "slurmctld/core/submit/update_i.h"
 #include "wire/proto/job.h"
 
@@ -244,22 +243,24 @@ static bool could_start(struct core *c, const struct job *j)
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 
 	for (uint32_t i = 0; i < parts; i++)
-		if (possible_known(c, j, part[i]) || sched_possible(c, j, part[i], NULL) == E_OK)
+		if (submit_possible_in(c, j, part[i], NULL) == E_OK)
 			return true;
 	return false;
 }
 
-/* The numbers that follow from the job's size, but for those that the update names. */
+/* The tasks and CPUs that follow from the job's size.  NumCPUs of the update stays, and its MinCPUsNode is not lowered. */
 static void derive_numbers(struct job *j, const struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
 	uint32_t each = value_or16(j->rare->ntasks_per_node, 0), of_node = update_node_cpus(j);
+	const char *per_task = job_str(j, JS_TRES_PER_TASK);
+	bool licensed = per_task && strstr(per_task, "license");        /* its licenses have been counted by its tasks */
 	uint64_t cpus;
 
-	if (update_tasks_follow_nodes(j) && (each || job_text_names_gpu(job_str(j, JS_TRES_PER_TASK))))
+	if (update_tasks_follow_nodes(j) && !licensed && (each || job_text_names_gpu(per_task)))
 		j->num_tasks = j->min_nodes * (each ? each : 1);
-	if (d->pn_min_cpus == NO_VAL16 && of_node < NO_VAL16 &&
-	    (j->pn_min_cpus <= k->node_cpus_before || j->pn_min_cpus < of_node))
+	if (of_node < NO_VAL16 &&
+	    (j->pn_min_cpus < of_node || (d->pn_min_cpus == NO_VAL16 && j->pn_min_cpus <= k->node_cpus_before)))
 		j->pn_min_cpus = (uint16_t)of_node;
 	cpus = (uint64_t)(j->num_tasks > j->min_nodes && j->rare->overcommit != 1 ? j->num_tasks : j->min_nodes) * j->cpus_per_task;
 	if (d->min_cpus == NO_VAL && cpus < NO_VAL)
@@ -271,9 +272,10 @@ void update_rescue(struct core *c, struct job *j, const struct change *k)
 	const struct job_desc_msg *d = k->d;
 	uint32_t tasks = j->num_tasks, cpus = j->min_cpus;
 	uint16_t node_cpus = j->pn_min_cpus;
+	bool named = d->min_nodes != NO_VAL || d->num_tasks != NO_VAL || d->cpus_per_task != NO_VAL16 ||
+		     d->ntasks_per_node != NO_VAL16 || d->pn_min_cpus != NO_VAL16 || d->tres_per_task;
 
-	if (!job_is_pending(j) || (d->min_nodes == NO_VAL && d->num_tasks == NO_VAL && d->cpus_per_task == NO_VAL16 &&
-				   d->ntasks_per_node == NO_VAL16 && !d->tres_per_task) || could_start(c, j))
+	if (!named || !job_is_pending(j) || could_start(c, j))
 		return;
 	derive_numbers(j, k);
 	if (could_start(c, j)) {

@@ -22,6 +22,15 @@ static const char conf_text[] =
 	"NodeName=n6 Sockets=2 CoresPerSocket=8 RealMemory=32000 Weight=%u Gres=gpu:a:2,gpu:b:2 Feature=f\n"
 	"PartitionName=p Nodes=ALL Default=YES DefMemPerCPU=500\n";
 
+/* For more partitions.  MinNodes is not among them: as in Slurm it raises the nodes of a job only at submission. */
+__attribute__((unused)) static const char *const part_options[] = {
+	"DefMemPerCPU=500", "DefMemPerNode=3000", "DefMemPerCPU=300 MaxMemPerCPU=1000", "DefMemPerCPU=200 DefCpuPerGPU=3",
+	"DefMemPerCPU=100 DefMemPerGPU=2000", "DefMemPerCPU=200 MaxCPUsPerNode=6", "DefMemPerCPU=200 OverSubscribe=EXCLUSIVE",
+	"DefMemPerCPU=200 MaxNodes=2", "DefMemPerCPU=200 MaxMemPerNode=8000",
+	"DefMemPerCPU=200 MaxMemPerCPU=2000 DefCpuPerGPU=2 DefMemPerGPU=1000",
+};
+#define PART_OPTIONS (sizeof part_options / sizeof *part_options)
+
 static struct world W;
 static uint32_t seed;
 
@@ -36,24 +45,31 @@ static bool chance(uint32_t percent)
 	return rnd(100) < percent;
 }
 
-/* A cluster of six nodes.  With `near`, gres.conf says which cores each GPU has. */
-static void begin(const char *select, bool weights, bool near)
+/* With `near`, gres.conf says which cores each GPU has. */
+static void nodes_register(bool near)
 {
 	const uint32_t flags = CONF_GRES_FILE | CONF_GRES_TYPE;
 	const struct record small[] = { { "gpu", "a", 2, near ? "0-3" : NULL, flags } };
 	const struct record even[] = { small[0], { "gpu", "a", 2, near ? "4-7" : NULL, flags } };
 	const struct record mixed[] = { { "gpu", "a", 2, near ? "0-7" : NULL, flags },
 					{ "gpu", "b", 2, near ? "8-15" : NULL, flags } };
-	char *text = mem_printf(conf_text, select, 1, 1 + weights, 1 + 2 * weights, 1 + 3 * weights, 1 + 4 * weights);
 
-	world_begin(&W, text);
-	W.rowless = true;
 	register_node(&W, "n1", 5000, NULL, 0);
 	register_with(&W, "n2", small, 1);
 	register_node(&W, "n3", 5000, NULL, 0);
 	register_with(&W, "n4", even, 2);
 	register_with(&W, "n5", even, 2);
 	register_with(&W, "n6", mixed, 2);
+}
+
+/* A cluster of six nodes. */
+static void begin(const char *select, bool weights, bool near)
+{
+	char *text = mem_printf(conf_text, select, 1, 1 + weights, 1 + 2 * weights, 1 + 3 * weights, 1 + 4 * weights);
+
+	world_begin(&W, text);
+	W.rowless = true;
+	nodes_register(near);
 	free(text);
 }
 
