@@ -98,6 +98,9 @@ def mistakes():
                 "salloc -p normal : -p norml true", "sbatch -p normal : -p norml --wrap true"):
         r = run(cmd, c=c, user=USER, cwd="/")
         same((hints(r), r.out), (["partition norml: did you mean normal?"], ""), f"{cmd}: the hint", r)
+    run("scontrol update partitionname=wide state=down", c=c)
+    r = run("sbatch --test-only -p wide --wrap true", c=c, user=USER, cwd="/")
+    same((r.rc, hints(r)), (0, ["the job would wait until its partition changes: PartitionDown"]), "--test-only says why a job would wait", r)
     c.write_conf(SlurmctldParameters="no_hints")
     run("scontrol reconfigure", c=c)
     ok(wait_for(lambda: not hints(submit(c, "-p norml")), 10), "with SlurmctldParameters=no_hints: none")

@@ -447,6 +447,7 @@ void filter_message_add(struct request *r, uint16_t type, void *body)
 {
 	struct job_info_list_msg *list = body;
 	struct submit_response_msg *batch = body;
+	struct will_run_response_msg *trial = body;
 
 	if (!r->user_msg)
 		return;
@@ -463,7 +464,7 @@ void filter_message_add(struct request *r, uint16_t type, void *body)
 			r->user_msg;
 		break;
 	case RESPONSE_JOB_WILL_RUN:
-		((struct will_run_response_msg *)body)->job_submit_user_msg = r->user_msg;
+		trial->job_submit_user_msg = filter_message_before(r, trial->job_submit_user_msg, &r->mem);
 		break;
 	case RESPONSE_UPDATE_CRONTAB:
 		((struct crontab_update_response_msg *)body)->job_submit_user_msg = r->user_msg;

@@ -120,11 +120,11 @@ bool job_licenses_are_kept(const struct core *c, const struct job *j, const stru
 uint32_t job_may_start(const struct core *c, const struct job *j, const struct part *p)
 {
 	enum err access = part_job_may_use(c, p, j);
-	uint32_t wait = part_shape_refuses(c, j, p, access);
+	uint32_t wait = c->placer->part_aside ? 0 : part_shape_refuses(c, j, p, access);
 
 	if (!wait && !c->placer->limits_aside)
 		wait = assoc_may_try(c, j, p);
-	if (!wait)
+	if (!wait && !c->placer->part_aside)
 		wait = part_people_refuse(c, j, p, access);
 	if (!wait && array_is_full(c, j))
 		wait = WAIT_ARRAY_TASK_LIMIT;

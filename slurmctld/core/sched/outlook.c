@@ -363,6 +363,11 @@ enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 	/* When a limit lets it through nobody knows, and it is no reason to refuse the job. */
 	c->placer->limits_aside = true;
 	result = plan_job(c, &own, j, part, parts, true, true, &a);
+	if (result != E_OK) {
+		c->placer->part_aside = true;
+		result = plan_job(c, &own, j, part, parts, true, true, &a);
+		c->placer->part_aside = false;
+	}
 	c->placer->limits_aside = false;
 	if (result == E_OK) {
 		*start = a.start;

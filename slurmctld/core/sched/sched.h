@@ -79,7 +79,8 @@ uint32_t job_parts(const struct core *c, const struct job *j, struct part **part
 /* Does it prefer features (--prefer) that a later one of its partitions may have? */
 bool prefers_among_parts(const struct job *j, uint32_t parts);
 /* When and where it could start, considering running jobs' ends (and the
- * jobs ahead of it in the queue when with_queue). */
+ * jobs ahead of it in the queue when with_queue).  Where there is no other answer, the place is
+ * in a partition that refuses the job (part_refuses()). */
 enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 			struct arena *mem, int64_t *start, struct placement *out);
 

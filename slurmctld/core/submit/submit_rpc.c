@@ -392,6 +392,8 @@ static void will_preempt(struct core *c, struct job *j, struct effects *out, int
 	m->preemptee_count = v.count;
 }
 
+#define UNKNOWN_START_SEC (365 * 86400)
+
 /* Answer when and where the job would start, if it ever does. */
 static enum err will_start(struct core *c, const struct core_event *ev, struct job *j, uint32_t id,
 			   struct effects *out)
@@ -403,19 +405,27 @@ static enum err will_start(struct core *c, const struct core_event *ev, struct j
 	if (rc == E_OK) {
 		struct will_run_response_msg *m = effect_reply(out, ev, RESPONSE_JOB_WILL_RUN);
 		struct bitset *set = effects_bitset(out, c->node_count);
+		const struct part *part = p.part ? p.part : j->part;
+		uint32_t wait = part_refuses(c, j, part);
 
-		will_preempt(c, j, out, &start, &p, m);
+		if (wait)               /* Slurm tells a start, too; this one makes sbatch -M choose another cluster */
+			start = c->now + UNKNOWN_START_SEC;
+		else
+			will_preempt(c, j, out, &start, &p, m);
+		if (wait && conf_hints(c->conf))
+			m->job_submit_user_msg = arena_printf(&out->mem, "hint: the job would wait until its partition changes: %s",
+							      job_reason_text(wait));
 		m->step_id.job_id = id;
 		m->step_id.step_id = NO_VAL;
 		m->start_time = start;
 		m->proc_cnt = p.total_cpus;
-		m->part_name = arena_strdup(&out->mem, p.part ? p.part->name : j->part->name);
+		m->part_name = arena_strdup(&out->mem, part->name);
 		for (uint32_t i = 0; i < p.node_count; i++)
 			bitset_set(set, p.share[i].node);
 		m->node_list = effects_hostlist(c, out, set);
 	}
 	arena_reset(&c->scratch);
-	return rc;
+	return rc == E_NODES_BUSY ? E_REQUESTED_NODE_CONFIG_UNAVAILABLE : rc;   /* no end of a job frees them */
 }
 
 /* srun --test-only --jobid: about one that waits already. */
