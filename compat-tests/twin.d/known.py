@@ -130,7 +130,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"requeue|\.fail|^kill ", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING|CANCELLED"),
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "^set .*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
-          "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED"),
+          "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
@@ -171,7 +171,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "RequeueExit", r"^sacct \S+ [^.]+$", r".*\|REQUEUED\|.*", r".*\|TIMEOUT\|.*", "ours keeps how that run has ended"),
     Known(ANY, "DefaultTime=NONE", r"^job \S+ TimeLimit$", "365-00:00:00|UNLIMITED", "365-00:00:00|UNLIMITED",
           "a job without a limit has a year when it is backfill that starts it"),
-    Known(ANY, "slow.sh", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),
+    Known(ANY, "slow.sh|^kill ", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),
     Known(ANY, "slow.sh", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
     Known(ANY, "slow.sh|^kill ", r"^job \S+ Reason$", r"\S+", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
           "COMPLETING"),
@@ -304,7 +304,7 @@ TABLE: tuple[Known, ...] = (
           "it will have more CPUs, or GPUs on a node, than it asked for, and too many: stock finds that out before nodes are free"),
     Known(ANY, "priority/basic", r"^job \S+ Priority$", r"4294\d{6}", r"4294\d{6}", "stock also counts jobs that it refused; the order is compared"),
     Known(ANY, r"NodeList=\w", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "a job that gave nodes back has asked for no more than is left; "
-          "stock says so only where their number was named", "RUNNING"),
+          "stock says so only where their number was named", "^(?!PENDING)"),
     Known(ANY, r" -p \w+,", r"^sacct ", r".*\|FAILED\|.*\|\w+,\w+\|\w+\|\w+\|\w+", r".*\|FAILED\|.*", "the partition of a job that "
           "could not start at once: all that it named, or the first"),
     Known(ANY, "update jobid=", "^command err$", r"Job has already finished.*|.*Invalid job id specified", r"Job has already finished.*|"
@@ -564,7 +564,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "-m arbitrary", "^command err$", ".*submission failed.*", ".*Task count specification invalid.*", "it is refused for two reasons: either is told"),
     Known(ANY, r"sbatch.* -p \w+,(?!.* job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
           "the record of a job that could not start at once has what was tried last", "FAILED|CANCELLED"),
-    Known(ANY, r"update jobid=\S+ NodeList=", r"^job \S+ ResizeTime$", TIME, "", "the job keeps all its nodes: ours notes no new size"),
+    Known(ANY, r"update jobid=\S+ (Req)?NodeList=", r"^job \S+ ResizeTime$", TIME, "", "the job keeps all its nodes: ours notes no new size"),
     Known(ANY, "-q nosuch", r"^job \S+ (QOS|env SLURM_JOB_QOS)$", "", "nosuch", "where QOS are not enforced ours keeps the name of one that is not there"),
     Known(ANY, "modify user .* qos-?=", r"^job \S+ Reason$", LIMIT, "InvalidQOS", TWO),
     Known(ANY, r"--reservation=\w+,", r"^job \S+ (Ages|EligibleTime)$", "from the first|" + TIME, "no|Unknown",
@@ -666,6 +666,13 @@ TABLE: tuple[Known, ...] = (
           "on both the job gets the GPUs of all its tasks: stock goes on showing the old sum"),
     Known(ANY, r"jobid=\S+ (NumTasks|TresPerTask)=", r"^job \S+ NtasksPerTRES$", r"[1-9]", "",
           "on both the update overrides --ntasks-per-gpu: stock goes on showing it"),
+    Known(ANY, " -L |Licenses=", r"^job \S+ Reason$", LIMIT, "Licenses", TWO, "PENDING"),
+    Known(ANY, "MaxMemPerNode=", r"^job \S+ Reason$", "MaxMemPerLimit", "QOSMaxCpuPerJobLimit", TWO, "PENDING"),
+    Known(ANY, " -H ", r"^job \S+ Reason$", r"Job's_QOS_not_permitted\S+", "JobHeldUser", "the job is held, and its partition refuses its QOS: either is told"),
+    Known(ANY, "Priority=0", r"^job \S+ Reason$", "JobHeldAdmin", "JobHeldUser",
+          "when a limit has replaced the reason for a moment, stock forgets that the owner may release the job", "PENDING"),
+    Known(ANY, "^conf .*DefMemPerGPU=", r"^job \S+ (MemPerTres|MinMemoryTRES)$", "", r"gpu:\d+|\d+M",
+          "stock shows the default when it has looked for nodes for the job", "PENDING"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -725,6 +732,8 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command err$", r"\nsbatch: error: (CPU count per node|Memory specification|Temporary disk specification) can not be satisfied", "ours says why",
          "--tmp=|--reservation|CR_ONE_TASK_PER_CORE"),
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
+    Idle(r"^sacct \S+ [^.]+$", r"(?<=\|)billing=[^|]+(?=\|\|)", "stock's accounts keep what a waiting job asked for before an update; "
+         "scontrol's ReqTRES is compared", r"jobid=\S+ (NumNodes|Partition|TresPerTask)="),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
 )
 ORDER: tuple[Order, ...] = (
@@ -808,6 +817,8 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"sbatch -J (\w+) -p learn(?!.* --mem(=|-per-cpu))", "Requested partition configuration not available now", r"\1",
            "with EnforcePartLimits stock holds all memory of a node against MaxMemPerNode; the job asks for that of its GPUs"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.*--mem).*(--gpus-per-task|--gres=gpu)", "Memory required by task is not available", r"\1",
+           "the step asks for no memory of its own, and the job has that of its CPUs; why stock refuses it is not known"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
@@ -860,6 +871,7 @@ APART: tuple[Apart, ...] = (
           "where it does not run"),
     Apart(ANY, "conf PartitionName=main MaxCPUsPerSocket", r"JobState|NodeList|on \w+ CPUs", ANY, ANY,
           "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer"),
+    Apart(ANY, "conf PartitionName=gpu .*MaxCPUsPerSocket", "NodeList", r"g\d", r"g\[\S+\]", "the same: here such a job takes a second node"),
     Apart(ANY, r"( -c3|--ntasks-per-node=3) .*--mem-per-cpu=5G", "JobState", "PENDING", "|FAILED",
           "three threads are charged as two cores, and no node has their memory: stock takes such a job while nodes are busy, and never starts it"),
     Apart(ANY, r" -N2 -c3 .*--mem-per-cpu=5G", "JobState", "PENDING", "RUNNING",

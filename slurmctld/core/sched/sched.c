@@ -154,6 +154,8 @@ static enum err too_large(struct core *c, const struct requirements *r, struct e
 	uint32_t for_tasks = r->tpn ? (r->tasks + r->tpn - 1) / r->tpn : 0;
 	/* CPUs that only come with its memory (MaxMemPerCPU) say that the nodes are too small, not too few */
 	uint32_t cpus = r->cpus_raised || r->job->rare->asked_cpus ? mem_limit_cpus_asked(r->job) : r->min_cpus;
+	/* PartitionNodeLimit goes by the nodes that the job names, not by those that its tasks need */
+	uint32_t nodes = r->min_nodes == for_tasks ? r->job->min_nodes : r->min_nodes;
 
 	(void)c;
 	if (job_max && job_max != NO_VAL && r->job->min_nodes != NO_VAL &&
@@ -162,7 +164,7 @@ static enum err too_large(struct core *c, const struct requirements *r, struct e
 	if (job_max && job_max < for_tasks)             /* they do not fit on so few nodes */
 		return err_set(why, E_REQUESTED_NODE_CONFIG_UNAVAILABLE, "%s",
 			       err_str(E_REQUESTED_NODE_CONFIG_UNAVAILABLE));
-	if (r->max_nodes < r->min_nodes || r->min_nodes > r->part->total_nodes ||
+	if (r->max_nodes < r->min_nodes || nodes > r->part->total_nodes ||
 	    (!r->overcommit && cpus > part_most_cpus(r->part)))
 		return err_set(why, E_REQUESTED_PART_CONFIG_UNAVAILABLE, "%s",
 			       err_str(E_REQUESTED_PART_CONFIG_UNAVAILABLE));
