@@ -25,6 +25,7 @@
 #define SLICE_GROUPS  4000      /* requests asked */
 #define PROMISES_MAX  100       /* attempts at a promise in one round */
 #define PREEMPTS_MAX  32        /* jobs for which others may have to go, in one round */
+#define MOVES_MAX     2         /* jobs for which the promises may move, in one round */
 #define ESTIMATE_USEC 5000000   /* between rounds on a full cluster */
 
 static struct backfill *bf_get(struct sched *s)
@@ -332,6 +333,21 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	return BF_PROMISED;
 }
 
+static bool start_with_promises_moved(struct core *c, struct backfill *b, const struct sched_ops *ops,
+				      struct effects *out, struct sched_entry *e)
+{
+	struct plan_answer a;
+
+	if (b->moves >= MOVES_MAX || !promises_could_move(c, &b->plan, e))
+		return false;
+	b->moves++;
+	if (!promises_move(c, &b->plan, e, &a))
+		return false;
+	misses_clear(&b->misses);
+	start_placed(c, ops, out, e->job, &a.place);
+	return true;
+}
+
 static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struct sched_ops *ops,
 				 struct effects *out, struct sched_entry *e)
 {
@@ -369,6 +385,8 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		start_placed(c, ops, out, j, &a.place);
 		return BF_STARTED;
 	}
+	if (must && start_with_promises_moved(c, b, ops, out, e))
+		return BF_STARTED;
 	if (!preempt_enabled(c))        /* else somebody may give way to the next of its kind */
 		misses_add(c, &b->misses, e->group, j);
 	promise_note(c, b, ops, j, &e->tree.key, &a.place, a.start, a.limit_sec);
@@ -485,7 +503,7 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->dirty = false;
 	b->walk.last_set = false;
 	b->round_work = 0;
-	b->attempts = b->preempts = b->later_count = b->later_at = b->starts = 0;
+	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
 	b->later_sorted = false;
 	b->turns = turns_give(c);
 	if (b->turns)

@@ -49,6 +49,7 @@ struct backfill {
 	struct misses misses;           /* of this slice */
 	uint32_t attempts;              /* at a promise, in this round */
 	uint32_t preempts;              /* at making others give way */
+	uint32_t moves;                 /* at moving the promises for a job */
 	uint32_t starts;                /* of this round */
 	uint32_t *part_promised;        /* promises in this round, by partition */
 	struct later *later;
@@ -72,6 +73,11 @@ struct backfill {
 /* Marks the jobs that this round does not look at (bf_max_job_user and the like).  False: it
  * looks at all, and no job was marked. */
 bool turns_give(struct core *c);
+
+/* promises_moved.c.  Are promises that might lie elsewhere all that keeps the job from starting now?  Cheap. */
+bool promises_could_move(struct core *c, struct plan *p, const struct sched_entry *e);
+/* Tries that.  True: the job is to start at *out, and p has the same promises beside it, none of them later. */
+bool promises_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out);
 
 /* How far and how exactly to look ahead. */
 void plan_options(const struct core *c, struct plan *p);

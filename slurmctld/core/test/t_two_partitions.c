@@ -64,9 +64,109 @@ static void quota_is_promised(void)
 	world_end(&W);
 }
 
+/* -N3, with a CPU on each node or with whole nodes. */
+static uint32_t put_wide(const char *partition, const char *nodes, bool whole, uint32_t minutes)
+{
+	struct job_desc_msg *d = desc(&W, true);
+	uint32_t id;
+
+	d->partition = partition;
+	d->req_nodes = nodes;
+	d->min_nodes = d->max_nodes = d->min_cpus = d->num_tasks = 3;
+	d->shared = whole ? JOB_SHARED_NONE : NO_VAL16;
+	d->time_limit = minutes;
+	id = submit(&W, d);
+	tick(&W, 10);
+	sched(&W);
+	return id;
+}
+
+static void promise_moves(const char *main_nodes, bool moves)
+{
+	char *conf = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=a[1-3],b[1-3] CPUs=8\n"
+		"PartitionName=main Nodes=%s Default=YES\nPartitionName=side Nodes=b[1-3]\n", main_nodes);
+	uint32_t early, first;
+
+	world_begin(&W, conf);
+	register_all(&W);
+	early = put_wide("main", "a[2-3],b1", false, 30);
+	first = put_wide("main", NULL, true, 30);
+	ok(state_of(&W, first) == JOB_PENDING, "a job waits for three whole nodes of %s", main_nodes);
+	ok(state_of(&W, put_wide("side", NULL, false, 120)) == (moves ? JOB_RUNNING : JOB_PENDING),
+	   "the first of another partition %s", moves ? "starts: the promise lies elsewhere" : "waits: the promise needs its nodes");
+	ok(!moves || state_of(&W, put("main", "a1", 1, 120)) == JOB_PENDING, "a later job does not take what is promised now");
+	batch_complete(&W, early, 0);
+	clean(&W, early);
+	tick(&W, 10);
+	sched(&W);
+	ok(state_of(&W, first) == JOB_RUNNING, "the job starts when it was promised to");
+	world_end(&W);
+	free(conf);
+}
+
+static uint32_t rnd(uint32_t n)
+{
+	static uint32_t seed = 1;
+
+	seed = seed * 1664525u + 1013904223u;
+	return (seed >> 8) % n;
+}
+
+static uint32_t put_any(void)
+{
+	static const char *const partitions[] = { "left", "right", "all" };
+	struct job_desc_msg *d = desc(&W, true);
+
+	d->partition = partitions[rnd(3)];
+	d->min_nodes = d->max_nodes = d->num_tasks = 1 + rnd(3);
+	d->pn_min_cpus = d->cpus_per_task = (uint16_t)(1 + rnd(4));
+	d->min_cpus = d->num_tasks * d->cpus_per_task;
+	d->time_limit = 1 + rnd(20);
+	return submit(&W, d);
+}
+
+/* Random jobs of three partitions that overlap use all of their time. */
+static void oldest_is_never_late(void)
+{
+	uint32_t oldest = 1, last = 0, promised = 0, late = 0;
+	int64_t told = 0;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=n[1-7] CPUs=4\n"
+		"PartitionName=left Nodes=n[1-5]\nPartitionName=right Nodes=n[4-7]\nPartitionName=all Nodes=ALL\n");
+	W.rowless = true;
+	register_all(&W);
+	for (uint32_t minute = 0; minute < 8000; minute++) {
+		const struct job *j;
+
+		W.now += 60;
+		for (uint32_t id = last > 200 ? last - 200 : 1; id <= last; id++)
+			if ((j = job_find(W.c, id)) && job_is_running(j) && j->run->end_time <= W.now) {
+				batch_complete(&W, id, 0);
+				clean(&W, id);
+			}
+		if (last < oldest + 10 && !rnd(2))
+			last = put_any();
+		tick(&W, 0);
+		sched(&W);
+		for (; oldest <= last && state_of(&W, oldest) != JOB_PENDING; told = 0, oldest++)
+			late += told && W.now > told;
+		if (oldest <= last && !told && job_str(job_find(W.c, oldest), JS_SCHED_NODES)) {
+			told = job_find(W.c, oldest)->start_time;
+			promised++;
+		}
+	}
+	ok(promised > 500 && !late, "%u of %u oldest jobs start later than they were promised", late, promised);
+	world_end(&W);
+}
+
 int main(void)
 {
 	fits_one_of_two();
 	quota_is_promised();
+	promise_moves("a[1-3],b[1-2]", true);
+	promise_moves("a[2-3],b[1-2]", false);
+	oldest_is_never_late();
 	return tap_done();
 }
