@@ -4,6 +4,7 @@
 and devices.  The answers are those of stock daemons."""
 # own
 import os
+import re
 import stat
 import sys
 
@@ -192,6 +193,43 @@ def refused():
     same(r.err.count("Invalid generic resource"), 1, "a step with more GPUs than the job", r)
 
 
+# submitted, update: tasks, CPUs and GPUs of the job
+UPDATES = (
+    ("-N1 -c4 --ntasks-per-node=2", "CPUsPerTask=2", 2, 4, 0),
+    ("-N2 --ntasks-per-node=2", "CPUsPerTask=2", 4, 8, 0),
+    ("-N2 --ntasks-per-node=4", "TasksPerNode=2", 4, 4, 0),
+    ("-N2 -c2 --ntasks-per-node=2", "TasksPerNode=4", 8, 16, 0),
+    ("-N2 -c4", "TasksPerNode=2", 4, 16, 0),
+    ("-N3 -c8", "NumNodes=1-1", 1, 8, 0),
+    ("-N3 --ntasks-per-node=8 -c2", "NumNodes=1", 8, 16, 0),
+    ("--gres=gpu:1 -c4", "CPUsPerTask=8", 1, 8, 1),
+    ("-n4 -c4 --gpus-per-task=1", "CPUsPerTask=2", 4, 8, 4),
+    ("-N2 -c2", "TresPerTask=gres/gpu:1", 2, 4, 2),
+    ("-G4 --gpus-per-task=1", "NumTasks=2", 2, 2, 2),
+    ("-G a100:4 --gpus-per-task=a100:1", "NumTasks=2", 2, 2, 2),
+    ("-G4 --gpus-per-task=1", "NumTasks=6", 6, 6, 6),
+    ("-G4 --gpus-per-task=1", "TresPerJob=gres/gpu:6", 6, 6, 6),
+    ("-G2 --ntasks-per-gpu=2", "TresPerJob=gres/gpu:3", 6, 6, 3),
+    ("-n4 --ntasks-per-gpu=2", "NumTasks=6", 6, 6, 3),
+)
+
+
+def updated():
+    """A job whose size is changed while it waits starts, and so does its srun."""
+    if STOCK:
+        return skip("updated jobs", "stock never starts most of them")
+    cancel_all(c)
+    for args, update, *want in UPDATES:
+        out = shared("updated.out", c)
+        jid = sbatch(f"-H -o {out} {args}", wrap="srun echo task", c=c)
+        check(f"scontrol update jobid={jid} {update}", c=c)
+        run(f"scontrol release {jid}", c=c)
+        wait_end(jid, 10, c=c)
+        has = dict(re.findall(r"([\w/]+)=(\d+)", " ".join(job(jid, c).get(k, "") for k in ("TRES", "AllocTRES"))))
+        gpus = sum(map(int, re.findall(r"gpu:a100:(\d+)", fields(run(f"scontrol -d show job {jid}", c=c).out).get("JOB_GRES", ""))))
+        same([slurp(out).count("task\n"), int(has.get("cpu", 0)), gpus], want, f"{args}, then {update}", slurp(out))
+
+
 c = new_cluster(conf={"GresTypes": "gpu", "SelectTypeParameters": "CR_Core_Memory", "DebugFlags": None,
                       "TaskPlugin": "task/none"},
                 node_lines=NODES, part_lines=PARTS, gres=GRES, start=False)
@@ -204,4 +242,4 @@ except OSError as e:
     done()
 c.start(clients=[REL])
 c.wait_idle(60, client=REL)
-main(requests, memory, by_default, uneven, numbers, refused)
+main(requests, memory, by_default, uneven, numbers, refused, updated)

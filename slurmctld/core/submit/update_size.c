@@ -281,6 +281,8 @@ void update_rescue(struct core *c, struct job *j, const struct change *k)
 	if (could_start(c, j)) {
 		if (j->min_cpus > cpus && !k->admin)
 			update_note_who(j, k, JOB_LIFT_CPUS);
+		if (d->ntasks_per_node != NO_VAL16 && j->num_tasks)     /* else its node counts them by what sbatch has exported */
+			j->bitflags |= JOB_NTASKS_SET;
 		return;
 	}
 	j->num_tasks = tasks;
