@@ -717,6 +717,46 @@ static void lost_launch(void)
 	world_end(&w);
 }
 
+/* slurmstepd tells of an OOM kill while the job is suspended; the script fails later. */
+static void oom_while_suspended(void)
+{
+	struct step_complete_msg kill;
+	struct suspend_msg order;
+	struct job_desc_msg *d;
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	d = desc(&w, true);
+	d->script = "#!/bin/sh\n#SLUICE retry=oom:1\ntrue\n";
+	d->pn_min_memory = 100;
+	id = submit(&w, d);
+	sched(&w);
+	rpc_as(&w, w.uid, REQUEST_JOB_STEP_CREATE, step_desc(&w, id));
+	ok(reply(&w, RESPONSE_JOB_STEP_CREATE), "a job has a step");
+	wire_init(&suspend_msg_desc, &order);
+	order.step_id.job_id = id;
+	order.op = SUSPEND_JOB;
+	rpc_as(&w, 0, REQUEST_SUSPEND, &order);
+	ok(state_of(&w, id) == JOB_SUSPENDED, "it is suspended");
+	wire_init(&step_complete_msg_desc, &kill);
+	kill.step_id.job_id = id;
+	kill.step_id.step_id = 0;
+	kill.step_id.step_het_comp = NO_VAL;
+	kill.range_first = 1;
+	kill.range_last = 0;
+	kill.step_rc = SIG_OOM;
+	rpc_as(&w, 0, REQUEST_STEP_COMPLETE, &kill);
+	ok(reply_rc(&w) == E_OK, "the OOM kill is heard (error %d)", reply_rc(&w));
+	order.op = RESUME_JOB;
+	rpc_as(&w, 0, REQUEST_SUSPEND, &order);
+	batch_complete(&w, id, 1 << 8);
+	clean(&w, id);
+	ok(state_of(&w, id) == JOB_PENDING && job_find(w.c, id)->pn_min_memory == 150, "after an OOM kill in that time it runs again with more");
+	world_end(&w);
+}
+
 int main(void)
 {
 	batch_life();
@@ -738,5 +778,6 @@ int main(void)
 	node_set_down();
 	restart();
 	lost_launch();
+	oom_while_suspended();
 	return tap_done();
 }
