@@ -220,8 +220,8 @@ def updated():
         return skip("updated jobs", "stock never starts most of them")
     cancel_all(c)
     for args, update, *want in UPDATES:
-        out = shared("updated.out", c)
-        jid = sbatch(f"-H -o {out} {args}", wrap="srun echo task", c=c)
+        jid = sbatch(f"-H -o {shared('updated-%j', c)} {args}", wrap="srun echo task", c=c)
+        out = shared(f"updated-{jid}", c)
         check(f"scontrol update jobid={jid} {update}", c=c)
         run(f"scontrol release {jid}", c=c)
         wait_end(jid, 10, c=c)

@@ -142,7 +142,7 @@ const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, cha
 	const char *text = job_str(j, mem ? JS_MEM_PER_TRES : JS_CPUS_PER_TRES), *v = NULL;
 	uint64_t all = mem ? c->conf->defmempergpu : c->conf->defcpupergpu, n = 0;
 
-	if (job_text_names_gpu(text))            /* 0 is as if it had said nothing */
+	if (job_text_names_gpu(text))   /* 0 is as if it had said nothing */
 		return text;
 	if (!j->part || j->bitflags & JOB_PER_GPU_KEPT || !asks_for_gpu(j) || (!mem && j->bitflags & JOB_CPUS_SET))
 		return NULL;

@@ -568,8 +568,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (k.d->wckey && job_is_pending(j) && !assoc_wckey_open(c, j->uid, k.d->wckey))
 		return E_INVALID_WCKEY;
 	raised = job_is_pending(j) && mem_limit_undo(j);
-	k.tasks_before = j->num_tasks;
-	k.node_cpus_before = update_node_cpus(j);
+	update_note_before(j, &k);
 	rc = change_label(c, j, &k);
 	if (rc == E_OK)
 		rc = change_absent(j, &k);

@@ -11,7 +11,8 @@ struct change {
 	const struct job_desc_msg *d;
 	bool admin;
 	uint32_t tasks_before;          /* the job's tasks when the update came */
-	uint32_t node_cpus_before;      /* update_node_cpus() then */
+	bool cpus_named;                /* its NumCPUs was more than its tasks needed, and not for --cpus-per-gpu */
+	bool node_cpus_named;           /* so was its MinCPUsNode, or the update names that */
 	char *licenses;                 /* that the job is to have, on the heap; NULL: those that it has */
 };
 
@@ -28,8 +29,8 @@ void update_note_who(struct job *j, const struct change *k, uint64_t what);
 /* Does the update say anything of nodes, CPUs, tasks or memory? */
 bool update_names_size(const struct job_desc_msg *d);
 enum err update_size(struct core *c, struct job *j, const struct change *k, struct effects *out);
-/* The CPUs that the job's tasks need on a node: its MinCPUsNode, unless it has named more. */
-uint32_t update_node_cpus(const struct job *j);
+/* Fills in what k says of the job as it was. */
+void update_note_before(const struct job *j, struct change *k);
 /* An update leaves NumCPUs and MinCPUsNode as the old size made them, as in Slurm.  Where the job could never start with
  * those, and could with the ones that sbatch works out for the new size, it gets these. */
 void update_rescue(struct core *c, struct job *j, const struct change *k);

@@ -230,11 +230,25 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 	return E_OK;
 }
 
-uint32_t update_node_cpus(const struct job *j)
+/* The CPUs that the job's tasks need on a node: its MinCPUsNode, unless it has named more. */
+static uint32_t cpus_of_node(const struct job *j)
 {
 	uint32_t tasks = j->rare->overcommit == 1 ? 0 : value_or16(j->rare->ntasks_per_node, 0);
 
 	return (tasks ? tasks : 1) * j->cpus_per_task;
+}
+
+/* The same of all its nodes, and its NumCPUs. */
+static uint64_t cpus_of_job(const struct job *j)
+{
+	return (uint64_t)(j->num_tasks > j->min_nodes && j->rare->overcommit != 1 ? j->num_tasks : j->min_nodes) * j->cpus_per_task;
+}
+
+void update_note_before(const struct job *j, struct change *k)
+{
+	k->tasks_before = j->num_tasks;
+	k->cpus_named = j->min_cpus > cpus_of_job(j) && !job_str(j, JS_CPUS_PER_TRES);
+	k->node_cpus_named = k->d->pn_min_cpus != NO_VAL16 || j->pn_min_cpus > cpus_of_node(j);
 }
 
 static bool could_start(struct core *c, const struct job *j)
@@ -248,22 +262,20 @@ static bool could_start(struct core *c, const struct job *j)
 	return false;
 }
 
-/* The tasks and CPUs that follow from the job's size.  NumCPUs of the update stays, and its MinCPUsNode is not lowered. */
+/* The tasks and CPUs that follow from the job's size.  CPUs that were named are not lowered. */
 static void derive_numbers(struct job *j, const struct change *k)
 {
-	const struct job_desc_msg *d = k->d;
-	uint32_t each = value_or16(j->rare->ntasks_per_node, 0), of_node = update_node_cpus(j);
+	uint32_t each = value_or16(j->rare->ntasks_per_node, 0), of_node = cpus_of_node(j);
 	const char *per_task = job_str(j, JS_TRES_PER_TASK);
 	bool licensed = per_task && strstr(per_task, "license");        /* its licenses have been counted by its tasks */
 	uint64_t cpus;
 
 	if (update_tasks_follow_nodes(j) && !licensed && (each || job_text_names_gpu(per_task)))
 		j->num_tasks = j->min_nodes * (each ? each : 1);
-	if (of_node < NO_VAL16 &&
-	    (j->pn_min_cpus < of_node || (d->pn_min_cpus == NO_VAL16 && j->pn_min_cpus <= k->node_cpus_before)))
+	if (of_node < NO_VAL16 && (j->pn_min_cpus < of_node || !k->node_cpus_named))
 		j->pn_min_cpus = (uint16_t)of_node;
-	cpus = (uint64_t)(j->num_tasks > j->min_nodes && j->rare->overcommit != 1 ? j->num_tasks : j->min_nodes) * j->cpus_per_task;
-	if (d->min_cpus == NO_VAL && cpus < NO_VAL)
+	cpus = cpus_of_job(j);
+	if (cpus < NO_VAL && k->d->min_cpus == NO_VAL && (j->min_cpus < cpus || !k->cpus_named))
 		j->min_cpus = (uint32_t)cpus;
 }
 

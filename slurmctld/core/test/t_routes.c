@@ -368,6 +368,26 @@ static void gpus_of_tasks(void)
 	}
 }
 
+static void named_cpus_stay(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin(COUNTED, "", "");
+	d = desc(&W, true);
+	d->num_tasks = NO_VAL;
+	id = submit(&W, d);
+	d = update_desc(&W, id);
+	d->min_cpus = 24;
+	update(1000, d);
+	d = update_desc(&W, id);
+	d->min_nodes = d->max_nodes = 1;
+	update(1000, d);
+	sched(&W);
+	ok(state_of(&W, id) == JOB_PENDING && job_find(W.c, id)->min_cpus == 24, "a job does not start with less than the NumCPUs that were named");
+	world_end(&W);
+}
+
 static void denied_by_new_size(void)
 {
 	static const struct { uint32_t cpus, minutes, new_cpus, new_minutes; const char *gres; int rc; } row[] = {
@@ -583,6 +603,7 @@ int main(void)
 	refused_update();
 	tasks_follow_gpus();
 	gpus_of_tasks();
+	named_cpus_stay();
 	denied_by_new_size();
 	task_counts_once();
 	again_at_once();

@@ -6,19 +6,24 @@
 
 static struct world W;
 
+static uint32_t submit_and_schedule(const struct job_desc_msg *d)
+{
+	uint32_t id = submit(&W, d);
+
+	tick(&W, 10);
+	sched(&W);
+	return id;
+}
+
 static uint32_t put(const char *partitions, const char *node, uint16_t cpus, uint32_t minutes)
 {
 	struct job_desc_msg *d = desc(&W, true);
-	uint32_t id;
 
 	d->partition = partitions;
 	d->req_nodes = node;
 	d->min_cpus = d->pn_min_cpus = d->cpus_per_task = cpus;
 	d->time_limit = minutes;
-	id = submit(&W, d);
-	tick(&W, 10);
-	sched(&W);
-	return id;
+	return submit_and_schedule(d);
 }
 
 static void fits_one_of_two(void)
@@ -68,17 +73,13 @@ static void quota_is_promised(void)
 static uint32_t put_wide(const char *partition, const char *nodes, bool whole, uint32_t minutes)
 {
 	struct job_desc_msg *d = desc(&W, true);
-	uint32_t id;
 
 	d->partition = partition;
 	d->req_nodes = nodes;
 	d->min_nodes = d->max_nodes = d->min_cpus = d->num_tasks = 3;
 	d->shared = whole ? JOB_SHARED_NONE : NO_VAL16;
 	d->time_limit = minutes;
-	id = submit(&W, d);
-	tick(&W, 10);
-	sched(&W);
-	return id;
+	return submit_and_schedule(d);
 }
 
 static void promise_moves(const char *main_nodes, bool moves)
