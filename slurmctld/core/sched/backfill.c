@@ -338,10 +338,10 @@ static bool start_with_promises_moved(struct core *c, struct backfill *b, const 
 {
 	struct plan_answer a;
 
-	if (b->moves >= MOVES_MAX || !promises_could_move(c, &b->plan, e))
+	if (b->moves >= MOVES_MAX || !plan_could_move(c, &b->plan, e))
 		return false;
 	b->moves++;
-	if (!promises_move(c, &b->plan, e, &a))
+	if (!plan_move(c, &b->plan, e, &a))
 		return false;
 	misses_clear(&b->misses);
 	start_placed(c, ops, out, e->job, &a.place);

@@ -74,11 +74,6 @@ struct backfill {
  * looks at all, and no job was marked. */
 bool turns_give(struct core *c);
 
-/* promises_moved.c.  Are promises that might lie elsewhere all that keeps the job from starting now?  Cheap. */
-bool promises_could_move(struct core *c, struct plan *p, const struct sched_entry *e);
-/* Tries that.  True: the job is to start at *out, and p has the same promises beside it, none of them later. */
-bool promises_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out);
-
 /* How far and how exactly to look ahead. */
 void plan_options(const struct core *c, struct plan *p);
 
