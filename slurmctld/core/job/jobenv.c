@@ -207,7 +207,7 @@ static const char *cpu_freq_text(struct effects *out, const struct job *j)
 	return max ? max : gov;
 }
 
-/* SLURM_GPUS as sbatch exports it: "a100:4" for "gres/gpu:a100:4".  NULL: the text is another. */
+/* SLURM_GPUS as sbatch exports it: "a100:4" for "gres/gpu:a100:4".  NULL: none, or a list of gres. */
 static const char *gpus_text(const char *per_job)
 {
 	static const char name[] = "gres/gpu:";
@@ -232,7 +232,7 @@ static void add_batch(struct env *e, struct core *c, const struct job *j)
 	add(e, "SLURM_CPU_FREQ_REQ", cpu_freq_text(e->out, j));
 	if (j->rare->segment_size)
 		add_number(e, "SLURM_JOB_SEGMENT_SIZE", j->rare->segment_size);
-	/* An update of the tasks changes that sum.  Components of a job have variables of other names. */
+	/* An update of the tasks changes the sum of their GPUs.  Components of a job have variables of other names. */
 	if (job_text_names_gpu(job_str(j, JS_TRES_PER_TASK)) && !j->rare->het_job_id)
 		add(e, "SLURM_GPUS", gpus_text(job_str(j, JS_TRES_PER_JOB)));
 	add(e, "SLURM_TASKS_PER_NODE", job_tasks_per_node(c, e->out, j));

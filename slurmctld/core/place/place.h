@@ -184,7 +184,7 @@ struct placer {
 	struct load *extra;             /* per node: reserved for others (backfill) */
 	bool extra_counts;              /* ... and this question respects it */
 	bool limits_aside;              /* those of accounts and QOS do not count: it only asks when */
-	bool part_aside;                /* nor does what its partition has against it */
+	bool part_aside;                /* the partition's state, limits and access lists do not count (--test-only) */
 	bool preferred_only;            /* FIT_NOW: nodes with the features of --prefer or none */
 	const struct bitset *blocked;   /* nodes of partitions closed in this pass */
 	struct bitset *paused;          /* nodes that take no job in this pass (sched/cleaning.c), or NULL */

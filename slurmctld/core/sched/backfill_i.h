@@ -49,7 +49,7 @@ struct backfill {
 	struct misses misses;           /* of this slice */
 	uint32_t attempts;              /* at a promise, in this round */
 	uint32_t preempts;              /* at making others give way */
-	uint32_t moves;                 /* at moving the promises for a job */
+	uint32_t moves;                 /* attempts at moving the promises for a job */
 	uint32_t starts;                /* of this round */
 	uint32_t *part_promised;        /* promises in this round, by partition */
 	struct later *later;

@@ -74,7 +74,7 @@ void plan_add(struct core *c, struct plan *p, struct promise *m);
 void plan_remove(struct plan *p, const struct promise *m);
 /* Are promises that might lie elsewhere all that keeps the job from starting now?  Cheap. */
 bool plan_could_move(struct core *c, struct plan *p, const struct sched_entry *e);
-/* Tries that.  True: the job is to start at *out, and p has the same promises beside it, none of them later. */
+/* Looks for other nodes for the promises.  True: the job is to start at *out, and p has the same promises beside it, none of them later. */
 bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out);
 /* Names of a placement's nodes as a host list.  Heap. */
 char *placement_nodes(struct core *c, const struct placement *pl);

@@ -425,7 +425,7 @@ static enum err will_start(struct core *c, const struct core_event *ev, struct j
 		m->node_list = effects_hostlist(c, out, set);
 	}
 	arena_reset(&c->scratch);
-	return rc == E_NODES_BUSY ? E_REQUESTED_NODE_CONFIG_UNAVAILABLE : rc;   /* no end of a job frees them */
+	return rc == E_NODES_BUSY ? E_REQUESTED_NODE_CONFIG_UNAVAILABLE : rc;   /* the nodes are out of service or reserved */
 }
 
 /* srun --test-only --jobid: about one that waits already. */

@@ -12,7 +12,7 @@ struct change {
 	bool admin;
 	uint32_t tasks_before;          /* the job's tasks when the update came */
 	bool cpus_named;                /* its NumCPUs was more than its tasks needed, and not for --cpus-per-gpu */
-	bool node_cpus_named;           /* so was its MinCPUsNode, or the update names that */
+	bool node_cpus_named;           /* its MinCPUsNode was more than its tasks needed, or the update names it */
 	char *licenses;                 /* that the job is to have, on the heap; NULL: those that it has */
 };
 

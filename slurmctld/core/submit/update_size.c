@@ -238,7 +238,7 @@ static uint32_t cpus_of_node(const struct job *j)
 	return (tasks ? tasks : 1) * j->cpus_per_task;
 }
 
-/* The same of all its nodes, and its NumCPUs. */
+/* The CPUs that all of the job's tasks need: its NumCPUs, unless it has named more. */
 static uint64_t cpus_of_job(const struct job *j)
 {
 	return (uint64_t)(j->num_tasks > j->min_nodes && j->rare->overcommit != 1 ? j->num_tasks : j->min_nodes) * j->cpus_per_task;
@@ -293,7 +293,7 @@ void update_rescue(struct core *c, struct job *j, const struct change *k)
 	if (could_start(c, j)) {
 		if (j->min_cpus > cpus && !k->admin)
 			update_note_who(j, k, JOB_LIFT_CPUS);
-		if (d->ntasks_per_node != NO_VAL16 && j->num_tasks)     /* else its node counts them by what sbatch has exported */
+		if (d->ntasks_per_node != NO_VAL16 && j->num_tasks)     /* else slurmstepd counts tasks by the old SLURM_NTASKS_PER_NODE */
 			j->bitflags |= JOB_NTASKS_SET;
 		return;
 	}

@@ -15,6 +15,14 @@ static uint32_t submit_and_schedule(const struct job_desc_msg *d)
 	return id;
 }
 
+static void end_and_schedule(uint32_t id)
+{
+	batch_complete(&W, id, 0);
+	clean(&W, id);
+	tick(&W, 10);
+	sched(&W);
+}
+
 static uint32_t put(const char *partitions, const char *node, uint16_t cpus, uint32_t minutes)
 {
 	struct job_desc_msg *d = desc(&W, true);
@@ -39,10 +47,7 @@ static void fits_one_of_two(void)
 	ok(state_of(&W, both) == JOB_PENDING, "a job waits for the one node that it fits");
 	ok(state_of(&W, put("wide", "big", 1, 30)) == JOB_PENDING, "a later job for that node does not delay it");
 	ok(state_of(&W, put("main", "small", 1, 30)) == JOB_RUNNING, "one in its other partition starts");
-	batch_complete(&W, early, 0);
-	clean(&W, early);
-	tick(&W, 10);
-	sched(&W);
+	end_and_schedule(early);
 	ok(state_of(&W, both) == JOB_RUNNING, "the job starts when its node is free");
 	world_end(&W);
 }
@@ -61,10 +66,7 @@ static void quota_is_promised(void)
 	ok(state_of(&W, put("some", NULL, 2, 30)) == JOB_PENDING, "a later job of its partition does not use that up");
 	ok(state_of(&W, put("all", NULL, 10, 30)) == JOB_RUNNING, "a job of another partition has the rest of the node");
 	ok(state_of(&W, put("all", NULL, 1, 30)) == JOB_PENDING, "but nothing that was promised");
-	batch_complete(&W, early, 0);
-	clean(&W, early);
-	tick(&W, 10);
-	sched(&W);
+	end_and_schedule(early);
 	ok(state_of(&W, first) == JOB_RUNNING, "the job starts when it was promised to");
 	world_end(&W);
 }
@@ -96,11 +98,9 @@ static void promise_moves(const char *main_nodes, bool moves)
 	ok(state_of(&W, first) == JOB_PENDING, "a job waits for three whole nodes of %s", main_nodes);
 	ok(state_of(&W, put_wide("side", NULL, false, 120)) == (moves ? JOB_RUNNING : JOB_PENDING),
 	   "the first of another partition %s", moves ? "starts: the promise lies elsewhere" : "waits: the promise needs its nodes");
-	ok(!moves || state_of(&W, put("main", "a1", 1, 120)) == JOB_PENDING, "a later job does not take what is promised now");
-	batch_complete(&W, early, 0);
-	clean(&W, early);
-	tick(&W, 10);
-	sched(&W);
+	if (moves)
+		ok(state_of(&W, put("main", "a1", 1, 120)) == JOB_PENDING, "a later job does not take what is promised now");
+	end_and_schedule(early);
 	ok(state_of(&W, first) == JOB_RUNNING, "the job starts when it was promised to");
 	world_end(&W);
 	free(conf);
