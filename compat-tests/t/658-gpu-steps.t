@@ -10,11 +10,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
 from sltest import *  # noqa: E402,F403
 
-NAMES = ["c1", "c2", "c3"]
-NODES = "".join(f"NodeName={n} NodeAddr={a} Port={p} Sockets=2 CoresPerSocket=2 ThreadsPerCore=1 "
+NAMES = ["c1", "c2", "c3", "q1", "q2"]
+NODES = "".join(f"NodeName={n} NodeAddr={a} Port={p} Sockets=2 CoresPerSocket=2 ThreadsPerCore={t} "
                 "RealMemory=1000 Gres=gpu:4 State=UNKNOWN\n"
-                for n, a, p in (("c1", ADDR["a"], 6818), ("c2", ADDR["a"], 6828), ("c3", ADDR["b"], 6818)))
-PARTS = "PartitionName=normal Default=YES Nodes=ALL DefMemPerCPU=100 State=UP\n"
+                for n, a, p, t in (("c1", ADDR["a"], 6818, 1), ("c2", ADDR["a"], 6828, 1), ("c3", ADDR["b"], 6818, 1),
+                                   ("q1", ADDR["a"], 6838, 2), ("q2", ADDR["b"], 6838, 2)))
+PARTS = ("PartitionName=normal Default=YES Nodes=c[1-3] DefMemPerCPU=100 State=UP\n"
+         "PartitionName=threads Nodes=q[1-2] DefMemPerCPU=100 State=UP\n")
 GRES = ("AutoDetect=off\nName=gpu File={dir}/dev/x[0-1] Cores=0-1\n"
         "Name=gpu File={dir}/dev/x[2-3] Cores=2-3\n")
 SAY = "echo $SLURMD_NODENAME:$(echo $CUDA_VISIBLE_DEVICES | tr , '\\n' | grep -c .)\n"
@@ -61,6 +63,29 @@ def sockets():
           ("-n2", "c1:4 c2:4"))
 
 
+def unequal():
+    """The job has room for its tasks, but not for the same number on each node."""
+    if STOCK:
+        return skip("steps on unequal nodes", "stock refuses them")
+    for tasks, args in ((5, "-p threads --ntasks-per-core=1 --gpus-per-task=1"), (10, "--gpus=7 --cpus-per-gpu=1")):
+        r = run(["srun", "-I9", f"-n{tasks}", *args.split(), "sh", c.path("shared", "say.sh")], c=c)
+        got = sorted(r.out.split())
+        same((r.rc, len(got), [w for w in got if w.endswith(":0")]), (0, tasks, []), f"srun -n{tasks} {args}: every task sees a GPU", r)
+
+
+def waits():
+    """A step waits for GPUs that another has, and not for what its job lacks."""
+    if STOCK:
+        return skip("steps that wait", "stock refuses the first; 26.05 lets the second wait for ever")
+    held = shared("held", c)
+    first = f"srun -N1 -n1 --exact --gres=gpu:1 sh -c 'touch {held}; sleep 3' & until [ -e {held} ]; do sleep .1; done"
+    r = run(["salloc", "-N2", "-n4", "--gres=gpu:2", "sh", "-c", f"{first}; srun -n2 --exact -G4 sh {c.path('shared', 'say.sh')}"], c=c)
+    same(sorted(r.out.split()), ["c1:2", "c2:2"], "all GPUs of the job, after another step has ended", r)
+    for memory in ("--mem=150", "--mem-per-cpu=150"):
+        r = run(f"salloc -n1 env -u SLURM_MEM_PER_CPU timeout 9 srun {memory} true", c=c)
+        like(r.err, "Unable to create step.*Memory required by task is not available", f"srun {memory} in a job of 100 MB", r)
+
+
 c = new_cluster(conf={"GresTypes": "gpu", "SelectTypeParameters": "CR_Core_Memory"},
                 node_lines=NODES, part_lines=PARTS, gres=GRES, start=False)
 os.makedirs(c.path("dev"))
@@ -73,4 +98,4 @@ except OSError as e:
 with open(c.path("shared", "say.sh"), "w") as f:
     f.write(SAY)
 c.start(nodes=NAMES, clients=[REL], wait=0)
-main(spread, none_and_more, whole_node, sockets)
+main(spread, none_and_more, whole_node, sockets, unequal, waits)

@@ -818,7 +818,9 @@ BETTER: tuple[Better, ...] = (
            "with EnforcePartLimits stock holds all memory of a node against MaxMemPerNode; the job asks for that of its GPUs"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.*--mem).*(--gpus-per-task|--gres=gpu)", "Memory required by task is not available", r"\1",
-           "the step asks for no memory of its own, and the job has that of its CPUs; why stock refuses it is not known"),
+           "the step asks for no memory of its own: stock tells of memory whenever it cannot lay out the tasks"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.*(--gres|--gpus|-G))", "Insufficient GRES available in allocation", r"\1",
+           "the step inherits its job's GPUs, and fits: stock puts tasks on nodes that have too few of them"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",

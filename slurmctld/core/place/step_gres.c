@@ -217,7 +217,9 @@ uint32_t step_gres_limit(const struct step_req *q, uint32_t k, uint32_t cpus, bo
 			least += least_on_node(q, g);
 		}
 	}
-	if (q->gpu_cpus && gpus && gpus * q->gpu_cpus < cpus)
+	if (q->by_tasks && cpus < least * q->gpu_cpus)
+		return 0;
+	if (q->gpu_cpus && gpus && gpus * q->gpu_cpus < cpus && !q->by_tasks)
 		cpus = (uint32_t)(gpus * q->gpu_cpus);
 	if (q->gpu_mem_mb && !q->mem_mb && q->mem_counts) {
 		uint64_t used = idle || q->overlap ? 0 : s->step_mem_mb;
@@ -258,7 +260,7 @@ static uint64_t mark_with(const struct step_req *q, uint32_t t, uint64_t least, 
 
 void step_gres_nodes(struct step_req *q)
 {
-	for (uint32_t t = 0; q->gres && q->min_nodes && t < q->c->gres_type_count; t++) {
+	for (uint32_t t = 0; q->gres && q->min_nodes && !q->by_tasks && t < q->c->gres_type_count; t++) {
 		const struct gres_need *g = &q->gres[t];
 		uint64_t units = 0, least = (g->job + q->min_nodes - 1) / q->min_nodes;
 		bool *take = arena_zalloc(q->mem, q->n + 1);
@@ -423,6 +425,8 @@ enum err step_gres_give(struct step_req *q, struct step *out, uint32_t i, uint32
 		if (!counted(&q->gres[t]))
 			continue;
 		have = units_left(q, k, t, false, to);
+		if (q->by_tasks && q->gpu_cpus && is_gpu(q, t) && have > q->usable[k] / q->gpu_cpus)
+			have = q->usable[k] / q->gpu_cpus;
 		want = units_wanted(q, t, have, out->tasks[i], later);
 		if (node->gres[t].no_consume)
 			want = want < have ? want : have;

@@ -1,12 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Between steps.c, step_cores.c, step_gres.c, ranks.c and layout.c. */
+ * Between steps.c, step_answer.c, step_cores.c, step_gres.c, ranks.c and layout.c. */
 #ifndef SLURMCTLD_CORE_SCHED_STEP_I_H
 #define SLURMCTLD_CORE_SCHED_STEP_I_H
 
 #include "slurmctld/core/place/place.h"
 
 struct job_step_create_request_msg;
+
+/* Bits for step_try(); without any a step is placed as Slurm does. */
+enum step_way {
+	STEP_BY_TASKS = 1,              /* nodes count with the tasks that each can hold, not with their CPUs */
+	STEP_ALONE = 2,                 /* as if the job had no other step */
+	STEP_NO_MEMORY = 4,             /* as if memory were not counted */
+};
+/* One attempt of step_place(). */
+enum err step_try(struct core *c, const struct job *j, const struct job_step_create_request_msg *req, uint32_t way,
+		  struct step *out, struct err_text *why);
 
 /* A step request against its job.  Arrays are over the job's nodes. */
 struct step_req {
@@ -16,7 +26,7 @@ struct step_req {
 	const struct job_step_create_request_msg *msg;
 	struct arena *mem;
 	uint32_t flags;
-	bool overlap, external, whole, overcommit;
+	bool overlap, external, whole, overcommit, by_tasks;
 	uint32_t n;                     /* nodes of the job */
 	uint32_t min_nodes, max_nodes, tasks, cpus, cpt;
 	uint64_t mem_mb;                /* with MEM_PER_CPU; 0 all of the job's */

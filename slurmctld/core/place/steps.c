@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Placing a step inside its job.  A step that cannot start now but could when
- * others of its job end gives E_NODES_BUSY: srun tries again.  Anything else
- * is final. */
+ * One attempt to place a step inside its job; step_answer.c decides what srun is told. */
 #include <stdlib.h>
 
 #include "wire/base/hostlist.h"
@@ -186,6 +184,23 @@ static uint32_t cpus_by_mem(const struct step_req *q, uint32_t k, uint32_t cpus,
 	return free_mb / per < cpus ? (uint32_t)(free_mb / per) : cpus;
 }
 
+/* CPUs that a task takes of the job's node k: with so many tasks to a core, whole parts of one. */
+static uint32_t task_cpus(const struct step_req *q, uint32_t k, uint16_t per_core)
+{
+	uint32_t cpt = q->cpt ? q->cpt : 1;
+	uint32_t part = requirements_set16(per_core) ? step_core_cpus(q, k) / per_core : 0;
+
+	if (part < 2 || requirements_set16(q->msg->threads_per_core))
+		return cpt;
+	return (cpt + part - 1) / part * part;
+}
+
+/* Of these CPUs of node k those that whole tasks ask for, without the threads that they leave idle. */
+static uint32_t cpus_of_tasks(const struct step_req *q, uint32_t k, uint32_t cpus)
+{
+	return cpus / task_cpus(q, k, q->msg->ntasks_per_core) * (q->cpt ? q->cpt : 1);
+}
+
 /* A node too small for a task is not worth waiting for. */
 static bool too_small(const struct step_req *q, uint32_t k)
 {
@@ -213,6 +228,8 @@ static enum err look_at_nodes(struct step_req *q)
 			continue;
 		}
 		by_mem = cpus_by_mem(q, k, before, false);
+		if (q->by_tasks)
+			by_mem = cpus_of_tasks(q, k, by_mem);
 		now = step_gres_limit(q, k, by_mem, false);
 		ever = step_gres_limit(q, k, cpus_by_mem(q, k, before, true), true);
 		/* who lacks memory waits, whatever gres the node has */
@@ -220,7 +237,7 @@ static enum err look_at_nodes(struct step_req *q)
 		q->usable[k] = now;
 		q->mem_blocked_cpus += ever > now ? ever - now : 0;
 		/* as stock: a step that counts neither memory nor gres may have a task where the job has fewer CPUs */
-		if (now / cpt || !(q->gres || (q->mem_counts && q->mem_mb)))
+		if (now / cpt || !(q->gres || (q->mem_counts && q->mem_mb) || q->by_tasks))
 			continue;
 		if (all_needed(q)) {
 			if (ever / cpt == 0 && q->gres && !step_gres_limit(q, k, before, true))
@@ -402,10 +419,10 @@ static enum err default_tasks(struct step_req *q, const bool *set)
 	v = arena_alloc(q->mem, q->n * sizeof(*v));
 	for (uint32_t k = 0; k < q->n; k++)
 		if (set[k])
-			v[n++] = (struct weighed){ UINT32_MAX - q->alloc->share[k].cpus, k };
+			v[n++] = (struct weighed){ UINT32_MAX - (q->by_tasks ? q->usable[k] : q->alloc->share[k].cpus), k };
 	qsort(v, n, sizeof(*v), weighed_cmp);
 	for (uint32_t i = 0; i < n && i < q->max_nodes; i++)
-		tasks += q->alloc->share[v[i].node].cpus / cpt;
+		tasks += (UINT32_MAX - (uint32_t)v[i].weight) / cpt;
 	if (!tasks)
 		return E_TOO_MANY_REQUESTED_CPUS;
 	q->tasks = tasks;
@@ -582,17 +599,6 @@ static enum err tasks_by_list(struct step_req *q, struct step *out, const uint32
 	return E_OK;
 }
 
-/* CPUs that a task takes of the job's node k: with so many tasks to a core, whole parts of one. */
-static uint32_t task_cpus(const struct step_req *q, uint32_t k, uint16_t tasks_per_core)
-{
-	uint32_t cpt = q->cpt ? q->cpt : 1;
-	uint32_t part = requirements_set16(tasks_per_core) ? step_core_cpus(q, k) / tasks_per_core : 0;
-
-	if (part < 2 || requirements_set16(q->msg->threads_per_core))
-		return cpt;
-	return (cpt + part - 1) / part * part;
-}
-
 static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t *share)
 {
 	uint32_t *slots = arena_zalloc(q->mem, (out->node_count + 1) * sizeof(*slots)), **tids;
@@ -609,7 +615,7 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	if ((out->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && q->list)
 		return tasks_by_list(q, out, share);
 	for (uint32_t i = 0; i < out->node_count; i++) {
-		slots[i] = q->usable[share[order[i]]] / task_cpus(q, share[order[i]], per_core);
+		slots[i] = q->usable[share[order[i]]] / task_cpus(q, share[order[i]], q->by_tasks ? 0 : per_core);
 		if (!slots[i])
 			slots[i] = 1;
 		/* with other distributions the plane is ntasks-per-node */
@@ -673,10 +679,20 @@ static uint32_t cpus_charged(const struct step_req *q, uint32_t k, uint32_t cpus
 	return (cpus + per - 1) / per * all;
 }
 
+/* Are so many CPUs free on the job's node k, and memory for them and for the GPUs that were just given? */
+static bool has_room(const struct step_req *q, uint32_t k, uint32_t cpus)
+{
+	const struct job_share *s = &q->alloc->share[k];
+	uint64_t for_gpus = q->mem_counts && !q->mem_mb ? q->gpus * q->gpu_mem_mb : 0;
+
+	return cpus <= cpus_by_mem(q, k, threads_asked(q, k, s->cpus - cpus_taken(q, k)), false) &&
+		(!for_gpus || for_gpus + (q->overlap ? 0 : s->step_mem_mb) <= s->mem_mb);
+}
+
 static enum err fill_resources(struct step_req *q, struct step *out, const uint32_t *share)
 {
 	enum err e = E_OK;
-	bool all = !q->overcommit && !q->external && q->cpus == q->alloc->total_cpus;
+	bool all = !q->overcommit && !q->external && !q->by_tasks && q->cpus == q->alloc->total_cpus;
 	bool by_core = requirements_set16(q->msg->ntasks_per_core);
 
 	out->mem_mb = mem_zalloc((out->node_count + 1) * sizeof(uint64_t));
@@ -688,7 +704,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		const struct job_share *s = &q->alloc->share[k];
 
 		/* gres limit the tasks, not the threads that each leaves idle */
-		if (rounded <= q->usable[k] || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
+		if (rounded <= q->usable[k] || q->by_tasks || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
 			cpus = rounded;
 		e = step_gres_give(q, out, i, k);
 		if (e)
@@ -698,6 +714,8 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		/* --cpus-per-gpu: tasks are bound to as many as each has on every node */
 		if (q->gpu_cpus && !q->cpt && out->tasks[i] && (!i || cpus / out->tasks[i] < out->cpus_per_task))
 			out->cpus_per_task = (uint16_t)(cpus / out->tasks[i]);
+		if (q->by_tasks && !has_room(q, k, cpus))
+			return E_TOO_MANY_REQUESTED_CPUS;
 		if (q->whole || (all && !(by_core && cpus > s->cpus)))
 			cpus = s->cpus;
 		if (q->overcommit && cpus > s->cpus)
@@ -795,18 +813,28 @@ static enum err steps_do_fill(struct step_req *q, struct step *out)
 	return E_OK;
 }
 
-enum err step_place(struct core *c, const struct job *j,
-		    const struct job_step_create_request_msg *req, struct step *out,
-		    struct err_text *why)
+/* The step wants as many CPUs as its tasks have.  False: it has not said how many that is. */
+static bool count_by_tasks(struct step_req *q)
+{
+	step_cpus_by_gpu(q);
+	if (q->gpu_cpus && q->tasks != NO_VAL)
+		q->cpus = q->tasks * (q->cpt ? q->cpt : 1);
+	return !q->overcommit && !q->external && (q->cpt || q->cpus <= q->tasks);
+}
+
+enum err step_try(struct core *c, const struct job *j, const struct job_step_create_request_msg *req, uint32_t way,
+		  struct step *out, struct err_text *why)
 {
 	struct step_req q = {.c = c, .job = j, .alloc = j->alloc, .msg = req,
-			     .mem = &c->placer->mem};
+			     .mem = &c->placer->mem, .by_tasks = way & STEP_BY_TASKS};
 	enum err e;
 
-	if (!j->alloc || !j->alloc->node_count)
-		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 	arena_reset(q.mem);
 	e = req_init(&q, why);
+	q.overlap |= (way & STEP_ALONE) != 0;
+	q.mem_counts &= !(way & STEP_NO_MEMORY);
+	if (!e && q.by_tasks && !count_by_tasks(&q))
+		e = E_TOO_MANY_REQUESTED_CPUS;
 	if (!e)
 		e = pick_nodes(&q);
 	if (!e && !q.external)          /* nodes are chosen by the CPUs of the whole step */
