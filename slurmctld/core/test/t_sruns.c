@@ -232,11 +232,13 @@ static bool starts_on_some(struct srun o, const struct job *j)
 	return starts;
 }
 
-/* sbatch itself works out the tasks of --ntasks-per-gpu, and the nodes of -n with --ntasks-per-node, which draw() does not.
+/* sbatch itself works out the nodes of -n with --ntasks-per-node, which draw() does not.
+ * As in Slurm, --ntasks-per-gpu with --gpus-per-node brings CPUs for the least number of nodes.
  * A job with --ntasks-per-core may have too few cores for its tasks under CR_CPU, or beside --cpus-per-gpu. */
 static bool is_odd(const struct job_desc_msg *d, const struct job *j)
 {
-	return said(d->ntasks_per_tres) || d->num_tasks < j->alloc->node_count ||
+	return d->num_tasks < j->alloc->node_count ||
+	       (said(d->ntasks_per_tres) && d->tres_per_node && j->alloc->node_count > j->min_nodes) ||
 	       (said(d->ntasks_per_core) && (d->cpus_per_tres || W.c->conf->selecttypeparameters & CR_CPU));
 }
 
