@@ -272,14 +272,17 @@ static void check_used(struct vcluster *v, const struct bound *b, uint32_t accou
 
 	for (const struct job *j = v->w.c->job_first; j; j = j->next) {
 		struct job first = *j;
+		bool lingers = job_is_finished(j) && j->charge;
 
-		if (job_is_finished(j) || (account && !is_below(v->w.c, j, account)))
+		if (lingers && (!job_is_completing(j) || v->w.c->now > j->time_last_active + 2))
+			vcluster_fault(v, "job %u has ended, and still counts against limits", j->id);
+		if ((job_is_finished(j) && !lingers) || (account && !is_below(v->w.c, j, account)))
 			continue;
 		if (job_str(j, JS_QOS_LIST) && qos_find(v->w.c, 2))     /* "high,normal" is submitted to high, wherever it is now */
 			first.qos_id = 2;
-		if (counts(v->w.c, b, &first))
+		if (!lingers && counts(v->w.c, b, &first))
 			submitted += j->array ? bitset_count(j->array->pending) : 1;
-		if (!holds(j) || !counts(v->w.c, b, j))
+		if (!(holds(j) || lingers) || !counts(v->w.c, b, j))
 			continue;
 		jobs++;
 		nodes += amount(v->w.c, j, NODES, had);

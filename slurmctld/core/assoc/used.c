@@ -16,7 +16,7 @@
 struct job_charge {
 	uint32_t assoc_id, qos_id, part_qos_id;
 	uint32_t first_qos_id;          /* where it counts as submitted: the highest that it named */
-	uint32_t count;                 /* tasks of an array that wait */
+	uint32_t count;                 /* tasks of an array that wait; 0: the job has ended */
 	uint32_t aging;                 /* those of them whose age counts: all or none */
 	bool running;
 	bool overdue;                   /* its end has passed: it has no minutes left to run */
@@ -341,6 +341,17 @@ void assoc_job_age(struct core *c, struct job *j)
 		j->accrue_time = c->now;
 }
 
+/* The job stays counted as running, but not as submitted, and uses no more minutes. */
+static void charge_linger(struct core *c, struct job *j)
+{
+	share_count_job(c, j);
+	charge_count(c, j, false);
+	j->charge->count = 0;
+	j->charge->end = c->now;
+	j->charge->overdue = true;
+	charge_count(c, j, true);
+}
+
 void assoc_job_follow(struct core *c, struct job *j)
 {
 	int64_t counted = 0;
@@ -350,6 +361,11 @@ void assoc_job_follow(struct core *c, struct job *j)
 	if (!c->accounts || !c->started || (!j->charge && job_is_finished(j)) ||
 	    (!job_is_finished(j) && charge_is_right(c, j)))
 		return;
+	if (j->keeps_limits && job_is_finished(j) && job_is_completing(j) && j->charge->running &&
+	    j->charge->part_qos_id == part_qos_id(c, j->part)) {
+		charge_linger(c, j);
+		return;
+	}
 	if (j->charge) {
 		share_count_job(c, j);
 		counted = j->charge->counted;
@@ -460,7 +476,7 @@ static void charge_until(struct core *c, const struct job *j, int64_t until)
 
 void share_count_job(struct core *c, struct job *j)
 {
-	if (j->charge && j->charge->running)
+	if (j->charge && j->charge->running && j->charge->count)
 		charge_until(c, j, job_base(j) == JOB_SUSPENDED && j->run->suspend_time < c->now ? j->run->suspend_time : c->now);
 }
 

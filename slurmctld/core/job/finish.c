@@ -215,6 +215,8 @@ static void run_over(struct core *c, struct job *j, uint32_t state, struct effec
 	j->keeps_turn = j->array_job_id != 0;
 	if (j->keeps_turn && sched_ready(c) > 1)
 		array_task_ended(c, j);
+	/* A job that needs these nodes would lose the room in a limit to a less important one that fits elsewhere. */
+	j->keeps_limits = c->conf->accountingstorageenforce & ENFORCE_LIMITS && sched_ready(c) > 1;
 	job_move(c, j, state | JOB_COMPLETING);
 }
 

@@ -327,8 +327,42 @@ static void kept_nodes(void)
 	world_end(&W);
 }
 
+/* One job at a time: the next in line needs the nodes of the one that ends, and one behind it fits on another. */
+static void room_in_limit(bool slow_epilog)
+{
+	struct job_desc_msg *d;
+	uint32_t first, next, last;
+
+	site(SITE "NodeName=x1 CPUs=8\nPartitionName=other Nodes=x1\n");
+	A[2].max_jobs = 1;
+	A[2].max_submit_jobs = 3;
+	load(2);
+	first = submit(&W, asks(1000, 64, 8));
+	next = submit(&W, asks(1000, 64, 8));
+	d = asks(1000, 1, 1);
+	d->partition = "other";
+	last = submit(&W, d);
+	sched(&W);
+	batch_complete(&W, first, 0);
+	sched(&W);
+	ok(job_is_pending(job(last)), "the room in a limit is not given away before the nodes of an ended job are clean");
+	ok(submit(&W, asks(1000, 1, 1)), "that job no longer counts as submitted");
+	if (slow_epilog) {
+		tick(&W, 2);
+		sched(&W);
+		ok(job_is_running(job(last)), "after two seconds the room is for a job that can start");
+	} else {
+		clean(&W, first);
+		sched(&W);
+		ok(job_is_running(job(next)) && job_is_pending(job(last)), "the next in line has the room and the nodes");
+	}
+	world_end(&W);
+}
+
 int main(void)
 {
+	room_in_limit(false);
+	room_in_limit(true);
 	kept_nodes();
 	reasons();
 	holds_nobody_up();
