@@ -444,6 +444,8 @@ void job_node_clean(struct core *c, struct job *j, struct node *n, struct effect
 	job_progress(c, j);
 	if (alloc_release_node(c, j, k) && !j->run->epilog_ctld)
 		job_cleaned(c, j, out);
+	else if ((n->state & NODE_STATE_BASE) != NODE_STATE_DOWN)
+		sched_job_cleans(c, j);
 }
 
 void job_clean_check(struct core *c, struct job *j, struct effects *out)

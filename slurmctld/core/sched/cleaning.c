@@ -1,10 +1,52 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Free nodes that take no job while others are cleaned.  With CompleteWait these are all, so that the next job can have
- * the nodes of the last one together; with reduce_completing_frag only those of that job's partition.  And a job with
- * --requeue=expedite keeps its own until its Epilogs have said whether it runs again. */
+ * Free nodes that take no job while others are cleaned.  The nodes of an ended job come free together, unless one is
+ * slow: else the first would go to a job behind those that wait for all of them, for its licenses, or for its end.
+ * With CompleteWait no node takes a job meanwhile; with reduce_completing_frag none of that job's partition.  And a
+ * job with --requeue=expedite keeps its own until its Epilogs have said whether it runs again. */
 #include "conf/suboptions.h"
 #include "slurmctld/core/sched/sched_i.h"
+
+#define TOGETHER_SEC 2          /* so long at most the first clean node of a job waits for the others */
+
+void sched_job_cleans(struct core *c, struct job *j)
+{
+	struct sched *s = c->sched;
+
+	if (j->alloc->together_until)
+		return;
+	j->alloc->together_until = c->now + TOGETHER_SEC;
+	if (s->cleaning_count == s->cleaning_cap) {
+		s->cleaning_cap = s->cleaning_cap ? s->cleaning_cap * 2 : 16;
+		s->cleaning = mem_realloc(s->cleaning, s->cleaning_cap * sizeof(*s->cleaning));
+	}
+	s->cleaning[s->cleaning_count++] = j->id;
+}
+
+static struct bitset *paused_nodes(struct core *c)
+{
+	if (!c->placer->paused)
+		c->placer->paused = bitset_new(c->node_count);
+	return c->placer->paused;
+}
+
+static void keep_together(struct core *c)
+{
+	struct sched *s = c->sched;
+	uint32_t kept = 0;
+
+	for (uint32_t i = 0; i < s->cleaning_count; i++) {
+		const struct job *j = job_find(c, s->cleaning[i]);
+		int64_t until = j && j->alloc ? j->alloc->together_until : 0;
+
+		if (until <= c->now || until > c->now + TOGETHER_SEC)   /* or the clock was set back */
+			continue;
+		s->cleaning[kept++] = j->id;
+		s->paused_until = until < s->paused_until ? until : s->paused_until;
+		bitset_or(paused_nodes(c), j->alloc->nodes);
+	}
+	s->cleaning_count = kept;
+}
 
 void cleaning_keep_nodes(struct core *c)
 {
@@ -12,9 +54,10 @@ void cleaning_keep_nodes(struct core *c)
 	struct placer *s = c->placer;
 
 	c->sched->paused_until = INT64_MAX;
+	keep_together(c);
 	if (!c->conf->completewait && !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, enable_expedited_requeue)))
 		return;
-	s->paused = bitset_new(c->node_count);
+	paused_nodes(c);
 	if (c->expedited_at == c->now + 1) {
 		c->sched->paused_until = c->expedited_at;
 		bitset_set_all(s->paused);

@@ -76,6 +76,7 @@ void sched_free(struct core *c)
 	preempt_free(s);
 	license_claims_free(s);
 	free(s->first);
+	free(s->cleaning);
 	history_free(s->history);
 	for (uint32_t i = 0; i < s->queue_count; i++)
 		groups_free(s->queue[i]->groups);

@@ -73,6 +73,7 @@ struct job_alloc {
 	uint32_t mem_awaited;           /* answers of nodes about its memory (job/less_memory.c); none of this is saved */
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
 	int64_t cred_from;              /* nodes refuse earlier credentials: they have set that limit, or ended its last run */
+	int64_t together_until;         /* its clean nodes wait for the others; 0: none is clean yet.  Not saved */
 	bool mem_failed, mem_looked;
 	enum { ORDER_UNKNOWN, ORDER_SENT, ORDER_UNSENT } prolog_order;  /* unknown after a start; unsent: it could not be signed */
 	uint32_t total_cpus;

@@ -158,8 +158,39 @@ static void passing(const char *words, bool passes)
 	world_end(&W);
 }
 
+/* A job of two nodes ends, and they report one after the other.  The next in line needs both, and its license or its end. */
+static void nodes_come_together(const char *what, bool slow)
+{
+	uint32_t first, next, behind;
+	struct job_desc_msg *d;
+
+	begin(SELDOM "Licenses=lic:1\n");
+	d = desc(&W, true);
+	d->num_tasks = d->min_cpus = 8;
+	d->licenses = streq(what, "license") ? "lic" : NULL;
+	first = submit(&W, d);
+	seconds_pass(2);
+	d->dependency = d->licenses ? NULL : "afterok:1";
+	next = submit(&W, d);
+	behind = job(1, 60, 0);
+	batch_complete(&W, first, 0);
+	seconds_pass(30);
+	epilog_complete(&W, first, "c1");
+	seconds_pass(slow ? 2 : 0);
+	if (slow)
+		ok(state_of(&W, behind) == JOB_RUNNING, "a clean node does not wait long for the other of its job");
+	epilog_complete(&W, first, "c2");
+	seconds_pass(0);
+	if (!slow)
+		ok(state_of(&W, next) == JOB_RUNNING, "who waits for a job's %s is not passed while its nodes are cleaned", what);
+	world_end(&W);
+}
+
 int main(void)
 {
+	nodes_come_together("license", false);
+	nodes_come_together("end", false);
+	nodes_come_together("end", true);
 	after_epilog();
 	after_limit();
 	with_age();
