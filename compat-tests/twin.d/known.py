@@ -888,8 +888,6 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf MaxMemPerNode=", "Reason", "MaxMemPerLimit", "None",
           "stock holds the memory of the largest node against the limit; the job has less where it runs"),
     Apart(ANY, "conf PartitionName=main ReqResv", "JobState", "PENDING", "RUNNING", "stock does not go on to its other partition"),
-    Apart(ANY, "sbatch", r"on \w+ GRES", r"gpu:\w+:2\(IDX:0-1\)", r"gpu:\w+:2\(IDX:2-3\)",
-          "ours starts a job at once on the GPUs that are free, stock when those of the job that ended are, too", "^end |scancel"),
     Apart(ANY, "--deadline=", "JobState", "PENDING", "DEADLINE", "stock finds that out when its scheduler looks at the job", "TimeLimit="),
     Apart(ANY, r"--kill-on-invalid-dep=yes.* -H", "JobState", "PENDING", "CANCELLED", "stock looks once a minute at what a held job waits for"),
     Apart(ANY, "--kill-on-invalid-dep=yes", "JobState", "PENDING", "CANCELLED", "the same of one that was held later", waited=r"JobHeld\w+"),
@@ -912,8 +910,6 @@ APART: tuple[Apart, ...] = (
           "with fewer CPUs for its GPUs than tasks stock holds such a job as impossible, or runs it, by the number of GPUs"),
     Apart(ANY, r" -a \S+%\d", "NodeList", ".+", ".+", "where its throttle lets a task begin because others go, stock does so at once: "
           "whether their nodes are clean by then is a matter of time", "^end|requeue|scancel"),
-    Apart(ANY, "sbatch", r"NodeList|on \w+ CPUs", ".+", ".+", "who waited for a limit or another job starts at once when that ends, on stock "
-          "when its nodes are clean: these then have more room", "^end |scancel|requeue", r"(QOS|Assoc)\w+|Dependency|Licenses"),
     Apart(ANY, r"(?=.* -p \w+,).*--time-min", "Partition", r"\w+", r"\w+", "stock's backfill takes the first partition, with "
           "less time; its other scheduler, as ours, one that gives all: which of them comes first is chance"),
     Apart(ANY, r"(?=.* -n\d).*--ntasks-per-node=", "NumCPUs", r"\d+", r"\d+",
@@ -1186,24 +1182,27 @@ def counted_late(typed: list[str], found: Differences, key: tuple[str, str]) -> 
     return key[1] == "Reason" and found[key][1].startswith("QOS") and any(re.search(r"(?i)update partitionname=\w+ qos=\w", line) for line in typed)
 
 
+def just_ended(before: Seen, seen: Seen) -> list[str]:
+    """The jobs that have just ended."""
+    return [name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and seen.get((name, field)) != "RUNNING"]
+
+
 def just_left(before: Seen, seen: Seen) -> set[str]:
     """The nodes of jobs that have just ended."""
-    return {node for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and
-            seen.get((name, field)) != "RUNNING" for node in node_names(before.get((name, "NodeList"), ""))}
+    return {node for name in just_ended(before, seen) for node in node_names(before.get((name, "NodeList"), ""))}
 
 
 def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
-    """Nodes of jobs that have just ended become clean one after the other: ours starts the next job on the first of
-    them, or on others, stock looks at all some moments later."""
-    ended = just_left(before, seen)
-    return len(ended) > 1 and node_names(stock) - node_names(ours) <= ended
+    """Several jobs that have just ended become clean one after the other: ours starts the next job on the nodes of the first
+    of them, or on others, stock looks at all some moments later."""
+    return len(just_ended(before, seen)) > 1 and node_names(stock) - node_names(ours) <= just_left(before, seen)
 
 
 def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> bool:
-    """As many GPUs on the same nodes, but others: ours starts who waited for a job's end while a node still cleans
-    that job's GPUs, stock some moments later."""
+    """As many GPUs on the same nodes, but others: of several jobs that have just ended, ours starts the next job when
+    the first is clean, stock some moments later."""
     return before.get((job, "JobState")) != "RUNNING" and not {(job, "AllocTRES"), (job, "NodeList")} & set(found) and \
-        bool(node_names(seen.get((job, "NodeList"), "")) & just_left(before, seen))
+        len(just_ended(before, seen)) > 1 and bool(node_names(seen.get((job, "NodeList"), "")) & just_left(before, seen))
 
 
 def taken_back(release: str, line: str, stock: str) -> str:

@@ -394,9 +394,12 @@ static struct row job_row_now(const struct world *w, const struct row *job)
 static void controller_dies(struct vcluster *v)
 {
 	struct row before[64];
+	bool looks_anew = v->kind->wild;
 	uint32_t n = 0;
 
 	v->restarts++;
+	for (const struct job *j = v->w.c->job_first; j; j = j->next)
+		looks_anew |= j->lingers && job_is_completing(j) && v->w.c->singletons;
 	for (uint32_t i = 0; i < v->w.rows && n < 64; i++)
 		if (v->w.row[i].table == TAB_JOB)
 			before[n++] = job_row_now(&v->w, &v->w.row[i]);
@@ -419,7 +422,7 @@ static void controller_dies(struct vcluster *v)
 			vcluster_fault(v, "job %u is gone after a restart", (uint32_t)before[i].key);
 		/* Nodes and kinds of gres that are gone leave their jobs.  A start looks anew at dependencies,
 		 * and at jobs whose nodes are being woken. */
-		if (j && !v->reconfigs && !(v->kind->wild && (job_is_pending(j) || j->start_time == v->w.now))) {
+		if (j && !v->reconfigs && !(looks_anew && job_is_pending(j)) && !(v->kind->wild && j->start_time == v->w.now)) {
 			image_put_job(v->w.c, &out, j);
 			if (out.v[0].image_len != before[i].len ||
 			    memcmp(out.v[0].image, before[i].image, before[i].len) != 0)

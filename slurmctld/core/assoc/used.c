@@ -361,7 +361,7 @@ void assoc_job_follow(struct core *c, struct job *j)
 	if (!c->accounts || !c->started || (!j->charge && job_is_finished(j)) ||
 	    (!job_is_finished(j) && charge_is_right(c, j)))
 		return;
-	if (j->keeps_limits && job_is_finished(j) && job_is_completing(j) && j->charge->running &&
+	if (j->lingers && job_is_finished(j) && job_is_completing(j) && j->charge->running &&
 	    j->charge->part_qos_id == part_qos_id(c, j->part)) {
 		charge_linger(c, j);
 		return;

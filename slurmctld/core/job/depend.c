@@ -81,7 +81,7 @@ static enum depend_result depend_singleton(struct core *c, const struct job *j)
 		if (o == j || o->uid != j->uid || !streq(job_str(o, JS_NAME), name) ||
 		    (j->rare->het_job_id && o->rare->het_job_id == j->rare->het_job_id))
 			continue;
-		if (job_is_running(o) || job_base(o) == JOB_SUSPENDED ||
+		if (job_is_running(o) || job_base(o) == JOB_SUSPENDED || (o->lingers && job_is_completing(o)) ||
 		    (job_is_pending(o) && came_before(o, j)))
 			return DEPEND_WAIT;
 	}

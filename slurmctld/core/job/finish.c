@@ -215,8 +215,9 @@ static void run_over(struct core *c, struct job *j, uint32_t state, struct effec
 	j->keeps_turn = j->array_job_id != 0;
 	if (j->keeps_turn && sched_ready(c) > 1)
 		array_task_ended(c, j);
-	/* A job that needs these nodes would lose the room in a limit to a less important one that fits elsewhere. */
-	j->keeps_limits = c->conf->accountingstorageenforce & ENFORCE_LIMITS && sched_ready(c) > 1;
+	/* The next in line would start on worse nodes, or lose its room in a limit to a job that fits elsewhere.
+	 * Not after srun or salloc: the next one may follow at once, with --immediate. */
+	j->lingers = j->batch && (sched_ready(c) || (c->singletons && c->dep_first));
 	job_move(c, j, state | JOB_COMPLETING);
 }
 

@@ -16,8 +16,8 @@
 #define KILL_AGAIN_SEC 120
 /* So long the next task of an array with a throttle waits for the nodes of the one that has ended. */
 #define TURN_SEC 10
-/* So long at most a job that has ended counts against limits. */
-#define LIMITS_SEC 2
+/* So long at most a job that has ended holds up others by limits and as a singleton. */
+#define LINGER_SEC 2
 /* The warning of --signal comes no sooner than this after a job's start. */
 #define WARN_LEAST_SEC 2
 /* How exactly delays of dependencies are kept. */
@@ -102,7 +102,7 @@ static int64_t purge_due(const struct core *c, const struct job *j)
 static int64_t job_due(const struct core *c, const struct job *j)
 {
 	if (job_is_completing(j))
-		return j->time_last_active + (j->keeps_turn ? TURN_SEC : j->keeps_limits ? LIMITS_SEC : KILL_AGAIN_SEC);
+		return j->time_last_active + (j->lingers ? LINGER_SEC : j->keeps_turn ? TURN_SEC : KILL_AGAIN_SEC);
 	switch (job_base(j)) {
 	case JOB_PENDING:
 		return pending_due_at(c, j);
@@ -216,12 +216,13 @@ static const char *reservation_over(const struct core *c, const struct job *j, s
 
 static void job_timer(struct core *c, struct job *j, struct effects *out)
 {
-	if (j->keeps_turn && job_is_completing(j)) {
-		array_task_ended(c, j);
-	} else if (j->keeps_limits && job_is_completing(j)) {
-		j->keeps_limits = false;
+	if (j->lingers && job_is_completing(j)) {
+		j->lingers = false;
 		assoc_job_follow(c, j);
+		depend_wake(c, j, out);
 		c->wants_sched = true;
+	} else if (j->keeps_turn && job_is_completing(j)) {
+		array_task_ended(c, j);
 	} else if (job_is_completing(j)) {
 		j->time_last_active = c->now;
 		job_terminate_nodes(c, j, REQUEST_TERMINATE_JOB, out);

@@ -195,7 +195,7 @@ static struct job *copy_of(struct core *c, const struct job *head)
 	j->sched_marked = false;
 	j->charge = NULL;
 	j->record_hash = 0;
-	j->dirty = j->listed = j->has_progress = j->keeps_turn = j->keeps_limits = false;
+	j->dirty = j->listed = j->has_progress = j->keeps_turn = j->lingers = false;
 	j->unsaved = JOB_ROWS_SAVED;
 	j->dirty_next = NULL;
 	j->seen = 0;

@@ -186,8 +186,33 @@ static void nodes_come_together(const char *what, bool slow)
 	world_end(&W);
 }
 
+/* The next job of a chain does not go to the other node, which may be worse or asleep. */
+static void singleton_follows(bool slow)
+{
+	struct job_desc_msg *d;
+	uint32_t first, next;
+
+	begin(SELDOM);
+	d = desc(&W, true);
+	d->num_tasks = d->min_cpus = 4;
+	d->dependency = "singleton";
+	first = submit(&W, d);
+	next = submit(&W, d);
+	seconds_pass(2);
+	batch_complete(&W, first, 0);
+	seconds_pass(slow ? 2 : 0);
+	if (!slow)
+		clean(&W, first);
+	seconds_pass(0);
+	ok(streq(job_str(job_find(W.c, next), JS_NODES), slow ? "c2" : "c1"), "a singleton %s",
+	   slow ? "does not wait for a slow node" : "gets the node of the last one");
+	world_end(&W);
+}
+
 int main(void)
 {
+	singleton_follows(false);
+	singleton_follows(true);
 	nodes_come_together("license", false);
 	nodes_come_together("end", false);
 	nodes_come_together("end", true);
