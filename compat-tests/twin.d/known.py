@@ -1089,13 +1089,13 @@ def other_victims(before: Seen, stock: Seen, ours: Seen, typed: list[str]) -> bo
          any((k[1], state) == ("JobState", "RUNNING") and k[0] not in running for k, state in stock.items()))
 
 
-def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+def overtakes(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """A job runs on one side, and on the other waits only for its turn.
 
     Where it runs here, our backfill has started it, and those who wait begin here no later than stock expects them to.
     Where it runs on stock, its main scheduler has passed a job whose nodes it keeps for those of another partition,
     however long that delays it; ours has a plan for that one, too."""
-    if key[1] != "JobState" or not key[0].startswith("job "):
+    if key[1] != "JobState" or not key[0].startswith("job ") or "conf SchedulerType=sched/builtin" in typed:
         return False
     whole = key[0].split("_")[0]
     if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
@@ -1104,7 +1104,7 @@ def overtakes(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str])
             ours.get((key[0], SCHEDULER)) == "Backfill" and delays_nobody(stock, ours, whole)
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
-        any(field == "Reason" and re.fullmatch(KEPT, why) for (_, field), why in stock.items())
+        any(field == "Reason" and re.fullmatch(KEPT, why) and int(ours.get((name, START), "0")) for (name, field), why in stock.items())
 
 
 def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:

@@ -232,7 +232,7 @@ class Pair:
     def part(self, seen: sight.Seen, found: Differences) -> tuple[sight.Seen, Differences]:
         """Without the jobs that may go their own way: they are cancelled."""
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
-                 known.overtakes(seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
+                 known.overtakes(self.told(), seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
                  known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
                  breaches.of_stock_alone(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
                  known.plans_otherwise(seen, self.ours, found, k)}

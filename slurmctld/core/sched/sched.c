@@ -291,7 +291,8 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 	}
 	t->busy = e != E_OK && busy;
 	/* the job keeps its place where it can run, though it never could in another partition */
-	return t->busy && (t->reason == FAIL_BAD_CONSTRAINTS || t->reason == WAIT_RESOURCES) ? E_NODES_BUSY : e;
+	return t->busy && (t->reason == FAIL_BAD_CONSTRAINTS || t->reason == WAIT_RESOURCES || t->reason == WAIT_NODE_NOT_AVAIL) ?
+		E_NODES_BUSY : e;
 }
 
 bool prefers_among_parts(const struct job *j, uint32_t parts)

@@ -216,10 +216,11 @@ static bool no_such_node(const struct core *c, const struct requirements *r)
 
 uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *desc, bool *passed)
 {
-	/* Nobody knows when a device comes back, and its node has other work until then. */
+	/* Nobody knows when a device or a node comes back: the others have work until then. */
 	uint32_t reason = sched_unavailable(c, r, true, desc, passed);
 	struct part *part[JOB_PARTS_MAX];
 
+	*passed |= reason == WAIT_NODE_NOT_AVAIL;
 	if (reason)
 		return reason;
 	if (kept_by_others(c, r, false))

@@ -359,8 +359,34 @@ static void room_in_limit(bool slow_epilog)
 	world_end(&W);
 }
 
+/* Nobody knows when a drained node comes back. */
+static void waits_for_drained(void)
+{
+	struct job_desc_msg *d;
+	uint32_t stuck, behind;
+
+	site(SITE "NodeName=x1 CPUs=64 Feature=rare State=DRAIN Reason=away\nNodeName=x2 CPUs=1 Weight=9\n"
+	     "PartitionName=all Nodes=ALL\nPartitionName=lost Nodes=x[1-2]\n");
+	d = asks(1000, 1, 1);
+	d->partition = "all";
+	d->features = "rare";
+	stuck = submit(&W, d);
+	d->features = NULL;
+	behind = submit(&W, d);
+	sched(&W);
+	ok(job(stuck)->reason == WAIT_NODE_NOT_AVAIL && job_is_running(job(behind)), "a job that needs a drained node holds up nobody");
+	d = asks(1000, 64, 1);
+	d->partition = "normal,lost";
+	stuck = submit(&W, d);
+	behind = submit(&W, asks(1000, 1, 1));
+	sched(&W);
+	ok(job_is_pending(job(stuck)) && job_is_pending(job(behind)), "it keeps its place in another partition, where it can run");
+	world_end(&W);
+}
+
 int main(void)
 {
+	waits_for_drained();
 	room_in_limit(false);
 	room_in_limit(true);
 	kept_nodes();
