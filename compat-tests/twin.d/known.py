@@ -973,6 +973,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-d after:\{j\w+\}\+1", "JobState", "RUNNING|PENDING", "RUNNING|PENDING", "ours looks every 15 seconds whether that minute is over", waited="Dependency"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "NumNodes", "3", "2", "stock wants room for whole planes on each node"),
     Apart(ANY, "conf .*CR_ONE_TASK_PER_CORE", "Reason", "JobHeldAdmin", "None", "stock chooses nodes, does not find the cores there, and holds the job", " sbatch "),
+    Apart(ANY, "conf SchedulerType=sched/builtin", "JobState", "PENDING", "RUNNING", "stock keeps the nodes of a job's first partition "
+          "for the job, and so from it in the second; only its backfill would start it there", r" -p \w+,"),
     Apart(ANY, "conf SchedulerType=sched/builtin", "JobState", "PENDING", "RUNNING", "of stock's schedulers only backfill counts with --time-min", "--time-min"),
     Apart(ANY, "--time-min", "TimeLimit", "00:40:00|02:00:00", "03:00:00", "its QOS lifts MaxTime: stock's backfill cuts the job to that, its other scheduler does not"),
     Apart(ANY, "conf .*enable_stepmgr", "processes", r".*task:.*", r"script\S+( task\S+)*", "a node of a step has failed: stock's controller ends that step, "

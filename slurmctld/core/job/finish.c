@@ -211,10 +211,7 @@ static void run_over(struct core *c, struct job *j, uint32_t state, struct effec
 		return;
 	}
 	alloc_complete(c, j);
-	/* The next task waits for these nodes, unless another job could take its turn meanwhile. */
 	j->keeps_turn = j->array_job_id != 0;
-	if (j->keeps_turn && sched_ready(c) > 1)
-		array_task_ended(c, j);
 	/* The next in line would start on worse nodes, or lose its room in a limit to a job that fits elsewhere.
 	 * Not after srun or salloc: the next one may follow at once, with --immediate. */
 	j->lingers = j->batch && (sched_ready(c) || (c->singletons && c->dep_first));
@@ -437,6 +434,7 @@ void job_note_node_fault(struct core *c, struct job *j)
 void job_node_clean(struct core *c, struct job *j, struct node *n, struct effects *out)
 {
 	uint32_t k = alloc_find(j->alloc, n->index);
+	bool wanted = c->wants_sched;
 
 	if (k == UINT32_MAX || !job_is_completing(j))
 		return;
@@ -445,8 +443,8 @@ void job_node_clean(struct core *c, struct job *j, struct node *n, struct effect
 	job_progress(c, j);
 	if (alloc_release_node(c, j, k) && !j->run->epilog_ctld)
 		job_cleaned(c, j, out);
-	else if ((n->state & NODE_STATE_BASE) != NODE_STATE_DOWN)
-		sched_job_cleans(c, j);
+	else if ((n->state & NODE_STATE_BASE) != NODE_STATE_DOWN && sched_keeps_clean(c, j))
+		c->wants_sched = wanted;        /* a pass now would only send jobs to other nodes */
 }
 
 void job_clean_check(struct core *c, struct job *j, struct effects *out)

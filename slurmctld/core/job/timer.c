@@ -218,6 +218,8 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 {
 	if (j->lingers && job_is_completing(j)) {
 		j->lingers = false;
+		if (j->keeps_turn && sched_ready(c) > 1)        /* another job could take the next task's turn meanwhile */
+			array_task_ended(c, j);
 		assoc_job_follow(c, j);
 		depend_wake(c, j, out);
 		c->wants_sched = true;

@@ -9,18 +9,32 @@
 
 #define TOGETHER_SEC 2          /* so long at most the first clean node of a job waits for the others */
 
-void sched_job_cleans(struct core *c, struct job *j)
+/* Not for longer where the clock was set back. */
+static bool is_kept(const struct core *c, const struct job *j)
+{
+	return j->alloc && j->alloc->together_until > c->now && j->alloc->together_until <= c->now + TOGETHER_SEC;
+}
+
+static void keep_until(struct sched *s, int64_t until)
+{
+	if (until < s->paused_until)
+		s->paused_until = until;
+}
+
+bool sched_keeps_clean(struct core *c, struct job *j)
 {
 	struct sched *s = c->sched;
 
 	if (j->alloc->together_until)
-		return;
+		return is_kept(c, j);
 	j->alloc->together_until = c->now + TOGETHER_SEC;
+	keep_until(s, j->alloc->together_until);
 	if (s->cleaning_count == s->cleaning_cap) {
 		s->cleaning_cap = s->cleaning_cap ? s->cleaning_cap * 2 : 16;
 		s->cleaning = mem_realloc(s->cleaning, s->cleaning_cap * sizeof(*s->cleaning));
 	}
 	s->cleaning[s->cleaning_count++] = j->id;
+	return true;
 }
 
 static struct bitset *paused_nodes(struct core *c)
@@ -37,12 +51,11 @@ static void keep_together(struct core *c)
 
 	for (uint32_t i = 0; i < s->cleaning_count; i++) {
 		const struct job *j = job_find(c, s->cleaning[i]);
-		int64_t until = j && j->alloc ? j->alloc->together_until : 0;
 
-		if (until <= c->now || until > c->now + TOGETHER_SEC)   /* or the clock was set back */
+		if (!j || !is_kept(c, j))
 			continue;
 		s->cleaning[kept++] = j->id;
-		s->paused_until = until < s->paused_until ? until : s->paused_until;
+		keep_until(s, j->alloc->together_until);
 		bitset_or(paused_nodes(c), j->alloc->nodes);
 	}
 	s->cleaning_count = kept;
@@ -73,8 +86,7 @@ void cleaning_keep_nodes(struct core *c)
 		until = (job_is_pending(j) ? j->time_last_active : j->run->end_time) + c->conf->completewait;
 		if (until <= c->now)
 			continue;
-		if (until < c->sched->paused_until)
-			c->sched->paused_until = until;
+		keep_until(c->sched, until);
 		if (by_part && j->part)
 			bitset_or(s->paused, j->part->nodes);
 		else

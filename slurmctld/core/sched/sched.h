@@ -28,8 +28,8 @@ void sched_job_added(struct core *c, struct job *j);
 /* No longer pending: started (it holds resources: kept as running), or gone.
  * To be called again when its allocation is freed and when its record is. */
 void sched_job_removed(struct core *c, struct job *j);
-/* A node of an ended job is clean, and the job is not yet. */
-void sched_job_cleans(struct core *c, struct job *j);
+/* A node of an ended job is clean, and the job is not yet.  True: the node waits for the rest of it. */
+bool sched_keeps_clean(struct core *c, struct job *j);
 /* Its priority, size, partition or anything else that matters here changed. */
 void sched_job_changed(struct core *c, struct job *j);
 /* States of nodes, partitions or the configuration changed. */

@@ -214,6 +214,12 @@ static bool no_such_node(const struct core *c, const struct requirements *r)
 	return true;
 }
 
+/* Does it need nodes that are kept for another partition?  Without backfill nobody would use the others meanwhile. */
+static bool only_on_kept(struct core *c, struct requirements *r)
+{
+	return c->placer->blocked && !sched_has_backfill(c) && !r->must && !fit_up_possible(c, r, c->placer->blocked) && fit_alone(c, r);
+}
+
 uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *desc, bool *passed)
 {
 	/* Nobody knows when a device or a node comes back: the others have work until then. */
@@ -225,6 +231,11 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 		return reason;
 	if (kept_by_others(c, r, false))
 		return too_few_nodes(desc);
+	if (only_on_kept(c, r)) {
+		*passed = true;
+		err_set(desc, E_OK, "%s", NODES_KEPT_TEXT);
+		return WAIT_NODE_NOT_AVAIL;
+	}
 	if (never_fits(c, r)) {
 		*passed = true;         /* nor does anybody wait behind it */
 		return job_parts(c, r->job, part, JOB_PARTS_MAX) == 1 || no_such_node(c, r) ? FAIL_BAD_CONSTRAINTS :
