@@ -298,6 +298,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "srun ", "^command err$", r"srun: Cancelled pending job step.*", r".*Unable to create step for job.*",
           "the job has no other step, and not what this one wants: on stock it waits for ever"),
     Known(ANY, "srun ", "^command status$", "124", "1", "the same"),
+    Known(ANY, "^in .*srun ", "^command err$", ".*(Insufficient GRES|Memory required by task).*", "srun: Cancelled pending job step.*",
+          "another step has what this one wants: ours waits for it"),
+    Known(ANY, "^in .*srun ", "^command status$", "1", "124", "the same"),
     Known(ANY, r"-q \w+,|QOS=\w+,", r"^job \S+ Priority$", r"\d+", r"\d+", "stock shows the priority of a job's best QOS, ours of the one it is in"),
     Known(ANY, "--time-min", r"^sacct ", r".*\|(01:00|00:[25]9):00\|.*", r".*\|(01:00|00:\d\d):00\|.*", "as its TimeLimit"),
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", r"(QOS|Assoc)\w*(Cpu|Billing|Mem|GRESPer)\w+", "Resources|Priority",
@@ -396,7 +399,7 @@ TABLE: tuple[Known, ...] = (
           "stock refuses any step of a job that has shards of a named type, ours only one that is too large"),
     Known(ANY, "hook.sh", r"^job \S+ mail-Ended SLURM_ARRAY_TASK_\w+$", "", r"\d+", "of an array that never ran ours tells more", "CANCELLED"),
     Known(ANY, "flags=time_float", r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
-    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", WAITS, "of a job in several partitions stock takes the reason back that it has just "
+    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", f"{WAITS}|Licenses|QOSMaxWall\\w+", "of a job in several partitions stock takes the reason back that it has just "
           "found", "PENDING"),
     Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
     Known(ANY, r"sbatch.* -G[5-9] -N1 ", "^command err$", ".*Requested nodes are busy", ".*configuration is not available",
@@ -485,6 +488,10 @@ TABLE: tuple[Known, ...] = (
           "later releases mark the nodes of such a reservation, too"),
     Known(ANY, r"scontrol update reservationname=", r"^license \S+ Reserved$", "0|2", r"[1-9]\d*",
           "when stock refuses to change a reservation, that loses its licenses; nor does it count those of one that is moved to now"),
+    Known(ANY, r"scontrol (u?hold|resume) \{j\d+\}$", "^command err$", "", r"j\d+_\[[\d,-]+\]: Job\S* (has )?already .*",
+          "stock has forgotten the tasks that were cancelled before they had a record"),
+    Known(ANY, r"jobid=\S+ Deadline=", r"^job \S+ TimeLimit$", "00:30:00", "01:30:00", "stock's backfill leaves its partition's MaxTime in a job with a deadline",
+          "PENDING"),
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
@@ -852,7 +859,7 @@ APART: tuple[Apart, ...] = (
           "earlier releases and ours do not", limit=True),
     Apart("22.05|24.11", " : ", "JobState", "PENDING", "", TOGETHER + ": 26.05 and ours refuse them, earlier releases let them wait", limit=True),
     Apart(ANY, " -k", "JobState", "RUNNING|SUSPENDED", "FAILED", "its script was on a node that it has lost, and is killed when that comes back: "
-          "stock keeps the job without a script", "state=resume"),
+          "stock keeps the job without a script", "state=resume|^boot "),
     Apart(ANY, "--gres=shard:5|--gres=mps:101", "JobState", "PENDING", "", "no GPU has so many parts: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"-t 0:30.* --signal=B:USR1@60", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",

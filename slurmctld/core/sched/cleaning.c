@@ -27,6 +27,8 @@ bool sched_keeps_clean(struct core *c, struct job *j)
 
 	if (j->alloc->together_until)
 		return is_kept(c, j);
+	if (!s->ready && !c->dep_first)         /* nobody waits */
+		return false;
 	j->alloc->together_until = c->now + TOGETHER_SEC;
 	keep_until(s, j->alloc->together_until);
 	if (s->cleaning_count == s->cleaning_cap) {

@@ -358,12 +358,14 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 enum err plan_job(struct core *c, struct plan *p, const struct job *j, struct part *const *part,
 		  uint32_t parts, bool later, bool must, struct plan_answer *out)
 {
+	uint32_t alike = prefers_among_parts(c, j, part, parts);
+
 	p->refused = 0;
-	if (prefers_among_parts(j, parts)) {
+	if (alike) {
 		enum err e;
 
 		c->placer->preferred_only = true;
-		e = plan_parts(c, p, j, part, parts, false, must, out);
+		e = plan_parts(c, p, j, part, alike, false, must, out);
 		c->placer->preferred_only = false;
 		if (e == E_OK)
 			return e;

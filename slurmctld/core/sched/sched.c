@@ -295,9 +295,16 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		E_NODES_BUSY : e;
 }
 
-bool prefers_among_parts(const struct job *j, uint32_t parts)
+uint32_t prefers_among_parts(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts)
 {
-	return parts > 1 && job_str(j, JS_PREFER) && *job_str(j, JS_PREFER);
+	uint32_t n = 1;
+
+	if (parts < 2 || !job_str(j, JS_PREFER) || !*job_str(j, JS_PREFER))
+		return 0;
+	while (n < parts && part[n]->priority_tier == part[0]->priority_tier &&
+	       sched_priority_among(c, j, &part[n], 1, UINT32_MAX) == sched_priority_among(c, j, part, 1, UINT32_MAX))
+		n++;
+	return n > 1 ? n : 0;
 }
 
 /* Those of its partitions that give a job all the time it asks for, when others give less and it
@@ -320,13 +327,13 @@ static enum err place_job(struct core *c, const struct job *j, struct part *cons
 			  uint32_t parts, struct gate_ask *t)
 {
 	struct part *full[JOB_PARTS_MAX];
-	uint32_t n;
+	uint32_t n = prefers_among_parts(c, j, part, parts);
 
-	if (prefers_among_parts(j, parts)) {
+	if (n) {
 		enum err e;
 
 		c->placer->preferred_only = true;
-		e = place_parts(c, j, part, parts, t);
+		e = place_parts(c, j, part, n, t);
 		c->placer->preferred_only = false;
 		if (e == E_OK)
 			return e;
