@@ -742,6 +742,18 @@ static void group_check(struct core *c, struct sched_group *g)
 	g->desc = reason && *desc.text ? mem_strdup(desc.text) : NULL;
 }
 
+/* What would keep the job from starting in each of its partitions even if it were first, or 0. */
+static uint32_t kept_for_good(const struct core *c, const struct part_queue *q, const struct job *j)
+{
+	uint32_t wait = 0;
+
+	for (uint32_t i = 0; i < q->part_count && (!i || wait); i++) {
+		wait = part_refuses(c, j, q->part[i]);
+		wait = wait ? wait : assoc_never_runs(c, j, q->part[i]);
+	}
+	return wait;
+}
+
 /* Jobs that came since the last pass and were not reached: they wait for
  * those ahead. */
 static void note_fresh(struct core *c, const struct sched_ops *ops)
@@ -751,8 +763,11 @@ static void note_fresh(struct core *c, const struct sched_ops *ops)
 	while (s->fresh.first) {
 		struct sched_entry *e = s->fresh.first;
 		struct sched_group *g = e->group;
+		uint32_t wait = sched_has_backfill(c) || g->common ? 0 : kept_for_good(c, g->queue, e->job);
 
 		queue_fresh_done(s, e);
+		if (wait)               /* no backfill will come to it */
+			group_note_wait(c, ops, g, wait);
 		group_check(c, g);
 		ops->reason(c, e->job, g->common ? g->common : WAIT_PRIORITY, g->desc);
 	}

@@ -384,8 +384,32 @@ static void waits_for_drained(void)
 	world_end(&W);
 }
 
+/* The main pass ends before these jobs. */
+static void told_though_behind(void)
+{
+	struct job_desc_msg *d;
+	uint32_t large, endless, plain;
+
+	site(SITE);
+	A[3].max_tres_pj = "1=4";
+	load(2);
+	submit(&W, asks(1000, 64, 8));
+	submit(&W, asks(1000, 63, 8));
+	large = submit(&W, asks(1001, 5, 1));
+	plain = submit(&W, asks(1001, 1, 1));
+	d = asks(1000, 1, 1);
+	d->time_limit = 9000;
+	endless = submit(&W, d);
+	sched(&W);
+	ok(job(large)->reason == 66 && job(endless)->reason == WAIT_PART_TIME_LIMIT && job(plain)->reason == WAIT_PRIORITY,
+	   "without backfill a job behind is told what it can never have (%u, %u, %u)", job(large)->reason, job(endless)->reason,
+	   job(plain)->reason);
+	world_end(&W);
+}
+
 int main(void)
 {
+	told_though_behind();
 	waits_for_drained();
 	room_in_limit(false);
 	room_in_limit(true);
