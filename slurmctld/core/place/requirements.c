@@ -355,8 +355,9 @@ static void request_cpus(struct core *c, struct requirements *r)
 	if (!r->min_cpus)
 		r->min_cpus = 1;
 	mem_limit_request(c, r);
-	/* an update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was */
-	tasks = r->tasks_set ? r->tasks : 0;
+	/* An update of the tasks, or of their CPUs, leaves the job's number of CPUs as it was.  So do tasks that follow from
+	 * GPUs, where it is not sbatch that has counted them (the API, job_submit.lua). */
+	tasks = r->tasks_set || requirements_set16(j->rare->ntasks_per_tres) ? r->tasks : 0;
 	if (!tasks && r->pn_cpus < r->cpt) {    /* -c has grown since the submission */
 		r->pn_cpus = r->cpt;
 		tasks = r->tasks ? r->tasks : requirements_set32(j->min_nodes);

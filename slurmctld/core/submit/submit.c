@@ -341,14 +341,8 @@ static enum err check_gres(struct core *c, struct draft *t)
 		return rc;
 	t->min_nodes = s.min_nodes;
 	t->max_nodes = s.max_nodes;
-	t->min_cpus = s.min_cpus;
-	/* sbatch works the tasks of GPUs out itself, and sends their CPUs; the API and job_submit.lua do not */
-	if (s.num_tasks != t->num_tasks && d->overcommit == NO_VAL8) {
-		uint64_t cpus = (uint64_t)s.num_tasks * (s.cpus_per_task == NO_VAL16 ? 1 : s.cpus_per_task);
-
-		t->min_cpus = cpus > s.min_cpus && cpus < NO_VAL ? (uint32_t)cpus : s.min_cpus;
-	}
 	t->num_tasks = s.num_tasks;
+	t->min_cpus = s.min_cpus;
 	if (t->max_cpus != NO_VAL && t->max_cpus < t->min_cpus)
 		t->max_cpus = t->min_cpus;
 	d->ntasks_per_node = s.ntasks_per_node;
