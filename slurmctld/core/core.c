@@ -240,8 +240,12 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	if (c->cleared)
 		record_jobs_forgotten(c);
 	depend_table_renew(c);
-	for (uint32_t i = 0; i < c->node_count; i++)
+	for (uint32_t i = 0; i < c->node_count; i++) {
 		gres_update_again(c, c->node[i]);
+		node_gres_doubt(c, c->node[i], false);  /* now with what jobs have */
+		if (c->node[i]->devices && c->node[i]->devices->outdated)
+			node_dirty(c, c->node[i]);
+	}
 	sched_nodes_changed(c);
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;

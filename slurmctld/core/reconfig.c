@@ -136,6 +136,9 @@ static void node_follow(struct core *c, struct node *n, const struct conf_node *
 	STAYS(core_spec_cnt);
 	STAYS(mem_spec_limit_mb);
 #undef STAYS
+	node_gres_doubt(c, n, !streq(old->gres, cn->gres));
+	if (n->devices && n->devices->outdated)         /* as a rule it registers by itself before that */
+		node_ask_later(c, n, c->now + (quiet ? 0 : c->conf->messagetimeout));
 }
 
 static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bitset *fresh)

@@ -60,6 +60,18 @@ static uint32_t node_state_sum(const struct conf_node *cn)
 	return line_sum("state", cn->reason, cn->state);
 }
 
+/* Follows the sums of a node whose devices are of an earlier line than that. */
+static uint32_t node_outdated_sum(void)
+{
+	return line_sum("devices", "outdated", 0);
+}
+
+static bool node_devices_edited(const struct node *n, const struct node_state_row *r)
+{
+	return line_edited(r->lines, r->lines_count, line_sum("gres_text", n->conf->gres, 0)) ||
+	       (r->lines_count && r->lines[r->lines_count - 1] == node_outdated_sum());
+}
+
 static void node_lines(const struct node *n, uint32_t *sum)
 {
 	const struct conf_node *cn = n->conf;
@@ -157,13 +169,15 @@ static uint32_t part_lines(struct core *c, const struct conf_part *cp, uint32_t 
 
 void image_put_node(struct core *c, struct effects *out, const struct node *n)
 {
-	uint32_t lines[NODE_LINE_COUNT];
+	uint32_t lines[NODE_LINE_COUNT + 1];
 	struct node_state_row r;
 
 	wire_init(&node_state_row_desc, &r);
 	node_lines(n, lines);
 	r.lines = lines;
 	r.lines_count = NODE_LINE_COUNT;
+	if (n->devices && n->devices->outdated)
+		lines[r.lines_count++] = node_outdated_sum();
 	r.made = n->conf->made;
 	r.name = n->name;
 	r.state = n->state;
@@ -214,7 +228,7 @@ enum err image_load_node(struct core *c, struct wire_in *in, uint64_t key, struc
 		node_set_str(&n->topology, n->conf->topology);
 	if (r.devices_count && r.devices_count != NO_VAL)
 		node_gres_note(c, n, r.devices, r.devices_count);
-	(void)node_devices_away(c, n);
+	node_gres_doubt(c, n, node_devices_edited(n, &r));
 	return E_OK;
 }
 

@@ -182,7 +182,7 @@ void node_devices_follow(struct core *c, struct node *n, struct effects *out)
 		effect_log(out, 3, "gres/%s of node %s is %s", c->gres_type[t], n->name,
 			   gres_away_word(n->gres[t].away));
 		jobs = n->gres[t].away ? node_devices_word(c, n, t, "jobs", &mem) : NULL;
-		if (jobs && streq(jobs, "requeue"))
+		if (streq(jobs, "requeue") && n->gres[t].away != GRES_UNCONFIRMED)
 			devices_requeue(c, n, t, out);
 	}
 	arena_fini(&mem);
@@ -267,14 +267,6 @@ void node_ask_register(struct core *c, const struct bitset *nodes, struct effect
 	e = effect_nodes(c, out, REQUEST_NODE_REGISTRATION_STATUS, NULL);
 	bitset_foreach(i, nodes)
 		effect_node_add(e, c->node[i]);
-}
-
-void node_ask_later(struct core *c, struct node *n, int64_t when)
-{
-	if (!n->ask_at || n->ask_at > when)
-		n->ask_at = when;
-	if (c->ping_at > when)
-		c->ping_at = when;
 }
 
 bool node_worth_asking(const struct node *n)

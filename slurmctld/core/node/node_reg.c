@@ -44,16 +44,21 @@ static void add_reason(char *text, size_t size, const char *fmt, ...)
 
 /* Empty: it has what is configured. */
 static void find_faults(const struct core *c, const struct node *n, const registration *m,
-			char *why, size_t size)
+			const struct gres_conf_info *told, char *why, size_t size)
 {
 	const struct conf_node *cn = n->conf;
 	uint32_t found = (uint32_t)m->sockets * m->cores * m->threads;
 	uint32_t wanted = (uint32_t)cn->sockets * cn->cores * cn->threads;
 	const enum conf_sub least = CONF_SUB(slurmctldparameters, node_reg_mem_percent);
 	double percent = n->state & NODE_STATE_CLOUD ? CLOUD_MEM_PERCENT : 100;
+	uint32_t doubted = node_gres_first_in_doubt(c, n);
 
 	*why = '\0';
-	node_gres_faults(c, n, why, size);
+	if (told)
+		node_gres_faults(c, n, told->recs, told->recs_count, why, size);
+	/* The jobs that it was woken for would be launched without their devices. */
+	if (!*why && doubted != UINT32_MAX && n->state & NODE_POWER_AWAY && n->run_jobs)
+		add_reason(why, size, "gres/%s count reported lower than configured", c->gres_type[doubted]);
 	gpu_cores_faults(c, n, why, size);
 	if (c->conf->config_overrides || words_value(cn->parameters, "config_overrides"))
 		return;
@@ -81,21 +86,50 @@ static void note_str(char **where, const char *value, bool *changed)
 	*changed = true;
 }
 
-/* The packed list of gres; one that cannot be read says nothing. */
-static bool note_devices(struct core *c, struct node *n, const registration *m)
+/* The packed list of gres.  Where that is missing or cannot be read, what the node has told before; NULL: nothing. */
+static const struct gres_conf_info *devices_told(struct core *c, const struct node *n, const registration *m)
 {
 	const uint8_t *p = m->gres_info.p;
-	struct wire_in in = { .p = p, .end = p + m->gres_info.len, .mem = &c->scratch };
-	struct gres_conf_info info;
+	struct gres_conf_info *info = arena_zalloc(&c->scratch, sizeof(*info));
 
-	if (!m->gres_info.len)
-		return false;
-	wire_unpack(&in, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
-	if (in.failed || !node_gres_note(c, n, info.recs, info.recs_count))
-		return false;
-	sched_follow(c);
-	devices_number_late(c, n);
-	return true;
+	if (m->gres_info.len) {
+		struct wire_in in = { .p = p, .end = p + m->gres_info.len, .mem = &c->scratch };
+
+		wire_unpack(&in, &gres_conf_info_desc, info, WIRE_VERSION_NEWEST);
+		if (!in.failed)
+			return info;
+	}
+	if (!n->devices)
+		return NULL;
+	*info = (struct gres_conf_info){ .recs = n->devices->rec, .recs_count = n->devices->rec_count };
+	return info;
+}
+
+/* Other numbers are taken when no job has one of the old.  Jobs that wait for the node's boot have used none yet. */
+static void note_devices(struct core *c, struct node *n, const struct gres_conf_info *told, struct effects *out)
+{
+	bool moved = !(n->state & NODE_POWER_AWAY) && node_gres_renumbered(c, n, told->recs, told->recs_count);
+	bool known = n->devices && n->devices->deferred;
+	uint32_t doubted;
+
+	if (!moved && node_gres_note(c, n, told->recs, told->recs_count)) {
+		sched_follow(c);
+		devices_number_late(c, n);
+		node_dirty(c, n);
+	}
+	n->devices->deferred = moved || node_devices_astray(c, n);
+	if (n->devices->outdated != n->devices->deferred)
+		node_dirty(c, n);
+	n->devices->outdated = n->devices->deferred;
+	doubted = node_gres_first_in_doubt(c, n);
+	if (doubted == UINT32_MAX || (known && n->devices->deferred))
+		return;
+	if (n->devices->deferred)
+		effect_log(out, 2, "node %s has other devices now than its jobs were given: no further job gets one "
+			   "until these have ended", n->name);
+	else
+		effect_log(out, 2, "node %s does not tell the gres/%s that its Gres= has here: no job gets any until "
+			   "its slurm.conf and gres.conf agree", n->name, c->gres_type[doubted]);
 }
 
 static void note_facts(struct core *c, struct node *n, const struct core_event *ev,
@@ -139,7 +173,6 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 	NOTE(reg_memory_mb, m->real_memory)
 	NOTE(tmp_disk_found, m->tmp_disk)
 #undef NOTE
-	changed |= note_devices(c, n, m);
 	if (changed)
 		node_dirty(c, n);
 	node_energy_note(c, n, &m->energy);
@@ -533,6 +566,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 {
 	const registration *m = ev->body;
 	struct node *n = node_find(c, m->node_name);
+	const struct gres_conf_info *told;
 	char why[512];
 	bool anew, rebooted, away, drained, ordered, in_mode;
 
@@ -561,6 +595,9 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	/* The time of a boot moves when our clock is set.  Under one and the same daemon there was none. */
 	anew = !m->slurmd_start_time || n->slurmd_start_time != m->slurmd_start_time;
 	note_facts(c, n, ev, m);
+	told = devices_told(c, n, m);
+	if (told)
+		note_devices(c, n, told, out);
 	/* It was told to reboot and has not yet. */
 	if (n->state & NODE_STATE_REBOOT_ISSUED && n->boot_time < n->reboot_time)
 		return;
@@ -579,7 +616,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	note_place(c, n, ev, m);
 	check_jobs(c, n, m, anew, out);
 	node_devices_follow(c, n, out);
-	find_faults(c, n, m, why, sizeof(why));
+	find_faults(c, n, m, told, why, sizeof(why));
 	if (!*why && (away || !n->topology))
 		note_topology(c, n, m, why, sizeof(why));
 	if (*why)

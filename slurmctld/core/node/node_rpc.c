@@ -182,8 +182,8 @@ static enum err change_gres(struct core *c, char **names, uint32_t count, const 
 	for (uint32_t i = 0; text && rc == E_OK && i < count; i++) {
 		struct node *n = node_find(c, names[i]);
 
-		gres_update_apply(c, n, units);
 		node_set_str(&n->gres_text, text);
+		gres_update_apply(c, n, units);
 		n->gres_updated = true;
 		sched_nodes_changed(c);
 	}

@@ -56,8 +56,6 @@ void reboot_for_jobs(struct core *c, struct effects *out);
 void reboot_overdue(struct core *c, struct effects *out);
 /* Is somebody expected to answer there? */
 bool node_worth_asking(const struct node *n);
-/* It shall register again at that time: what it said may have been too early to judge by. */
-void node_ask_later(struct core *c, struct node *n, int64_t when);
 /* Ask these nodes to register. */
 void node_ask_register(struct core *c, const struct bitset *nodes, struct effects *out);
 /* It serves again, as "scontrol update state=resume" has it. */

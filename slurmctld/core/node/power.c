@@ -362,6 +362,7 @@ static void machine_forget(struct core *c, struct node *n)
 	n->cpu_load = NO_VAL;
 	n->joules = n->watts = n->mean_watts = 0;
 	n->free_mem_mb = NO_VAL64;
+	node_gres_doubt(c, n, false);
 	node_dirty(c, n);
 }
 

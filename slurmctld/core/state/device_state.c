@@ -3,7 +3,8 @@
  * Devices that are offline or being calibrated.  A node's Extra text tells, as an object of JSON:
  * {"qpu":"offline","qpu_reason":"cryostat warm"}.  Node daemons write it (slurmd/devcheck.c), an
  * admin may do so with scontrol, it is kept with the node and every client shows it: there is no
- * second place for the state.  docs/devices.md has the words. */
+ * second place for the state.  docs/devices.md has the words.  Devices are away as well while they
+ * are in doubt (device_doubt.c). */
 #include <string.h>
 #include <strings.h>
 
@@ -11,6 +12,7 @@
 
 static const char *const away_words[GRES_AWAY_COUNT] = {
 	[GRES_HERE] = "available", [GRES_OFFLINE] = "offline", [GRES_CALIBRATING] = "calibrating",
+	[GRES_UNCONFIRMED] = "unconfirmed",
 };
 
 const char *gres_away_word(enum gres_away away)
@@ -89,11 +91,11 @@ bool node_devices_away(struct core *c, struct node *n)
 	bool object = n->extra && *space_skip(n->extra) == '{', moved = false;
 
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
-		enum gres_away away = GRES_HERE;
+		enum gres_away away = node_gres_in_doubt(c, n, t) ? GRES_UNCONFIRMED : GRES_HERE;
 		size_t len = 0;
 		const char *s = object && n->gres[t].total ? word_find(c, n, t, NULL, &len) : NULL;
 
-		for (int k = GRES_OFFLINE; s && k < GRES_AWAY_COUNT; k++)
+		for (int k = GRES_OFFLINE; s && k <= GRES_CALIBRATING; k++)
 			if (strlen(away_words[k]) == len && strncasecmp(s, away_words[k], len) == 0)
 				away = (enum gres_away)k;
 		moved |= n->gres[t].away != away;

@@ -177,6 +177,14 @@ uint16_t node_cpus_held(const struct node *n)
 	return (uint16_t)(cores * per < most ? cores * per : most);
 }
 
+void node_ask_later(struct core *c, struct node *n, int64_t when)
+{
+	if (!n->ask_at || n->ask_at > when)
+		n->ask_at = when;
+	if (c->ping_at > when)
+		c->ping_at = when;
+}
+
 void node_settle(struct core *c, struct node *n)
 {
 	uint32_t base = n->state & NODE_STATE_BASE, flags = n->state & ~NODE_STATE_BASE;
@@ -193,6 +201,8 @@ void node_settle(struct core *c, struct node *n)
 		node_set_str(&n->mcs_label, NULL);
 		c->reboot_due |= (flags & NODE_STATE_REBOOT_REQUESTED) != 0;
 	}
+	if (n->devices && n->devices->deferred && c->started && !node_devices_in_use(c, n))
+		node_ask_later(c, n, c->now);
 	if (n->comp_jobs)
 		flags |= NODE_STATE_COMPLETING;
 	else

@@ -18,7 +18,7 @@ struct gres_node_rec;
 struct core;
 
 /* Why a node's devices cannot be used for a while (device_state.c). */
-enum gres_away { GRES_HERE, GRES_OFFLINE, GRES_CALIBRATING, GRES_AWAY_COUNT };
+enum gres_away { GRES_HERE, GRES_OFFLINE, GRES_CALIBRATING, GRES_UNCONFIRMED, GRES_AWAY_COUNT };
 
 /* Gres of one type on a node: configured, in use.  Devices have numbers among
  * all of their name, from 0; what has none is only counted. */
@@ -50,6 +50,8 @@ struct node_devices {
 	struct arena place_mem;
 	struct gres_place *place;
 	uint32_t place_count;
+	bool outdated;                  /* the node has, or is about to have, other numbers than rec says */
+	bool deferred;                  /* jobs have the old ones: it is asked again when no job has a device */
 };
 
 struct node {
@@ -125,6 +127,8 @@ uint32_t node_cpu_bind(const struct node *n);
 bool node_hears(const struct node *n);
 /* Recompute ALLOCATED/MIXED/IDLE and COMPLETING from what runs there. */
 void node_settle(struct core *c, struct node *n);
+/* It shall register again at that time: what it said may have been too early to judge by. */
+void node_ask_later(struct core *c, struct node *n, int64_t when);
 /* Set or clear (NULL) the reason with who and when. */
 void node_reason(struct core *c, struct node *n, const char *reason, uint32_t uid, int64_t when);
 struct node *node_find(const struct core *c, const char *name);
@@ -222,15 +226,34 @@ bool node_gres_note(struct core *c, struct node *n, const struct gres_conf_rec *
 /* n->gres is new: what the devices mean for it. */
 void node_gres_apply(struct core *c, struct node *n);
 
-/* device_state.c: which devices are away, from the node's Extra text.  True: it has changed. */
+/* Units of all types of t's name that n is configured with. */
+uint64_t gres_name_units(const struct core *c, const struct node *n, uint32_t t);
+
+/* device_doubt.c: units of that name in what a node has told. */
+uint64_t gres_told_units(const struct gres_conf_rec *rec, uint32_t count, const char *name);
+/* Does the node's word on type t disagree with the configuration, or is it outdated? */
+bool node_gres_in_doubt(const struct core *c, const struct node *n, uint32_t t);
+/* The first such type; UINT32_MAX: none. */
+uint32_t node_gres_first_in_doubt(const struct core *c, const struct node *n);
+/* Has a job a device with a number, or a part of one? */
+bool node_devices_in_use(const struct core *c, const struct node *n);
+/* Has a job one that the node has not under that type?  It would count as free. */
+bool node_devices_astray(const struct core *c, const struct node *n);
+/* Would the numbers that jobs have mean other devices, were the node's these? */
+bool node_gres_renumbered(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count);
+/* The node has been loaded, reconfigured or powered down.  edited: its Gres= is another. */
+void node_gres_doubt(struct core *c, struct node *n, bool edited);
+
+/* device_state.c: which devices are away, by the node's Extra text or in doubt.  True: it has changed. */
 bool node_devices_away(struct core *c, struct node *n);
 /* What that text has beside type t's state ("reason", "jobs"), in mem; NULL: nothing. */
 char *node_devices_word(const struct core *c, const struct node *n, uint32_t t, const char *what,
 			struct arena *mem);
 const char *gres_away_word(enum gres_away away);
 void node_gres_free(struct node *n);
-/* Why the node may not be used, as stock has it: fewer than configured. */
-void node_gres_faults(const struct core *c, const struct node *n, char *why, size_t size);
+/* Why a node that tells these may not be used, as stock has it: fewer than configured. */
+void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
+		      char *why, size_t size);
 /* Give away or take back what a job has of a type. */
 struct job_share;
 void node_gres_use(struct core *c, struct node *n, uint32_t type, const struct job_share *s,

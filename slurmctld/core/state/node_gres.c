@@ -88,8 +88,18 @@ bool node_gres_note(struct core *c, struct node *n, const struct gres_conf_rec *
 
 /* ---- what it means ----------------------------------------------------- */
 
-/* "gpu" with "tesla": the type, or the bare name where the configuration has
- * no types.  Parts that were told with another type stay what jobs hold. */
+uint64_t gres_name_units(const struct core *c, const struct node *n, uint32_t t)
+{
+	uint64_t sum = 0;
+
+	for (uint32_t k = 0; k < c->gres_type_count; k++)
+		if (streq(c->gres_name[k], c->gres_name[t]))
+			sum += n->gres[k].total;
+	return sum;
+}
+
+/* "gpu" with "tesla": the type, or the bare name where the configuration has no types.  What is told
+ * without a type has the node's only one.  Parts that were told with another type stay what jobs hold. */
 static uint32_t type_of_rec(const struct core *c, const struct node *n,
 			    const struct gres_conf_rec *r)
 {
@@ -102,21 +112,11 @@ static uint32_t type_of_rec(const struct core *c, const struct node *n,
 			continue;
 		if (type && r->type_name && strcasecmp(type + 1, r->type_name) == 0)
 			return t;
-		if (!type || (bare == UINT32_MAX && r->config_flags & CONF_GRES_SHARED))
+		if (!type || (bare == UINT32_MAX && r->config_flags & CONF_GRES_SHARED) ||
+		    ((!r->type_name || !*r->type_name) && n->gres[t].total == gres_name_units(c, n, t)))
 			bare = t;
 	}
 	return bare;
-}
-
-/* Units of all types of t's name. */
-static uint64_t count_of(const struct node *n, const struct core *c, uint32_t t)
-{
-	uint64_t sum = 0;
-
-	for (uint32_t k = 0; k < c->gres_type_count; k++)
-		if (streq(c->gres_name[k], c->gres_name[t]))
-			sum += n->gres[k].total;
-	return sum;
 }
 
 static void bits_set(struct core *c, struct node *n)
@@ -125,7 +125,7 @@ static void bits_set(struct core *c, struct node *n)
 
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
 		struct node_gres *g = &n->gres[t];
-		uint64_t sum = count_of(n, c, t);
+		uint64_t sum = gres_name_units(c, n, t);
 
 		g->bits = sum > GRES_DEVICES_MAX ? 0 : (uint32_t)sum;
 		if (!g->shared)
@@ -192,7 +192,7 @@ static void place_add(struct core *c, struct node *n, const struct gres_conf_rec
 	struct node_devices *d = n->devices;
 	struct gres_place *p = &d->place[d->place_count];
 	struct node_gres *g = &n->gres[t];
-	uint32_t bits = (uint32_t)count_of(n, c, t), at = *next, end;
+	uint32_t bits = (uint32_t)gres_name_units(c, n, t), at = *next, end;
 
 	memset(p, 0, sizeof(*p));
 	p->type = t;
@@ -248,7 +248,7 @@ void node_gres_apply(struct core *c, struct node *n)
 			continue;
 		while (!streq(c->gres_name[name], c->gres_name[t]))
 			name++;         /* one counter for all types of a name */
-		if (r->config_flags & CONF_GRES_SHARED || count_of(n, c, t) <= GRES_DEVICES_MAX)
+		if (r->config_flags & CONF_GRES_SHARED || gres_name_units(c, n, t) <= GRES_DEVICES_MAX)
 			place_add(c, n, r, t, &next[name]);
 	}
 	/* parts given away stay so */
@@ -261,16 +261,12 @@ void node_gres_apply(struct core *c, struct node *n)
 	bits_set(c, n);
 }
 
-void node_gres_faults(const struct core *c, const struct node *n, char *why, size_t size)
+void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
+		      char *why, size_t size)
 {
-	const struct node_devices *d = n->devices;
+	for (uint32_t t = 0; !*why && t < c->gres_type_count; t++) {
+		uint64_t want = gres_name_units(c, n, t), found = gres_told_units(rec, count, c->gres_name[t]);
 
-	for (uint32_t t = 0; d && !*why && t < c->gres_type_count; t++) {
-		uint64_t want = count_of(n, c, t), found = 0;
-
-		for (uint32_t i = 0; i < d->rec_count; i++)
-			if (d->rec[i].name && strcasecmp(d->rec[i].name, c->gres_name[t]) == 0)
-				found += d->rec[i].count;
 		if (found < want)
 			snprintf(why, size, "gres/%s count reported lower than configured "
 				 "(%llu < %llu)", c->gres_name[t], (unsigned long long)found,
@@ -428,13 +424,13 @@ void node_gres_records(struct core *c, struct effects *out, const struct node *n
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
 		struct gres_node_rec *g = &m->gres_list[m->gres_list_count];
 
-		if (!streq(c->gres_type[t], c->gres_name[t]) || !count_of(n, c, t))
+		if (!streq(c->gres_type[t], c->gres_name[t]) || !gres_name_units(c, n, t))
 			continue;
 		wire_init(&gres_node_rec_desc, g);
 		m->gres_list_count++;
 		g->magic = GRES_MAGIC;
 		g->plugin_id = gres_id(c->gres_name[t]);
-		g->gres_cnt_avail = count_of(n, c, t);
+		g->gres_cnt_avail = gres_name_units(c, n, t);
 		g->topo = arena_zalloc(&out->mem, (places + 1) * sizeof(*g->topo));
 		g->topo_gres_cnt_alloc = arena_zalloc(&out->mem, (places + 1) * sizeof(uint64_t));
 		g->topo_gres_cnt_avail = arena_zalloc(&out->mem, (places + 1) * sizeof(uint64_t));
