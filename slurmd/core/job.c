@@ -33,6 +33,7 @@ struct njob {
 	bool end_unanswered;            /* end_ref is, until all is over or ANSWER_WAIT_MS */
 	struct waiter *wait;
 	uint32_t wait_count, wait_cap;
+	bool unasked;                   /* its prolog was run for a step, and the controller's order may still come */
 	bool suspended;
 	bool batch;                     /* its script was started */
 	uint32_t restarts;              /* in this run of the job */
@@ -262,7 +263,7 @@ static void job_reopen(struct run *r)
 	b->prolog = PRO_NONE;
 	b->end = END_NO;
 	b->end_quiet = false;
-	b->batch = b->suspended = false;
+	b->batch = b->suspended = b->unasked = false;
 	job_emit(r, NODE_JOB_DO_TIMER, 0, 0);
 }
 
@@ -294,6 +295,13 @@ static void on_prolog_asked(struct run *r, const struct node_job_event *ev)
 	}
 	if (b->prolog == PRO_NONE && ev->prepared)
 		b->prolog = PRO_DONE;
+	if (b->prolog == PRO_DONE && b->unasked) {      /* the extern step is still missing */
+		b->unasked = false;
+		b->prolog_ref = ev->ref;
+		prolog_ran(r, 0);
+		return;
+	}
+	b->unasked = false;
 	switch (b->prolog) {
 	case PRO_AWAITED:
 		job_do_timer(r, 0);
@@ -318,12 +326,18 @@ static void on_prolog_asked(struct run *r, const struct node_job_event *ev)
 	}
 }
 
+/* The job of a step may have started before PrologFlags had Alloc: then no order comes. */
+static bool goes_on_unasked(const struct run *r)
+{
+	return r->p->step_wait_sec && r->b->wait_count && !r->b->wait[0].batch;
+}
+
 /* The first launch of a job: who has asked for its prolog, or will? */
 static void first_launch(struct run *r, uint32_t ref)
 {
 	if (r->p->prolog_alloc) {
 		r->b->prolog = PRO_AWAITED;
-		job_do_timer(r, r->p->prolog_wait_sec);
+		job_do_timer(r, goes_on_unasked(r) ? r->p->step_wait_sec : r->p->prolog_wait_sec);
 	} else {
 		prolog_begin(r, ref);
 	}
@@ -562,7 +576,10 @@ static void on_timer(struct node_jobs *j, struct run *r)
 {
 	struct njob *b = r->b;
 
-	if (b->prolog == PRO_AWAITED) {
+	if (b->prolog == PRO_AWAITED && goes_on_unasked(r)) {
+		b->unasked = true;
+		prolog_begin(r, b->wait[0].ref);
+	} else if (b->prolog == PRO_AWAITED) {
 		b->prolog = PRO_NONE;
 		wait_release(r, E_D_PROLOG_FAILED);
 	} else if (b->end_unanswered) {

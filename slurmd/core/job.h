@@ -28,6 +28,7 @@ struct node_job_policy {
 	bool prolog_alloc, prolog_contain;      /* PrologFlags */
 	uint32_t kill_wait_sec;
 	uint32_t prolog_wait_sec;               /* for the controller's request */
+	uint32_t step_wait_sec;                 /* of a step, which then has the prolog run; 0: it fails like a script */
 	uint32_t unkillable_sec;
 	uint32_t forget_sec;                    /* ended jobs are remembered */
 };

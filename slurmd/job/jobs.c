@@ -69,6 +69,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 		.prolog_contain = c->prologflags & PROLOG_CONTAIN,
 		.kill_wait_sec = c->killwait,
 		.prolog_wait_sec = 2u * c->messagetimeout,
+		.step_wait_sec = d->site->ns.conf ? 0 : (c->messagetimeout + 1u) / 2,   /* the extern step makes namespaces */
 		.unkillable_sec = c->unkillablesteptimeout,
 		.forget_sec = 120,
 	};

@@ -74,6 +74,8 @@ void manager_choose(struct core *c, struct job *j, struct effects *out)
 	const struct node *cannot = NULL;
 
 	(void)wire_version_find(j->start_protocol, &client);
+	if (!(c->conf->prologflags & PROLOG_FLAG_CONTAIN))      /* edited since: no extern step could manage them */
+		j->bitflags &= ~STEPMGR_ENABLED;
 	if (!(j->bitflags & STEPMGR_ENABLED) || nodes_can(c, j, client, &cannot))
 		return;
 	if (cannot && !cannot->version_known && cannot->state & NODE_POWER_AWAY)

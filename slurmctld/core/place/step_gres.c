@@ -3,6 +3,7 @@
  * Gres of a step, out of its job's.  A step that says nothing of gres asks for what its job asked
  * for; what is asked for each socket is, in a step, all that the job has on its nodes.  A step has
  * as much as it asked for or does not start. */
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "slurmctld/core/place/node_view.h"
@@ -26,15 +27,57 @@ static bool says_gres(const char *text)
 	return text && strstr(text, "gres");
 }
 
+static bool job_names_type(const struct job *j, const char *type)
+{
+	static const enum job_string asked[] = { JS_TRES_PER_JOB, JS_TRES_PER_NODE, JS_TRES_PER_SOCKET, JS_TRES_PER_TASK };
+
+	for (size_t k = 0; k < sizeof(asked) / sizeof(*asked); k++)
+		for (const char *p = job_str(j, asked[k]); p && (p = strstr(p, type)); p++)
+			if (strchr(":=,", p[strlen(type)]))
+				return true;
+	return false;
+}
+
+/* Has the job asked for that type, "gpu:a100", and holds none?  Then Gres= calls its devices otherwise by now. */
+static bool was_renamed(const struct step_req *q, const char *type)
+{
+	uint32_t t = gres_kept_type(q->c, type);
+
+	for (uint32_t k = 0; t != UINT32_MAX && streq(q->c->gres_type[t], type) && k < q->alloc->node_count; k++)
+		if (q->alloc->share[k].gres && q->alloc->share[k].gres[t])
+			return false;
+	return job_names_type(q->job, type);
+}
+
+/* One item of a list; a type that was renamed stands for any of the job's. */
+static enum err read_item(struct step_req *q, char *item, uint64_t *units, struct err_text *why)
+{
+	char *name = item + (strncmp(item, "gres", 4) == 0 && item[4] ? 5 : 0), *type = strchr(name, ':');
+	char *count = type ? type + 1 + strcspn(type + 1, ":=") : NULL;
+	uint64_t *any;
+	enum err e;
+
+	if (!type || (!*count && isdigit((unsigned char)type[1])) ||
+	    !was_renamed(q, arena_strndup(q->mem, name, (size_t)(count - name))))
+		return gres_parse(q->c, item, units, why);
+	memmove(type, count, strlen(count) + 1);
+	any = arena_zalloc(q->mem, (q->c->gres_type_count + 1) * sizeof(*any));
+	e = gres_parse(q->c, item, any, why);
+	for (uint32_t t = 0; t < q->c->gres_type_count; t++)
+		units[t] += any[t];
+	return e;
+}
+
 static enum err read_need(struct step_req *q, const char *text, size_t at, struct err_text *why)
 {
 	uint64_t *units;
-	enum err e;
+	enum err e = E_OK;
 
 	if (!text || !*text)
 		return E_OK;
 	units = arena_zalloc(q->mem, (q->c->gres_type_count + 1) * sizeof(*units));
-	e = gres_parse(q->c, text, units, why);
+	for (const char *p = text; !e && *p; p += strcspn(p, ","), p += *p == ',')
+		e = read_item(q, arena_strndup(q->mem, p, strcspn(p, ",")), units, why);
 	for (uint32_t t = 0; !e && t < q->c->gres_type_count; t++) {
 		if (!units[t])
 			continue;

@@ -257,6 +257,39 @@ static void scenes(void)
 	world_end(&W);
 }
 
+/* The devices of a new step of the first job, which asks for these or else inherits. */
+static uint32_t step_devices(const char *gres)
+{
+	struct job_step_create_request_msg *m = step_desc(&W, job[0].id);
+	const struct step *s;
+	uint64_t devs = 0;
+
+	m->tres_per_node = gres;
+	m->flags = SSF_OVERLAP_FORCE;
+	rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, m);
+	if (!reply(&W, RESPONSE_JOB_STEP_CREATE))
+		return 0;
+	s = job_find(W.c, job[0].id)->steps;
+	for (const struct step *o = s; o; o = o->next)
+		s = o->id > s->id ? o : s;
+	for (uint32_t t = 0; t < W.c->gres_type_count; t++)
+		devs |= s->devs[0][t];
+	return bits_count(devs);
+}
+
+static void steps_after_renaming(uint32_t line)
+{
+	begin(ALL_A);
+	(void)starts(0, "gres/gpu:a:2");
+	ok(step_devices("gres/gpu:b:1") == 0, "a step does not get a type that its job lacks");
+	edit(line, true);
+	there = here;
+	node_tells();
+	ok(step_devices(NULL) == 2 && step_devices("gres/gpu:a:1") == 1 && step_devices("gres/gpu:a:3") == 0,
+	   "under %s steps have the job's GPUs by the name that it has asked with", here->gres);
+	world_end(&W);
+}
+
 /* A node that is powered down tells nothing. */
 static void powered_down(bool agrees)
 {
@@ -290,6 +323,8 @@ int main(int argc, char **argv)
 	for (uint32_t i = first; i < first + runs; i++)
 		random_run(i);
 	scenes();
+	steps_after_renaming(BARE);
+	steps_after_renaming(ALL_B);
 	powered_down(true);
 	powered_down(false);
 	return tap_done();

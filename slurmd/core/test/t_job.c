@@ -51,7 +51,7 @@ static void fresh(bool prolog, bool epilog, bool alloc, bool contain)
 {
 	node_jobs_free(jobs);
 	jobs = node_jobs_new();
-	policy = (struct node_job_policy){ prolog, epilog, alloc, contain, 30, 20, 60, 120 };
+	policy = (struct node_job_policy){ prolog, epilog, alloc, contain, 30, 20, 0, 60, 120 };
 }
 
 #define EV(t, ...) feed((struct node_job_event){ .type = t, __VA_ARGS__ })
@@ -210,6 +210,17 @@ static void prolog_alloc(void)
 	fresh(true, false, true, false);
 	EV(NODE_JOB_LAUNCH, .ref = 1);
 	is(EV(NODE_JOB_TIMER), "reply(1,4022) drop(1)", "the request never came");
+	fresh(true, false, true, true);
+	policy.step_wait_sec = 5;
+	EV(NODE_JOB_LAUNCH, .ref = 1);
+	is(EV(NODE_JOB_TIMER), "prolog(1)", "a step may have the prolog run itself then");
+	is(EV(NODE_JOB_PROLOG_ENDED), "start(1)", "and starts");
+	is(EV(NODE_JOB_PROLOG_ASKED, .ref = 2), "extern(2)", "a request that was only late still brings the extern step");
+	is(EV(NODE_JOB_STEP_UP, .ref = 2), "report(2,0) drop(2)", "and is answered");
+	fresh(true, false, true, true);
+	policy.step_wait_sec = 5;
+	EV(NODE_JOB_LAUNCH, .ref = 1, .batch = true);
+	is(EV(NODE_JOB_TIMER), "failed(1,4022) drop(1)", "a script does not: its job is new");
 	fresh(true, false, true, false);
 	EV(NODE_JOB_PROLOG_ASKED, .ref = 1);
 	EV(NODE_JOB_LAUNCH, .ref = 2);
