@@ -35,6 +35,7 @@ TICKING = re.compile(r" (?:RunTime|LastSchedEval|CPULoad|FreeMem|LastBusyTime)=\
 OF_JOB = re.compile(r"(?:show job)?\s*JobId=(\d+)")
 ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
+SRUN_PID = re.compile(r"(?<=SrunHost:Pid=\w\d):\d+")
 MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 MINUTES = re.compile(r"\+\d+min")
 TIME = re.compile(MOMENT.pattern + r"|\[?\d\d:\d\d:\d\d\.\d+\]?")
@@ -147,7 +148,7 @@ class Sight:
         if text in self.said:
             return self.said[text]
         some = TIME.sub("TIME", ID.sub(lambda m: self.bases.get(m[0]) or self.ids.get(m[0], "ID"),
-                                       OF_STEPD.sub(r"\1", text).replace(self.dir, "DIR")))
+                                       OF_STEPD.sub(r"\1", SRUN_PID.sub("", text)).replace(self.dir, "DIR")))
         some = "\n".join(sorted(" ".join(line.split()) for line in some.splitlines()))
         if not ID.search(text) and len(text) < 200:
             self.said[text] = some

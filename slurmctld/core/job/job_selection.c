@@ -258,11 +258,11 @@ void job_targets_reply(struct core *c, const struct core_event *ev, const struct
 	struct job_array_resp_msg *r;
 	enum err *code;
 
-	if (!t->array) {        /* of components the first failure */
-		uint32_t i = 0;
+	if (!t->array) {        /* of components the last failure */
+		uint32_t i = t->count ? t->count - 1 : 0;
 
-		while (i + 1 < t->count && rc[i] == E_OK)
-			i++;
+		while (i && rc[i] == E_OK)
+			i--;
 		effect_reply_rc_msg(out, ev, t->count ? rc[i] : E_INVALID_JOB_ID,
 				    t->count && rc[i] == E_NOT_SUPPORTED ? why : NULL);
 		return;

@@ -184,26 +184,19 @@ static void pending_due(struct core *c, struct job *j, struct effects *out)
 
 static void running_warn(struct core *c, struct job *j, struct effects *out)
 {
-	struct cancel_tasks_msg *m;
-	struct effect *e;
+	uint16_t flags = j->rare->warn_flags & KILL_JOB_BATCH ? KILL_JOB_BATCH : KILL_STEPS_ONLY;
+	struct bitset *nodes;
 
-	if (!j->rare->warn_time || j->run->warned || !j->run->end_time || c->now < warn_due(j))
+	if (!j->rare->warn_time || j->run->warned || !j->run->end_time || c->now < warn_due(j) || !j->alloc)
 		return;
 	job_run(j)->warned = 1;
 	job_dirty(c, j);
-	if (j->alloc && !(j->rare->warn_flags & 1))     /* a stopped program does not hear */
-		effect_signal(c, out, j, NO_VAL, SIGCONT, KILL_STEPS_ONLY, j->alloc->nodes);
-	m = effects_body(out, REQUEST_SIGNAL_TASKS);
-	step_id_fill(j, NO_VAL, &m->step_id);
-	m->signal = j->rare->warn_signal;
-	m->flags = j->rare->warn_flags & 1 ? KILL_JOB_BATCH : KILL_STEPS_ONLY;
-	e = effect_nodes(c, out, REQUEST_SIGNAL_TASKS, m);
-	if (m->flags & KILL_JOB_BATCH && j->alloc && j->alloc->node_count)
-		effect_node_add(e, c->node[job_batch_node(c, j)]);
-	else if (j->alloc)
-		for (uint32_t i = 0; i < j->alloc->node_count; i++)
-			effect_node_add(e, c->node[j->alloc->share[i].node]);
-	e->job_id = j->id;
+	nodes = flags == KILL_JOB_BATCH ? effects_bitset(out, c->node_count) : j->alloc->nodes;
+	if (flags == KILL_JOB_BATCH)
+		bitset_set(nodes, job_batch_node(c, j));
+	effect_signal(c, out, j, NO_VAL, SIGCONT, flags, nodes);        /* a stopped program does not hear */
+	effect_signal(c, out, j, NO_VAL, j->rare->warn_signal, flags, nodes);
+	job_move(c, j, j->rare->warn_signal == SIGSTOP ? j->state | JOB_STOPPED : j->state & ~(uint32_t)JOB_STOPPED);
 }
 
 /* The words for a job that ends with its reservation; NULL: it ends at its own limit. */

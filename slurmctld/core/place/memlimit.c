@@ -77,7 +77,7 @@ static uint32_t cpus_on_node(const struct part *p, const struct ask *a)
 	uint32_t n = a->per_node ? a->per_node : 1;
 
 	if (!p->max_share || a->whole)
-		return p->total_nodes ? p->total_cpus / p->total_nodes : 1;
+		return p->node_cpus;    /* it may get the largest */
 	if (a->tasks && a->max_nodes)
 		n = memlimit_max32(n, memlimit_roundup(a->tasks, a->max_nodes));
 	if (a->cpt)
@@ -147,7 +147,8 @@ static void ask_of_job(const struct core *c, const struct part *p, const struct 
 		.min_cpus = value_or(j->min_cpus, 0), .max_cpus = value_or(j->max_cpus, 0),
 		.cpt = value_or16(j->cpus_per_task, 0),
 		.per_node = value_or16(j->rare->ntasks_per_node, 0),
-		.pn_cpus = value_or16(j->pn_min_cpus, 0), .whole = !j->shared,
+		.pn_cpus = value_or16(j->pn_min_cpus, 0),
+		.whole = !j->shared && j->rare->core_spec == NO_VAL16,  /* as in stock, --core-spec counts the CPUs asked for */
 	};
 }
 
