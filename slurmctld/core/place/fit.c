@@ -42,8 +42,7 @@ void fit_scratch(struct core *c)
 }
 
 /* ---- what is there ----------------------------------------------------- */
-/* May this user's job go there, whoever runs there now? */
-static bool node_open(struct core *c, const struct requirements *r, const struct node *n)
+bool fit_node_open(struct core *c, const struct requirements *r, const struct node *n)
 {
 	if (node_in_epilog(c, n))
 		return false;
@@ -106,7 +105,7 @@ static bool node_see(struct core *c, const struct requirements *r, enum fit_view
 	struct core_view v;
 
 	*k = (struct cand){0};
-	if (!n || (view == FIT_NOW && !node_open(c, r, n)) ||
+	if (!n || (view == FIT_NOW && !fit_node_open(c, r, n)) ||
 	    (view == FIT_LOAD && trial_minds_users(c, r) && share_stayer_shuts(c, r, n)))
 		return false;
 	node_view(c, r, n, view, &v);

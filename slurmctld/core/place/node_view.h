@@ -31,6 +31,8 @@ struct core_view {
 uint64_t node_memory(const struct node *n);
 void node_view(struct core *c, const struct requirements *r, const struct node *n,
 	       enum fit_view view, struct core_view *v);
+/* fit.c: may this user's job go there, whoever runs there now? */
+bool fit_node_open(struct core *c, const struct requirements *r, const struct node *n);
 /* CPUs of the node that the request could use; 0: none. */
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v);
 /* Take cores for so many CPUs: bits in taken from off on.  CPUs charged. */

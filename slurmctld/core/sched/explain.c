@@ -5,7 +5,8 @@
  * rules it out, in the order in which a placement looks at them. */
 #include <stdarg.h>
 
-#include "slurmctld/core/place/node_view.h"
+#include "slurmctld/core/place/offer.h"
+#include "slurmctld/core/place/shortage.h"
 #include "slurmctld/core/sched/backfill_i.h"
 #include "slurmctld/core/sched/explain.h"
 #include "slurmctld/core/sched/foresee.h"
@@ -17,49 +18,25 @@
 #define SHORTER_SEC 600         /* less is no use, where nothing is known of such jobs */
 
 enum obstacle {
-	OB_NONE, OB_OTHER, OB_DOWN, OB_RESERVED, OB_AWAY, OB_EPILOG, OB_CPUS, OB_MEMORY, OB_GRES, OB_COUNT
+	OB_NONE, OB_OTHER, OB_DOWN, OB_RESERVED, OB_AWAY, OB_EPILOG, OB_SHUT, OB_CPUS, OB_MEMORY, OB_GRES, OB_COUNT
 };
 
 static const char *const obstacle_text[OB_COUNT] = {
 	[OB_OTHER] = "are not of the kind asked for", [OB_DOWN] = "are down or drained",
 	[OB_RESERVED] = "are reserved", [OB_AWAY] = "have gres that is offline or calibrating",
-	[OB_EPILOG] = "run the Epilog of a job", [OB_CPUS] = "have too few free CPUs",
-	[OB_MEMORY] = "have too little free memory", [OB_GRES] = "have too few free gres",
+	[OB_EPILOG] = "run the Epilog of a job", [OB_SHUT] = "have jobs that it may not run beside",
+	[OB_CPUS] = "have too few free CPUs", [OB_MEMORY] = "have too little free memory",
+	[OB_GRES] = "have too few free gres",
 };
 
-static bool memory_lacks(const struct requirements *r, const struct core_view *v)
+static const enum obstacle by_shortage[] = {
+	[SHORT_NONE] = OB_NONE, [SHORT_ALWAYS] = OB_OTHER, [SHORT_AWAY] = OB_AWAY, [SHORT_SHUT] = OB_SHUT,
+	[SHORT_MEMORY] = OB_MEMORY, [SHORT_CPUS] = OB_CPUS, [SHORT_GRES] = OB_GRES,
+};
+
+static enum obstacle obstacle_of(struct core *c, const struct requirements *r, const struct offers *of, uint32_t i)
 {
-	uint64_t want = r->mem_per_cpu ? r->mem * (r->cpt ? r->cpt : 1) : r->mem;
-
-	if (!r->mem_counts)
-		return false;
-	if (!want)              /* all that the node has */
-		return v->mem_used > 0;
-	return v->mem_total < v->mem_used || v->mem_total - v->mem_used < want;
-}
-
-/* Has the node fewer free units than it would have to give? */
-static bool gres_lacks(const struct core *c, const struct requirements *r, const struct node *n,
-		       const struct gres_view *v)
-{
-	for (uint32_t t = 0; r->any_gres && t < c->gres_type_count; t++) {
-		const struct gres_need *g = &r->gres[t];
-		uint64_t want = g->node > g->task ? g->node : g->task;
-
-		if (!want)
-			want = g->job || g->socket;
-		if (want && gres_free(c, n, t, v) < want)
-			return true;
-	}
-	return false;
-}
-
-static enum obstacle obstacle_of(struct core *c, const struct requirements *r, uint32_t i)
-{
-	const struct node *n = c->node[i];
-	const struct gres_view idle = {.used = c->placer->zero_gres};
-	struct core_view v;
-	bool never;
+	enum obstacle lack;
 
 	if (!bitset_test(r->cand, i) || (r->unmet && bitset_test(r->unmet, i)) ||
 	    (r->must && !bitset_test(r->must, i) && bitset_count(r->must) >= r->min_nodes))
@@ -68,23 +45,8 @@ static enum obstacle obstacle_of(struct core *c, const struct requirements *r, u
 		return OB_DOWN;
 	if (r->closed && bitset_test(r->closed, i))
 		return OB_RESERVED;
-	c->placer->devices_back = true;
-	never = gres_lacks(c, r, n, &idle);
-	c->placer->devices_back = false;
-	if (never)
-		return OB_OTHER;
-	if (gres_lacks(c, r, n, &idle))
-		return OB_AWAY;
-	if (node_in_epilog(c, n))
-		return OB_EPILOG;
-	node_view(c, r, n, FIT_NOW, &v);
-	if (memory_lacks(r, &v))
-		return OB_MEMORY;
-	if (!cores_avail(r, n, &v))
-		return OB_CPUS;
-	if (gres_lacks(c, r, n, &v.gres))
-		return OB_GRES;
-	return OB_NONE;
+	lack = by_shortage[shortage_of(c, r, of, c->node[i])];
+	return lack != OB_OTHER && lack != OB_AWAY && node_in_epilog(c, c->node[i]) ? OB_EPILOG : lack;
 }
 
 static void explain_say(struct sched *s, const char *fmt, ...)
@@ -161,7 +123,8 @@ static void say_shorter(struct core *c, struct sched *s, const struct job *j, co
 }
 
 /* Enough nodes could take part, and yet it waits. */
-static void say_why_not(struct core *c, struct sched *s, struct requirements *r)
+static void say_why_not(struct core *c, struct sched *s, struct requirements *r, const struct offers *of,
+			const struct bitset *open)
 {
 	struct placement pl;
 
@@ -171,9 +134,10 @@ static void say_why_not(struct core *c, struct sched *s, struct requirements *r)
 	}
 	r->topo = NULL;
 	r->max_switches = r->segment = 0;
-	explain_say(s, fit_request(c, r, FIT_NOW, &c->placer->mem, &pl) == E_OK ?
-		    "; these are too far apart in the network" :
-		    "; these have too few free CPUs in all");
+	if (fit_request(c, r, FIT_NOW, &c->placer->mem, &pl) == E_OK)
+		explain_say(s, "; these are too far apart in the network");
+	else
+		explain_say(s, "; these %s in all", obstacle_text[by_shortage[shortage_in_all(c, r, of, open)]]);
 }
 
 /* Is it nodes that the job waits for?  One that is held, waits for its begin time or
@@ -195,6 +159,8 @@ void sched_explain(struct core *c, const struct job *j)
 	uint32_t count[OB_COUNT] = {0}, total = 0;
 	struct sched *s = c->sched;
 	const struct part *p = j ? j->part : NULL;
+	const struct offers *of;
+	struct bitset *open;
 	struct requirements r;
 
 	s->why[0] = '\0';
@@ -209,9 +175,15 @@ void sched_explain(struct core *c, const struct job *j)
 		return;         /* the reason says it all */
 	if (!window_set(c, &r, c->now))
 		r.closed = r.cand;
+	of = offers_new(c, &r);
+	open = bitset_new(c->node_count);
 	bitset_foreach(i, p->nodes) {
-		count[obstacle_of(c, &r, i)]++;
+		enum obstacle o = obstacle_of(c, &r, of, i);
+
+		count[o]++;
 		total++;
+		if (o == OB_NONE)
+			bitset_set(open, i);
 	}
 	explain_say(s, "needs %u node%s with %u CPU%s: of %u in %s %u could take part now", r.min_nodes,
 	    r.min_nodes == 1 ? "" : "s", r.min_cpus, r.min_cpus == 1 ? "" : "s", total, p->name,
@@ -227,7 +199,8 @@ void sched_explain(struct core *c, const struct job *j)
 	else if (job_licenses_are_kept(c, j, p))
 		explain_say(s, "; its licenses are kept for a job that is ahead");
 	else if (count[OB_NONE] >= r.min_nodes)
-		say_why_not(c, s, &r);
+		say_why_not(c, s, &r, of, open);
+	bitset_free(open);
 	say_when(c, s, j);
 	say_shorter(c, s, j, p);
 }
