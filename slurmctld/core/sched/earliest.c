@@ -226,15 +226,48 @@ static uint32_t first_chance(const struct core *c, const struct plan *p, const s
 	return i;
 }
 
+static int64_t horizon_of(const struct core *c, const struct plan *p, const struct ask *k)
+{
+	return c->now + (k->must ? FAR_SEC : p->window_sec);
+}
+
+/* All ends after t are tried, and when it must be, after many of them in growing strides.  lo: no end before
+ * that one is later than t. */
+static enum err first_after(struct core *c, struct plan *p, const struct ask *k, int64_t t, uint32_t lo, int64_t *start)
+{
+	int64_t horizon = horizon_of(c, p, k), stride = 60;
+
+	for (uint32_t tries = 0; tries < TRIES_MAX || k->must; tries++) {
+		int64_t next = change_after(c, p, t, &lo);
+
+		if (next == INT64_MAX || next > horizon)
+			return E_NODES_BUSY;
+		if (tries >= TRIES_MAX) {
+			if (next < t + stride)
+				next = t + stride;
+			stride *= 2;
+		}
+		t = next;
+		if (ask_at(c, p, k, t, true)) {
+			*start = t;
+			return E_OK;
+		}
+	}
+	return E_NODES_BUSY;
+}
+
 /* Were there no promises, more would be free at every later end: the first end that
- * can do is found by halving.  From there on all ends are tried, and when it must be,
- * after many of them in growing strides. */
+ * can do is found by halving, and the search goes on from there. */
 enum err plan_earliest(struct core *c, struct plan *p, const struct ask *k, int64_t *start)
 {
 	const struct profile *f = &p->prof;
 	uint32_t lo = 0, hi = f->time_count;
-	int64_t t = c->now, horizon = c->now + (k->must ? FAR_SEC : p->window_sec), stride = 60;
+	int64_t t = c->now, horizon = horizon_of(c, p, k);
 
+	if (k->from > c->now) {
+		*start = k->from;
+		return k->from <= horizon && ask_at(c, p, k, k->from, true) ? E_OK : first_after(c, p, k, k->from, 0, start);
+	}
 	lo = first_chance(c, p, k);
 	if (lo < hi && ask_at(c, p, k, f->time[lo], false)) {   /* nearly always it is that one */
 		*start = f->time[lo];
@@ -256,23 +289,7 @@ enum err plan_earliest(struct core *c, struct plan *p, const struct ask *k, int6
 	/* it may fit now but for a promise: then its end is what counts */
 	if (lo > 0)
 		t = f->time[lo - 1];
-	for (uint32_t tries = 0; tries < TRIES_MAX || k->must; tries++) {
-		int64_t next = change_after(c, p, t, &lo);
-
-		if (next == INT64_MAX || next > horizon)
-			return E_NODES_BUSY;
-		if (tries >= TRIES_MAX) {
-			if (next < t + stride)
-				next = t + stride;
-			stride *= 2;
-		}
-		t = next;
-		if (ask_at(c, p, k, t, true)) {
-			*start = t;
-			return E_OK;
-		}
-	}
-	return E_NODES_BUSY;
+	return first_after(c, p, k, t, lo, start);
 }
 
 int64_t plan_gap_sec(struct core *c, struct plan *p, struct requirements *r, int64_t least_sec,
@@ -325,6 +342,17 @@ static bool within_limits(struct core *c, struct plan *p, const struct requireme
 	return !reason;
 }
 
+static int64_t turn_in(const struct plan *p, const struct part *part)
+{
+	int64_t t = p->not_before;
+
+	for (const struct promise *m = p->in_order ? p->promises : NULL; m; m = m->next)
+		for (uint32_t i = 0; m->start > t && i < m->node_count; i++)
+			if (bitset_test(part->nodes, m->node[i].node))
+				t = m->start;
+	return t;
+}
+
 static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 			   struct part *const *part, uint32_t parts, bool later, bool must,
 			   struct plan_answer *out)
@@ -336,7 +364,7 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 	for (uint32_t i = 0; i < parts; i++) {
 		int64_t limit = plan_length_sec(c, p, j, part[i]);
 		struct requirements r;
-		struct ask k = {.r = &r, .limit = limit, .out = &pl, .must = must};
+		struct ask k = {.from = turn_in(p, part[i]), .r = &r, .limit = limit, .out = &pl, .must = must};
 		uint32_t wait = job_may_start(c, j, part[i]);
 
 		if (wait && !job_wait_is_planned(wait))
@@ -344,8 +372,8 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 		arena_reset(&c->placer->mem);
 		if (request_build(c, j, part[i], &r, NULL))
 			continue;
-		if (!wait && (plan_now(c, p, &r, fills_gaps(c, j) ? 60 : limit, &pl) == E_OK ||
-			      plan_shorter(c, p, &r, &limit, &pl) == E_OK)) {
+		if (!wait && k.from <= c->now && (plan_now(c, p, &r, fills_gaps(c, j) ? 60 : limit, &pl) == E_OK ||
+						  plan_shorter(c, p, &r, &limit, &pl) == E_OK)) {
 			*out = (struct plan_answer){c->now, limit, pl};
 			return E_OK;
 		}

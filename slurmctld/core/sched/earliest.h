@@ -16,6 +16,8 @@ struct plan {
 	int64_t window_sec;             /* nothing is promised beyond, unless it must be */
 	int64_t resolution_sec;         /* ends are rounded up to it */
 	bool busy_first;                /* promise nodes that are in use now before idle ones */
+	bool in_order;                  /* no job starts before one that is promised nodes of its partition */
+	int64_t not_before;             /* of the job that is asked about */
 	uint32_t refused;               /* the limit that plan_job() met, or 0 */
 };
 
@@ -40,6 +42,7 @@ void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, i
 
 /* What is to be placed: a request for so long, or all components of a job. */
 struct ask {
+	int64_t from;                   /* not before; 0: any time after now */
 	struct requirements *r;
 	int64_t limit;
 	struct placement *out;

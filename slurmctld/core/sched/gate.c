@@ -112,8 +112,6 @@ bool job_licenses_are_kept(const struct core *c, const struct job *j, const stru
 	if (!c->sched->claims || !job_str(j, JS_LICENSES))
 		return false;
 	key = sched_job_key(c, leader ? leader : j);
-	if (!j->id)             /* it is being submitted */
-		key.first = UINT32_MAX;
 	return license_claims_forbid(c, j, &key, plan_limit_sec(c, j, p));
 }
 

@@ -107,15 +107,51 @@ static int64_t free_now(const struct core *c, const char *name)
 			 licenses_reserved(c, name, len));
 }
 
-static void claim_reckon(const struct core *c, struct license_claim *k, const struct job *j)
+/* The jobs that have licenses, in the order of their ends.  Heap. */
+static struct giving *givings(const struct core *c, uint32_t *count)
 {
 	struct giving *v = mem_alloc((c->placer->holder_count + 1) * sizeof(*v));
-	uint32_t n = 0;
 
+	*count = 0;
 	for (const struct holder *h = c->placer->holders; h; h = h->next)
 		if ((job_is_running(h->job) || job_is_completing(h->job)) && licenses_taken(h->job))
-			v[n++] = (struct giving){ h->job->run->end_time, h->job };
-	qsort(v, n, sizeof(*v), giving_cmp);
+			v[(*count)++] = (struct giving){ h->job->run->end_time, h->job };
+	qsort(v, *count, sizeof(*v), giving_cmp);
+	return v;
+}
+
+int64_t licenses_free_at(const struct core *c, const struct job *j)
+{
+	const struct job **gone;
+	struct giving *v;
+	uint32_t lo = 1, hi, n;
+	int64_t at;
+
+	if (licenses_free(c, j))
+		return 0;
+	v = givings(c, &n);
+	gone = mem_alloc((n + 1) * sizeof(*gone));
+	for (uint32_t i = 0; i < n; i++)
+		gone[i] = v[i].job;
+	for (hi = n; lo < hi;) {
+		uint32_t mid = lo + (hi - lo) / 2;
+
+		if (licenses_free_without(c, j, gone, mid))
+			hi = mid;
+		else
+			lo = mid + 1;
+	}
+	at = n ? v[lo - 1].end : 0;
+	free(gone);
+	free(v);
+	return at;
+}
+
+static void claim_reckon(const struct core *c, struct license_claim *k, const struct job *j)
+{
+	uint32_t n;
+	struct giving *v = givings(c, &n);
+
 	k->at = j->start_time > c->now ? j->start_time : c->now;        /* it has no nodes before */
 	for (struct claimed *l = k->v; l < k->v + k->count; l++) {
 		int64_t have = free_now(c, l->name);

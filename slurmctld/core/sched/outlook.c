@@ -14,11 +14,11 @@
 #include "slurmctld/core/sched/backfill_i.h"
 #include "slurmctld/core/sched/foresee.h"
 
-#define OUTLOOK_JOBS 100
+#define OUTLOOK_JOBS  100
+#define ARRAY_TASKS   50        /* of an array that are planned */
+#define OUTLOOK_WORK  500000    /* nodes looked at, about 50 ms: for such tasks, and for all of a probable outlook */
 /* of a probable outlook: */
 #define PROBABLE_JOBS 1000
-#define PROBABLE_WORK 500000    /* nodes looked at: about 50 ms */
-#define ARRAY_TASKS   50        /* of an array that are planned */
 #define NOTED_SEC     30        /* so often without anybody asking */
 
 struct outlook {
@@ -54,6 +54,7 @@ static void outlook_begin(struct core *c, struct plan *p)
 {
 	plan_options(c, p);
 	plan_clear(p);
+	p->in_order = !sched_has_backfill(c);
 	c->placer->blocked = NULL;
 	c->placer->usable_valid = false;
 	c->placer->extra_counts = false;
@@ -105,16 +106,16 @@ static bool outlook_job(struct core *c, struct plan *p, const struct sched_ops *
 }
 
 /* The other tasks of an array take their time, too. */
-static void outlook_tasks(struct core *c, struct plan *p, struct sched_entry *e)
+static void outlook_tasks(struct core *c, struct plan *p, struct sched_entry *e, uint64_t work_most)
 {
 	const struct job_array *a = e->job->array;
 	uint32_t n = a ? bitset_count(a->pending) : 1;
 	struct part_queue *q = e->group->queue;
 	struct plan_answer at;
 
-	if (a && a->max_running && a->max_running < n)
-		n = a->max_running;
-	for (uint32_t i = 1; i < n && i < ARRAY_TASKS; i++) {
+	if (a && a->max_running && a->max_running < n + a->running)
+		n = a->max_running > a->running ? a->max_running - a->running : 0;
+	for (uint32_t i = 1; i < n && i < ARRAY_TASKS && c->placer->work < work_most; i++) {
 		arena_reset(&p->place);
 		if (plan_job(c, p, e->job, q->part, q->part_count, true, true, &at))
 			return;
@@ -191,9 +192,9 @@ static void outlook_probable(struct core *c, struct plan *p, const struct sched_
 		turn[n++].first = turn_is_first(seen, e->group->queue);
 	}
 	qsort(turn, n, sizeof(*turn), turn_cmp);
-	for (uint32_t i = 0; i < n && c->placer->work - work < PROBABLE_WORK; i++)
+	for (uint32_t i = 0; i < n && c->placer->work - work < OUTLOOK_WORK; i++)
 		if (outlook_job(c, p, ops, turn[i].entry, true))
-			outlook_tasks(c, p, turn[i].entry);
+			outlook_tasks(c, p, turn[i].entry, work + OUTLOOK_WORK);
 	bitset_free(seen);
 	free(turn);
 }
@@ -202,14 +203,17 @@ static void outlook_by_limits(struct core *c, struct plan *p, const struct sched
 {
 	struct sched_entry *e;
 	struct walk w = {0};
+	uint64_t work_most = c->placer->work + OUTLOOK_WORK;
 
 	for (uint32_t n = 0; n < OUTLOOK_JOBS && (e = walk_next(c->sched, &w)) != NULL; n++) {
 		w.last = e->tree.key;
 		w.last_set = true;
-		if (outlook_job(c, p, ops, e, !p->count))
-			walk_ahead(&w, e->group);
-		else
+		if (!outlook_job(c, p, ops, e, !p->count)) {
 			walk_drop(&w, e->group);
+			continue;
+		}
+		walk_ahead(&w, e->group);
+		outlook_tasks(c, p, e, work_most);
 	}
 }
 
@@ -358,6 +362,9 @@ enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 	outlook_begin(c, &own);
 	own.resolution_sec = 1;
 	plan_renew(c, &own);
+	own.not_before = licenses_free_at(c, j);
+	if (j->rare->begin_time > own.not_before)
+		own.not_before = j->rare->begin_time;
 	if (with_queue)
 		plan_copy_ahead(c, &own, &outlook_get(c->sched)->plan, j);
 	/* When a limit lets it through nobody knows, and it is no reason to refuse the job. */

@@ -83,7 +83,7 @@ struct sched_key sched_job_key(const struct core *c, const struct job *j)
 	if (j->state & JOB_EXPEDITING)
 		k.tier |= TIER_EXPEDITED;
 	/* 4: a single job has one record only, so its second key says nothing */
-	k.first = j->array_job_id ? j->array_job_id : j->id;
+	k.first = j->array_job_id ? j->array_job_id : j->id ? j->id : UINT32_MAX;      /* no id: it is being submitted */
 	k.second = j->array_job_id ? j->array_task_id : 0;
 	return k;
 }

@@ -274,6 +274,8 @@ void stopped_take_back(struct core *c);
 void license_claims_note(struct core *c, const struct job *j, const struct sched_key *key);
 /* Would the job have licenses, for so long, that are kept for one ahead of it? */
 bool license_claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec);
+/* When running jobs have given back the licenses that j needs, or else all of theirs; 0: it need not wait. */
+int64_t licenses_free_at(const struct core *c, const struct job *j);
 void license_claims_free(struct sched *s);
 /* gate.c calls license_claims_note() and license_claims_forbid() with the job's own key, and its time limit in p. */
 void job_claims_licenses(struct core *c, const struct job *j);

@@ -381,7 +381,7 @@ static void will_preempt(struct core *c, struct job *j, struct effects *out, int
 	struct victims v;
 	uint32_t *id;
 
-	if (*start <= c->now || !preempt_would(c, j, &v))
+	if (*start <= c->now || j->rare->begin_time > c->now || !preempt_would(c, j, &v))
 		return;
 	*start = c->now + v.grace_sec;
 	*p = v.place[0];
