@@ -67,7 +67,7 @@ update nodename={a} state=drain reason=x\nupdate nodename={a} state=resume\nrequ
 # -- priorities -------------------------------------------------------------------------------------------------------
 RANKS = {KEYS: """PriorityWeightJobSize=5000| PriorityFavorSmall=YES|| PriorityWeightAssoc=700|
 PriorityWeightTRES=CPU=3000,Mem=900,GRES/gpu=2000|PriorityWeightTRES=Node=800,License/lic=400|
-PriorityFlags=SMALL_RELATIVE_TO_TIME|PriorityFlags=NO_NORMAL_ALL|PriorityFlags=MAX_TRES|PriorityFlags=NO_NORMAL_TRES,INCR_ONLY|""",
+PriorityFlags=SMALL_RELATIVE_TO_TIME|PriorityFlags=NO_NORMAL_ALL|PriorityFlags=MAX_TRES|PriorityFlags=NO_NORMAL_TRES,INCR_ONLY|PriorityFlags=ACCRUE_ALWAYS,CALCULATE_RUNNING|""",
          "PartitionName=main": "TRESBillingWeights=CPU=1.5,Mem=0.25G,License/lic=3| QOS=high||| DefaultTime=NONE|| OverSubscribe=EXCLUSIVE|||",
          "PartitionName=gpu": "TRESBillingWeights=CPU=0.5,GRES/gpu=8,Node=2| PriorityJobFactor=0|PriorityTier=3|",
          MODIFY + "qos normal set": "Priority=3|Priority=40|", MODIFY + "user alice set": "Priority=6|"}

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "conf/names.h"
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/explain.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched.h"
@@ -103,6 +104,8 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 	}
 	if (j->reason == WAIT_RESERVATION && job_is_pending(j) && waits_for_resv(c, j))
 		m->eligible_time = m->accrue_time = 0;
+	if (c->conf->priorityflags & ACCRUE_ALWAYS)
+		m->accrue_time = j->submit_time;
 	/* an array at its throttle is not eligible, whatever else it waits for */
 	if (reason_is_outside_queue(j->reason) ||
 	    (j->array && job_is_pending(j) && j->rare->begin_time <= c->now && array_is_full(c, j)))

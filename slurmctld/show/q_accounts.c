@@ -55,6 +55,12 @@ static long double *raw_of(const struct core *c, const struct usage_sum *s, stru
 	return s->tres ? memcpy(out, s->tres, c->tres_count * sizeof *out) : out;
 }
 
+/* In the fair tree a share is a part of one level, and the root stands on none. */
+static double share_shown(const struct core *c, const struct assoc *a)
+{
+	return !a->parent && c->conf->priorityflags & FAIR_TREE ? 0 : a->shares_norm;
+}
+
 /* Use counts up to now, not to the last look. */
 static void count_now(struct core *c)
 {
@@ -77,7 +83,7 @@ static void share_fill(const struct core *c, const struct assoc *a, struct assoc
 	o->parent = user ? r->acct : r->parent_acct;
 	o->partition = r->partition;
 	o->user = user;
-	o->shares_norm = a->parent ? a->shares_norm : 0;        /* the root has no share */
+	o->shares_norm = share_shown(c, a);
 	o->shares_raw = a->parent ? r->shares_raw : NO_VAL;
 	o->usage_efctv = a->usage_efctv;
 	o->usage_norm = a->usage_norm;
@@ -162,7 +168,7 @@ static void assoc_fill(const struct core *c, const struct assoc *a,
 	u->grp_used_wall = a->sum.wall;
 	u->fs_factor = a->fs_factor;
 	u->level_shares = a->level_shares;
-	u->shares_norm = a->shares_norm;
+	u->shares_norm = share_shown(c, a);
 	u->usage_efctv = a->usage_efctv;
 	u->usage_norm = a->usage_norm;
 	u->usage_raw = a->sum.raw;

@@ -117,9 +117,10 @@ void rpc_q_priority(struct ctld *c, struct request *r)
 
 	wire_init(&priority_factors_response_msg_desc, &m);
 	for (const struct job *j = c->core->job_first; j && multifactor; j = j->next) {
-		if (!job_is_pending(j) || !j->priority || !j->part || !q_priority_wanted(q, j))
+		if (!sched_priority_lives(c->core, j) || !j->part || !q_priority_wanted(q, j))
 			continue;
-		if (!j->eligible_time || j->eligible_time > now || j->reason == WAIT_ARRAY_TASK_LIMIT)
+		if (!(c->core->conf->priorityflags & ACCRUE_ALWAYS) &&
+		    (!j->eligible_time || j->eligible_time > now || j->reason == WAIT_ARRAY_TASK_LIMIT))
 			continue;
 		if (rpc_private(c, r, PRIVATE_JOBS) && j->uid != r->caller.uid &&
 		    !(by_label ? assoc_opens_job(c->core, j, r->caller.uid, r->caller.labels) :

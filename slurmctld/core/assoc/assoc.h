@@ -32,6 +32,7 @@ struct slurmdb_wckey_rec;
 #define QOS_RELATIVE BIT(10)            /* its limits of resources are parts of a hundred */
 
 #define ACCRUE_ALWAYS BIT(0)            /* PriorityFlags: age counts from the submission */
+#define FAIR_TREE BIT(5)
 
 enum admin_level { ADMIN_NOTSET, ADMIN_NONE, ADMIN_OPERATOR, ADMIN_SUPER };
 

@@ -13,7 +13,6 @@
 #include "wire/proto/assoc.h"
 
 #define DEPTH_OBLIVIOUS BIT(3)          /* PriorityFlags */
-#define FAIR_TREE BIT(5)
 #define SHARES_PARENT 0x7fffffffu       /* fairshare=parent */
 #define RESET_NOW 1                     /* PriorityUsageResetPeriod */
 #define NEVER_USED __builtin_inf()      /* share over no use */
@@ -350,6 +349,7 @@ static void shares_compute(struct core *c)
 	if (!root)
 		return;
 	root->shares_norm = root->usage_efctv = 1;
+	root->level_shares = 1;
 	root->usage_norm = NO_VAL;              /* sshare leaves these two out */
 	root->level_fs = c->conf->priorityflags & FAIR_TREE ? NO_VAL : 0;
 	level_add(&top, root);

@@ -14,8 +14,7 @@
 #define AGING_SLICE 2048
 #define PLACEMENT_COST 32               /* a look at all nodes counts as so many jobs of a slice */
 
-#define CALCULATE_RUNNING BIT(4)        /* PriorityFlags */
-#define INCR_ONLY BIT(6)
+#define INCR_ONLY BIT(6)                /* PriorityFlags */
 
 /* Where only so many jobs may age (MaxJobsAccrue), those that found no place get one that is free
  * now: of an array as many tasks as there is room for, each with a record of its own from then on. */
@@ -71,8 +70,7 @@ static void aging_job(struct core *c, struct job *j, struct slice *s)
 	uint32_t p;
 
 	aging_begin(c, j);
-	if (!sched_is_multifactor(c) || !j->priority || j->direct_prio || job_is_finished(j) ||
-	    !(job_is_pending(j) || c->conf->priorityflags & CALCULATE_RUNNING))
+	if (!sched_is_multifactor(c) || j->direct_prio || !sched_priority_lives(c, j))
 		return;
 	note_cpus(c, j, s);
 	p = sched_priority(c, j);

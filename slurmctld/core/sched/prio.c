@@ -396,3 +396,10 @@ void sched_priority_seen(struct sched *s, uint32_t priority)
 	    (!s->basic_last || priority < s->basic_last))
 		s->basic_last = priority;
 }
+
+#define CALCULATE_RUNNING BIT(4)
+
+bool sched_priority_lives(const struct core *c, const struct job *j)
+{
+	return j->priority && (job_is_pending(j) || (c->conf->priorityflags & CALCULATE_RUNNING && !job_is_finished(j)));
+}

@@ -56,6 +56,8 @@ void sched_factors(const struct core *c, const struct job *j, struct sched_facto
 /* What PriorityWeightTRES adds.  each and weight, where given, are filled by the index of core->tres. */
 double sched_factor_tres(const struct core *c, const struct job *j, double *each, double *weight);
 bool sched_is_multifactor(const struct core *c);
+/* Whether the job's priority is kept up to date: it is not held, and it waits or runs under CALCULATE_RUNNING. */
+bool sched_priority_lives(const struct core *c, const struct job *j);
 
 /* Could this request ever run, with all nodes up and empty (E_OK), and if not,
  * stock's error (E_REQUESTED_NODE_CONFIG_UNAVAILABLE, E_INVALID_NODE_COUNT,
