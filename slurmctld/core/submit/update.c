@@ -262,8 +262,7 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 		return E_JOB_FINISHED;
 	if (want == NO_VAL || want == j->time_limit_min)
 		return E_OK;
-	if (!k->admin && want > j->time_limit_min &&
-	    !(job_is_pending(j) && (longest_time(c, j) >= want || assoc_lifts(c, j, QOS_PART_TIME))))
+	if (!k->admin && want > j->time_limit_min && !(job_is_pending(j) && longest_time(c, j) >= want))
 		return E_ACCESS_DENIED;
 	if (least != NO_VAL && want < least)
 		return E_INVALID_TIME_MIN_LIMIT;
