@@ -106,7 +106,7 @@ bool node_gres_renumbered(const struct core *c, const struct node *n, const stru
 	if (!n->devices || !node_devices_in_use(c, n))
 		return false;
 	for (uint32_t t = 0; t < c->gres_type_count; t++)
-		if (gres_is_bare(c, t) && name_renumbered(n->devices, rec, count, c->gres_name[t]))
+		if (streq(c->gres_type[t], c->gres_name[t]) && name_renumbered(n->devices, rec, count, c->gres_name[t]))
 			return true;
 	return false;
 }

@@ -73,18 +73,7 @@ static void begin(uint32_t line)
 
 static void edit(uint32_t line, bool restart)
 {
-	struct core_event ev = { .kind = EV_RECONFIG };
-	char *text = conf_of(here = &lines[line]);
-
-	if (conf_parse(text, NULL, NULL, &ev.conf, NULL))
-		exit(1);
-	free(text);
-	if (!restart)
-		step(&W, &ev);
-	conf_unref(W.conf);
-	W.conf = ev.conf;
-	if (restart)
-		world_restart(&W);
+	world_edit(&W, conf_of(here = &lines[line]), restart);
 }
 
 /* The job has just started: which files do its numbers stand for on the node? */

@@ -153,24 +153,13 @@ static void pauses_or_goes_on(const struct held *h)
 
 static void edit(bool restart)
 {
-	struct core_event ev = { .kind = EV_RECONFIG };
 	uint32_t at = rnd(2), cores = cores_at(at);
-	char *text;
 
 	if (restart && !rnd(3))
 		counting = rnd(COUNT(counted));
 	else
 		shape[at] = rnd(COUNT(shapes));
-	text = conf_text();
-	if (conf_parse(text, NULL, NULL, &ev.conf, NULL))
-		exit(1);
-	free(text);
-	if (!restart)
-		step(&W, &ev);
-	conf_unref(W.conf);
-	W.conf = ev.conf;
-	if (restart)
-		world_restart(&W);
+	world_edit(&W, conf_text(), restart);
 	for (struct held *h = job; cores_at(at) != cores && h < job + JOBS; h++)
 		if (h->cores[at] && !running(h))
 			ends(h);        /* the edit has ended it, for its cores are gone */

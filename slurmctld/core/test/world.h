@@ -187,6 +187,22 @@ __attribute__((unused)) static void world_restart(struct world *w)
 	core_begin(w);
 }
 
+/* slurm.conf is this text from now on, by a restart or else by a reconfigure.  The text is freed. */
+__attribute__((unused)) static void world_edit(struct world *w, char *text, bool restart)
+{
+	struct core_event ev = { .kind = EV_RECONFIG };
+
+	if (conf_parse(text, NULL, NULL, &ev.conf, NULL))
+		exit(1);
+	free(text);
+	if (!restart)
+		step(w, &ev);
+	conf_unref(w->conf);
+	w->conf = ev.conf;
+	if (restart)
+		world_restart(w);
+}
+
 __attribute__((unused)) static void world_end(struct world *w)
 {
 	core_free(w->c);
