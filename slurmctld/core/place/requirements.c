@@ -95,6 +95,8 @@ uint32_t request_limit_min(const struct core *c, const struct job *j, const stru
 {
 	uint32_t t = j->time_limit_min;
 
+	if (!t)                 /* an update has left no time: the job starts, and its limit ends it */
+		return 1;
 	if (t == NO_VAL && p)
 		t = p->default_time_min != NO_VAL ? p->default_time_min : p->max_time_min;
 	else if (j->bitflags & JOB_TIME_USUAL && p && t > p->max_time_min && job_is_pending(j) && !assoc_lifts(c, j, QOS_PART_TIME))
