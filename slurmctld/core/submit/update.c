@@ -543,13 +543,16 @@ static enum err update_refusal(const struct core *c, const struct core_event *ev
 static enum err update_one(struct core *c, const struct core_event *ev, struct job *j,
 			   struct effects *out)
 {
+	struct job_desc_msg d = *(const struct job_desc_msg *)ev->body;
 	struct change k = {
-		.ev = ev, .d = ev->body,
+		.ev = ev, .d = &d,
 		.admin = ev->caller.operator_ || ev->caller.root_or_slurm,
 	};
 	bool raised;
 	enum err rc;
 
+	if (d.min_nodes == INFINITE)    /* NumNodes=ALL: those that it has, or asks for */
+		d.min_nodes = NO_VAL;
 	if (k.d->burst_buffer || k.d->bitflags & EXPEDITED_REQUEUE || (j->state & JOB_EXPEDITING && !k.admin))
 		return E_NOT_SUPPORTED;
 	rc = submit_lengths(c, k.d);
