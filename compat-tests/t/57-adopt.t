@@ -106,7 +106,8 @@ exit 9
     same(wait_end(j, 60, c), "FAILED", "the first one ends", job(j, c))
     same(job(j, c).get("ExitCode"), "9:0", "with its code")
     like(slurp(shared(f"a-{tag}", c)), r"^step 4$", "and so did its step")
-    same(wait_nodes(dict.fromkeys(HOSTS, "idle"), 60, c), True, "the nodes are free")
+    same(wait_nodes(dict.fromkeys(HOSTS, "idle"), 20, c), True, "the nodes are free", run("sinfo -R", c=c),
+         slurp(c.path("log", "slurmctld.log"))[-1500:])
     same([p for n in HOSTS for p in glob(c.path("spool", n, f"{n}_*"))], [], "no socket is left")
 
 

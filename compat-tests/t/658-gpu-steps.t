@@ -79,7 +79,7 @@ def waits():
         return skip("steps that wait", "stock refuses the first; 26.05 lets the second wait for ever")
     held = shared("held", c)
     first = f"srun -N1 -n1 --exact --gres=gpu:1 sh -c 'touch {held}; sleep 3' & until [ -e {held} ]; do sleep .1; done"
-    r = run(["salloc", "-N2", "-n4", "--gres=gpu:2", "sh", "-c", f"{first}; srun -n2 --exact -G4 sh {c.path('shared', 'say.sh')}"], c=c)
+    r = run(["salloc", "-wc[1-2]", "-n4", "--gres=gpu:2", "sh", "-c", f"{first}; srun -n2 --exact -G4 sh {c.path('shared', 'say.sh')}"], c=c)
     same(sorted(r.out.split()), ["c1:2", "c2:2"], "all GPUs of the job, after another step has ended", r)
     for memory in ("--mem=150", "--mem-per-cpu=150"):
         r = run(f"salloc -n1 env -u SLURM_MEM_PER_CPU timeout 9 srun {memory} true", c=c)
