@@ -16,7 +16,7 @@
 #define KILL_AGAIN_SEC 120
 /* So long the next task of an array with a throttle waits for the nodes of the one that has ended. */
 #define TURN_SEC 10
-/* So long at most a job that has ended holds up others by limits and as a singleton. */
+/* The longest time for which an ended job still counts for limits and for singletons. */
 #define LINGER_SEC 2
 /* The warning of --signal comes no sooner than this after a job's start. */
 #define WARN_LEAST_SEC 2

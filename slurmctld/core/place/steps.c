@@ -195,7 +195,7 @@ static uint32_t task_cpus(const struct step_req *q, uint32_t k, uint16_t per_cor
 	return (cpt + part - 1) / part * part;
 }
 
-/* Of these CPUs of node k those that whole tasks ask for, without the threads that they leave idle. */
+/* The CPUs that tasks can ask for where node k has so many: whole tasks only, without the threads that each leaves idle. */
 static uint32_t cpus_of_tasks(const struct step_req *q, uint32_t k, uint32_t cpus)
 {
 	return cpus / task_cpus(q, k, q->msg->ntasks_per_core) * (q->cpt ? q->cpt : 1);

@@ -9,7 +9,7 @@
 
 #define TOGETHER_SEC 2          /* so long at most the first clean node of a job waits for the others */
 
-/* Not for longer where the clock was set back. */
+/* Do the job's clean nodes still wait for its others?  A clock that was set back does not prolong that. */
 static bool is_kept(const struct core *c, const struct job *j)
 {
 	return j->alloc && j->alloc->together_until > c->now && j->alloc->together_until <= c->now + TOGETHER_SEC;

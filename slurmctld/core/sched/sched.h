@@ -80,7 +80,7 @@ enum err sched_place(struct core *c, const struct job *j, struct arena *mem,
 		     struct placement *out, uint32_t *reason, struct err_text *desc);
 /* Partitions of a job in the order they are tried. */
 uint32_t job_parts(const struct core *c, const struct job *j, struct part **part, uint32_t max);
-/* The first so many partitions give the job one rank: what it prefers in any of them comes before other nodes.  0: no two do. */
+/* How many of the job's first partitions give it the same rank, so that --prefer decides between them; 0: no two do. */
 uint32_t prefers_among_parts(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts);
 /* When and where it could start, considering running jobs' ends (and the
  * jobs ahead of it in the queue when with_queue).  Where there is no other answer, the place is

@@ -214,7 +214,7 @@ static bool no_such_node(const struct core *c, const struct requirements *r)
 	return true;
 }
 
-/* Does it need nodes that are kept for another partition?  Without backfill nobody would use the others meanwhile. */
+/* Does the job need nodes that are kept for another partition?  Without backfill nobody would use the others meanwhile. */
 static bool only_on_kept(struct core *c, struct requirements *r)
 {
 	return c->placer->blocked && !sched_has_backfill(c) && !r->must && !fit_up_possible(c, r, c->placer->blocked) && fit_alone(c, r);

@@ -123,7 +123,7 @@ void node_gres_doubt(struct core *c, struct node *n, bool edited)
 {
 	if (edited && n->devices)
 		n->devices->outdated = true;
-	/* It tells nothing until a job wakes it, so it counts as a node that has never been up. */
+	/* A node that is powered down tells nothing until a job wakes it, so it counts as one that has never been up. */
 	if (n->state & NODE_STATE_POWERED_DOWN && node_gres_first_in_doubt(c, n) != UINT32_MAX) {
 		node_gres_note(c, n, NULL, 0);
 		node_gres_free(n);

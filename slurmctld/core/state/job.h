@@ -213,7 +213,7 @@ struct job {
 	bool sent;                      /* batch launch went out in this life of the core */
 	bool listed;                    /* in the scheduler's queue */
 	bool keeps_turn;                /* a task that has ended: the next one waits for its nodes a little */
-	bool lingers;                   /* it has ended: limits and singletons take it for running until it is clean */
+	bool lingers;                   /* the job has ended: limits and singletons take it for running until it is clean */
 };
 
 /* These members, to be written: from the first call on the job has a block of its own. */

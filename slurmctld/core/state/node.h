@@ -127,7 +127,7 @@ uint32_t node_cpu_bind(const struct node *n);
 bool node_hears(const struct node *n);
 /* Recompute ALLOCATED/MIXED/IDLE and COMPLETING from what runs there. */
 void node_settle(struct core *c, struct node *n);
-/* It shall register again at that time: what it said may have been too early to judge by. */
+/* The node shall register again at that time: its last registration may have been too early to judge by. */
 void node_ask_later(struct core *c, struct node *n, int64_t when);
 /* Set or clear (NULL) the reason with who and when. */
 void node_reason(struct core *c, struct node *n, const char *reason, uint32_t uid, int64_t when);

@@ -6,6 +6,7 @@
 
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/place/steps.h"
+#include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/step/steps.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
@@ -29,6 +30,17 @@ static uint32_t usual_binding(const struct core *c, const struct job *j)
 	return agreed ? agreed : wider;
 }
 
+/* A step's lists of gres have the limit of a job's. */
+static bool gres_too_long(const struct job_step_create_request_msg *m)
+{
+	const char *list[] = { m->tres_per_step, m->tres_per_node, m->tres_per_socket, m->tres_per_task };
+
+	for (size_t i = 0; i < sizeof(list) / sizeof(*list); i++)
+		if (list[i] && strlen(list[i]) > job_texts[JS_TRES_PER_NODE].limit)
+			return true;
+	return false;
+}
+
 static enum err step_allowed(struct core *c, const struct core_event *ev,
 			     const struct job_step_create_request_msg *m, struct job **out)
 {
@@ -44,6 +56,8 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 	if (ev->caller.uid != j->uid && !(ev->caller.root_or_slurm && m->user_id == j->uid))
 		return E_ACCESS_DENIED;
 	*out = j;
+	if (gres_too_long(m))
+		return E_PATHNAME_TOO_LONG;
 	if (job_base(j) == JOB_SUSPENDED)
 		return E_DISABLED;
 	if (job_is_pending(j))

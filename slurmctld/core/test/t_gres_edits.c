@@ -279,6 +279,20 @@ static void steps_after_renaming(uint32_t line)
 	world_end(&W);
 }
 
+/* Each item of the list may cost a look at all nodes of the job. */
+static void long_list(void)
+{
+	char list[1200] = "gres/gpu:a:1";
+
+	begin(ALL_A);
+	(void)starts(0, "gres/gpu:a:2");
+	while (strlen(list) <= 1024)
+		strcat(list, ",gres/gpu:a:0");
+	(void)step_devices(list);
+	ok(reply_rc(&W) == E_PATHNAME_TOO_LONG, "a step's list of gres is no longer than a job's (error %d)", reply_rc(&W));
+	world_end(&W);
+}
+
 /* A node that is powered down tells nothing. */
 static void powered_down(bool agrees)
 {
@@ -314,6 +328,7 @@ int main(int argc, char **argv)
 	scenes();
 	steps_after_renaming(BARE);
 	steps_after_renaming(ALL_B);
+	long_list();
 	powered_down(true);
 	powered_down(false);
 	return tap_done();
