@@ -55,9 +55,11 @@ static long double *raw_of(const struct core *c, const struct usage_sum *s, stru
 	return s->tres ? memcpy(out, s->tres, c->tres_count * sizeof *out) : out;
 }
 
-/* In the fair tree a share is a part of one level, and the root stands on none. */
+/* In the fair tree a share is a part of one level.  The root stands on none, nor does who has the root's share (parent). */
 static double share_shown(const struct core *c, const struct assoc *a)
 {
+	while (a->parent && a->rec->shares_raw == SHARES_PARENT)
+		a = a->parent;
 	return !a->parent && c->conf->priorityflags & FAIR_TREE ? 0 : a->shares_norm;
 }
 
@@ -132,7 +134,6 @@ void rpc_q_shares(struct ctld *c, struct request *r)
 		m.assoc_shares_list = arena_alloc(&r->mem, a->assoc_count *
 						  sizeof *m.assoc_shares_list);
 		share_walk(&w, a->root);
-		m.tot_shares = a->assoc_count;
 	}
 	rpc_answer(c, r, RESPONSE_SHARE_INFO, &m);
 }

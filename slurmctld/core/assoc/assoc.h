@@ -17,6 +17,7 @@ struct slurmdb_user_rec;
 struct slurmdb_wckey_rec;
 
 #define NO_LIMIT UINT64_MAX
+#define SHARES_PARENT 0x7fffffffu       /* fairshare=parent */
 
 /* Flags of a QOS */
 #define QOS_PART_MIN_NODES BIT(0)       /* the partition's MinNodes, MaxNodes, MaxTime do not count */

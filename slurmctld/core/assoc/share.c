@@ -13,7 +13,6 @@
 #include "wire/proto/assoc.h"
 
 #define DEPTH_OBLIVIOUS BIT(3)          /* PriorityFlags */
-#define SHARES_PARENT 0x7fffffffu       /* fairshare=parent */
 #define RESET_NOW 1                     /* PriorityUsageResetPeriod */
 #define NEVER_USED __builtin_inf()      /* share over no use */
 #define LN2 0.69314718055994530942

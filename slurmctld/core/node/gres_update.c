@@ -10,7 +10,19 @@ static uint64_t *units_new(struct core *c)
 	return arena_zalloc(&c->scratch, (c->gres_type_count + 1) * sizeof(uint64_t));
 }
 
-/* "gpu:a100:no_consume:4"; a type that no node has counts for its name.  Other names are only shown. */
+static bool item_add(struct core *c, const char *item, uint64_t *units)
+{
+	uint64_t *one = units_new(c);
+
+	if (gres_parse(c, item, one, NULL) != E_OK)
+		return false;
+	for (uint32_t t = 0; t < c->gres_type_count; t++)
+		units[t] += one[t];
+	return true;
+}
+
+/* "gpu:a100:no_consume:4"; a type that no node has counts for its name, and so does a last word that is no number
+ * ("gpu:x" is one GPU).  Other names are only shown. */
 static void item_read(struct core *c, char *item, uint64_t *units)
 {
 	char *word = strstr(item, ":no_consume"), *count;
@@ -19,17 +31,13 @@ static void item_read(struct core *c, char *item, uint64_t *units)
 		memmove(word, word + 11, strlen(word + 11) + 1);
 	word = strchr(item, ':');
 	count = strrchr(item, ':');
-	for (int tries = word == count ? 1 : 2; tries--; ) {
-		uint64_t *one = units_new(c);
-
-		if (gres_parse(c, item, one, NULL) == E_OK) {
-			for (uint32_t t = 0; t < c->gres_type_count; t++)
-				units[t] += one[t];
-			return;
-		}
-		if (tries)
-			memmove(word, count, strlen(count) + 1);
-	}
+	if (item_add(c, item, units) || !word)
+		return;
+	memmove(word, count, strlen(count) + 1);
+	if (item_add(c, item, units))
+		return;
+	*word = '\0';
+	(void)item_add(c, item, units);
 }
 
 uint64_t *gres_update_read(struct core *c, const char *text)

@@ -14,16 +14,6 @@ bool gres_asked_by(const struct core *c, uint32_t k, uint32_t t)
 	return k == t || (gres_is_bare(c, t) && gres_same_name(c, k, t));
 }
 
-uint64_t gres_sum(const struct core *c, uint32_t t, const uint64_t *v)
-{
-	uint64_t sum = 0;
-
-	for (uint32_t k = 0; k < c->gres_type_count; k++)
-		if (gres_same_name(c, k, t))
-			sum += v[k];
-	return sum;
-}
-
 uint64_t gres_asked_sum(const struct core *c, uint32_t t, const uint64_t *v)
 {
 	uint64_t sum = 0;

@@ -64,8 +64,6 @@ void gres_close(const struct core *c, uint32_t t, uint64_t devs, uint64_t *close
 /* Units that so many tasks have on one node, with so many of its sockets (0: one).  What is
  * asked for each node says it, where it is given beside the others. */
 uint64_t gres_on_node(const struct gres_need *g, uint32_t tasks, uint32_t sockets);
-/* Units of all types of t's name; of v, which is per type. */
-uint64_t gres_sum(const struct core *c, uint32_t t, const uint64_t *v);
 /* The GPUs whose cores (gpu_cores()) the request may use there, by number. */
 uint64_t gres_gpus_for(const struct core *c, const struct requirements *r, const struct node *n,
 		       const struct core_view *v, const uint8_t *gpu_of);

@@ -115,6 +115,15 @@ static enum err read_tres(struct change *k, char *p)
 	return E_OK;
 }
 
+/* "cpu=0,gres/gpu=0" would reserve nothing. */
+static bool names_an_amount(const char *tres)
+{
+	for (const char *p = tres; (p = strchr(p, '=')); )
+		if (strtod(++p, NULL) != 0)
+			return true;
+	return false;
+}
+
 static enum err read_counts(struct change *k)
 {
 	const struct update_resv_msg *m = k->m;
@@ -123,6 +132,8 @@ static enum err read_counts(struct change *k)
 	enum err rc = E_OK;
 
 	read_lists(k);
+	if (*copy && !names_an_amount(copy))
+		return E_INVALID_TRES;
 	for (char *p = strtok_r(copy, ",", &save); p && rc == E_OK; p = strtok_r(NULL, ",", &save))
 		rc = read_tres(k, p);
 	if (rc != E_OK)

@@ -189,3 +189,13 @@ bool gres_same_name(const struct core *c, uint32_t a, uint32_t b)
 {
 	return streq(c->gres_name[a], c->gres_name[b]);
 }
+
+uint64_t gres_sum(const struct core *c, uint32_t t, const uint64_t *v)
+{
+	uint64_t sum = 0;
+
+	for (uint32_t k = 0; k < c->gres_type_count; k++)
+		if (gres_same_name(c, k, t))
+			sum += v[k];
+	return sum;
+}

@@ -70,12 +70,16 @@ void feature_str_set(struct job *j, enum job_string which, const char *expr)
 	free(text);
 }
 
-static bool name_is_counted(const struct core *c, const uint64_t *units, uint32_t type)
+/* Of each name, `units` becomes what `other` has, times that many, where this is more. */
+static void gres_raise(const struct core *c, uint64_t *units, const uint64_t *other, uint64_t times)
 {
-	for (uint32_t t = 0; t < c->gres_type_count; t++)
-		if (units[t] && streq(c->gres_name[t], c->gres_name[type]))
-			return true;
-	return false;
+	for (uint32_t t = 0; t < c->gres_type_count; t++) {
+		if (!other[t] || gres_sum(c, t, other) * times <= gres_sum(c, t, units))
+			continue;
+		for (uint32_t k = 0; k < c->gres_type_count; k++)
+			if (gres_same_name(c, k, t))
+				units[k] = other[k] * times;
+	}
 }
 
 /* Units of gres that the request comes to, as far as it says. */
@@ -99,16 +103,13 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 			continue;
 		memset(one, 0, c->gres_type_count * sizeof(*one));
 		gres_parse(c, text, one, NULL);
-		for (uint32_t t = 0; t < c->gres_type_count; t++)       /* of each name the first text counts */
-			one[t] = one[t] && !name_is_counted(c, units, t) ? one[t] : 0;
-		for (uint32_t t = 0; t < c->gres_type_count; t++)
-			units[t] += one[t] * all[i].times;
+		gres_raise(c, units, one, all[i].times);
 	}
 	free(one);
 	if (!j->rare->ntasks_per_tres || j->rare->ntasks_per_tres == NO_VAL16 || j->num_tasks == NO_VAL)
 		return;
 	for (uint32_t t = 0; t < c->gres_type_count; t++)       /* as many as the tasks need */
-		if (streq(c->gres_name[t], "gpu") && streq(c->gres_type[t], "gpu") && !name_is_counted(c, units, t))
+		if (streq(c->gres_name[t], "gpu") && streq(c->gres_type[t], "gpu") && !gres_sum(c, t, units))
 			units[t] = j->num_tasks / j->rare->ntasks_per_tres;
 }
 

@@ -347,6 +347,8 @@ uint32_t gres_bare(const struct core *c, uint32_t t);
 /* Is the type such a name; do two types have the same name? */
 bool gres_is_bare(const struct core *c, uint32_t t);
 bool gres_same_name(const struct core *c, uint32_t a, uint32_t b);
+/* Units of all types of t's name; of v, which is per type. */
+uint64_t gres_sum(const struct core *c, uint32_t t, const uint64_t *v);
 /* "gres/qpu:1", "gres:qpu:1", "qpu:1", "gpu:tesla:2,qpu": units per gres_type.
  * E_INVALID_GRES for a name nobody configured. */
 enum err gres_parse(const struct core *c, const char *text, uint64_t *units,

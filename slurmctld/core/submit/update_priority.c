@@ -21,11 +21,11 @@ static void update_hold(struct core *c, struct job *j, const struct change *k)
 
 static void update_release(struct core *c, struct job *j)
 {
+	if (!j->priority && j->run->exit_code && job_is_pending(j) && !job_is_completing(j))
+		job_run(j)->exit_code = 0;      /* the last run's code is shown only while the job is held */
 	j->direct_prio = false;
 	j->priority = 1;
 	j->priority = sched_priority(c, j);
-	if (j->run->exit_code && job_is_pending(j) && !job_is_completing(j))
-		job_run(j)->exit_code = 0;      /* the last run's code is shown only while the job is held */
 	if (!job_str(j, JS_DEPENDENCY))
 		j->bitflags &= ~JOB_DEPENDENT;
 	job_move(c, j, j->state & ~(uint32_t)(JOB_SPECIAL_EXIT | JOB_REQUEUE_HOLD | JOB_RESV_DEL_HOLD));
