@@ -349,6 +349,32 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 	return e;
 }
 
+/* "--gpus=4 --ntasks-per-node=4" without -n and -N: each further node would bring the job more tasks for the same devices. */
+static bool more_nodes_bring_tasks(const struct core *c, const struct requirements *r)
+{
+	if (!r->tpn || r->tasks_set || r->max_nodes <= r->min_nodes || value_or(r->job->max_nodes, 0))
+		return false;
+	for (uint32_t t = 0; r->gres && t < c->gres_type_count; t++)
+		if (r->gres[t].job)
+			return true;
+	return false;
+}
+
+/* A job for which more nodes mean more tasks gets its least number of nodes where they will do, whatever their weight. */
+static enum err fit_unsized(struct core *c, struct requirements *r, enum fit_view view,
+			    struct arena *mem, struct placement *out)
+{
+	if (more_nodes_bring_tasks(c, r)) {
+		struct requirements few = *r;
+
+		few.max_nodes = few.want_nodes = r->min_nodes;
+		few.one_node = r->min_nodes == 1;
+		if (fit_apart(c, &few, view, mem, out) == E_OK)
+			return E_OK;
+	}
+	return fit_apart(c, r, view, mem, out);
+}
+
 /* "--nodes=1,3,8": the largest of these that can be had. */
 static enum err fit_sized(struct core *c, struct requirements *r, enum fit_view view,
 			  struct arena *mem, struct placement *out)
@@ -357,7 +383,7 @@ static enum err fit_sized(struct core *c, struct requirements *r, enum fit_view 
 	struct requirements one;
 
 	if (!r->sizes)
-		return fit_apart(c, r, view, mem, out);
+		return fit_unsized(c, r, view, mem, out);
 	one = *r;
 	one.nodes_found = 0;
 	least = bitset_next(r->sizes, r->min_nodes);

@@ -78,6 +78,16 @@ static const struct part *last_part(const struct core *c, const struct job *j)
 	return last;
 }
 
+/* Does a limit of accounts hold the job, so that it is queued though the nodes answer `rc`?  Nodes are then looked at
+ * when the limit allows.  A limit on the number of nodes does not let in a job that the nodes do not suit. */
+static bool limit_comes_first(const struct core *c, const struct job *j, const struct part *p, enum err rc)
+{
+	uint32_t wait = assoc_may_try(c, j, p), of_nodes = 0;
+
+	return wait && (rc != E_REQUESTED_NODE_CONFIG_UNAVAILABLE || j->min_nodes <= assoc_most_nodes(c, j, p, &of_nodes) ||
+			wait != of_nodes);
+}
+
 /* Could it run in any of its partitions, ever?  *later: it stays queued with
  * this code (limits or states that may change), E_OK when nothing is amiss. */
 static enum err ever_possible(struct core *c, struct job *j, enum wire_version client,
@@ -107,8 +117,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN && part[i] == last_part(c, j))
 			return E_OK;
-		/* a limit holds it: nodes are looked at when that does not */
-		if (rc != E_OK && rc != E_INVALID_FEATURE && assoc_may_try(c, j, part[i]))
+		if (rc != E_OK && rc != E_INVALID_FEATURE && limit_comes_first(c, j, part[i], rc))
 			return E_OK;
 		/* a partition that is too small for it does not undo what the nodes of another lack */
 		if (before == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE &&
