@@ -204,7 +204,7 @@ class Sight:
         for key, value in job.items():
             if key not in JOB_HIDDEN and not (planned and key in FORESEEN):
                 key += "?" * (key == "NumNodes" and not node_names(job.get("NodeList", [""])[0]))     # a guess
-                seen[name, key] = self.value(value).replace("\n", " ").lstrip(",")
+                seen[name, key] = value[0] if key == "Priority" else self.value(value).replace("\n", " ").lstrip(",")      # it may look like an id
         return seen
 
     def _variables(self, name: str, text: str) -> Seen:

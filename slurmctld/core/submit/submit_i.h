@@ -62,6 +62,8 @@ enum err array_again(const struct core *c, struct draft *t);
 enum err submit_possible_in(struct core *c, const struct job *j, const struct part *p, struct err_text *why);
 /* unfit.c: what the nodes lack that the job wants, if they lack anything. */
 void unfit_words(struct core *c, const struct job *j, struct err_text *why);
+/* Does each node of the partition lack the features, CPUs, memory or disk that the job wants of one? */
+bool unfit_everywhere(struct core *c, const struct job *j, const struct part *p);
 
 /* The partitions that are named, who may use them and what they allow; fills
  * in part, req and limits that come from them. */

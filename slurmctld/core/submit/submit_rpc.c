@@ -79,13 +79,15 @@ static const struct part *last_part(const struct core *c, const struct job *j)
 }
 
 /* Does a limit of accounts hold the job, so that it is queued though the nodes answer `rc`?  Nodes are then looked at
- * when the limit allows.  A limit on the number of nodes does not let in a job that the nodes do not suit. */
-static bool limit_comes_first(const struct core *c, const struct job *j, const struct part *p, enum err rc)
+ * when the limit allows.  A limit on the number of nodes lets in no job that not even one node suits, or that names a node
+ * outside its partition. */
+static bool limit_comes_first(struct core *c, const struct job *j, const struct part *p, enum err rc)
 {
 	uint32_t wait = assoc_may_try(c, j, p), of_nodes = 0;
 
-	return wait && (rc != E_REQUESTED_NODE_CONFIG_UNAVAILABLE || j->min_nodes <= assoc_most_nodes(c, j, p, &of_nodes) ||
-			wait != of_nodes);
+	if (!wait || j->min_nodes <= assoc_most_nodes(c, j, p, &of_nodes) || wait != of_nodes)
+		return wait != 0;
+	return rc != E_REQUESTED_NODES_NOT_IN_PARTITION && !unfit_everywhere(c, j, p);
 }
 
 /* Could it run in any of its partitions, ever?  *later: it stays queued with

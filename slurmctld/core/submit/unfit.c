@@ -25,28 +25,40 @@ static void nodes_looked_at(struct core *c, const struct job *j, struct bitset *
 		bitset_and(set, f.alt[0]);
 }
 
-void unfit_words(struct core *c, const struct job *j, struct err_text *why)
+/* Is no node of the partition what the job wants of each?  *words becomes what the last one lacks, NULL when one will do. */
+static bool none_suits(struct core *c, const struct job *j, const struct part *p, const char **words)
 {
 	struct bitset *set = bitset_new(c->node_count);
+	bool one = false;
+
+	bitset_copy(set, p->nodes);
+	nodes_looked_at(c, j, set);
+	bitset_foreach(n, set) {
+		const char *lacks = node_lacks(j, c->node[n]);
+
+		one |= !lacks;
+		*words = one ? NULL : lacks;
+	}
+	bitset_free(set);
+	arena_reset(&c->placer->mem);
+	return !one;
+}
+
+bool unfit_everywhere(struct core *c, const struct job *j, const struct part *p)
+{
+	const char *words;
+
+	return none_suits(c, j, p, &words);
+}
+
+void unfit_words(struct core *c, const struct job *j, struct err_text *why)
+{
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 	const char *words = NULL;
 
-	for (uint32_t i = 0; i < parts; i++) {
-		bool one = false;
-
-		bitset_copy(set, part[i]->nodes);
-		nodes_looked_at(c, j, set);
-		bitset_foreach(n, set) {
-			const char *lacks = node_lacks(j, c->node[n]);
-
-			one |= !lacks;
-			words = lacks ? lacks : words;
-		}
-		words = one ? NULL : words;
-	}
-	bitset_free(set);
-	arena_reset(&c->placer->mem);
+	for (uint32_t i = 0; i < parts; i++)
+		(void)none_suits(c, j, part[i], &words);
 	if (words)
 		err_set(why, E_OK, "%s", words);
 }
