@@ -59,7 +59,7 @@ printf '0 nosuch\n' > m.conf; srun -n1 --multi-prog m.conf
 srun -n2 -O -l --task-prolog=$PWD/prolog.sh sh -c 'echo $A,$HOME'
 srun -n1 --task-prolog=/bin/false echo ran
 srun -n1 --task-epilog=/bin/false echo ran
-srun -n1 --bcast=/tmp/b.$SLURM_JOB_ID.$$ --compress ./task.sh; rm -f /tmp/b.$SLURM_JOB_ID.$$
+srun -n1 --bcast=$PWD/j.$SLURM_JOB_ID.b --compress ./task.sh; rm -f j.$SLURM_JOB_ID.b
 sbcast task.sh /proc/nosuch/x
 sbcast -f -p task.sh /tmp/b.$SLURM_JOB_ID.$$; stat -c %a /tmp/b.$SLURM_JOB_ID.$$; rm -f /tmp/b.$SLURM_JOB_ID.$$
 sbcast task.sh prolog.sh

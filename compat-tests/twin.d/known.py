@@ -87,8 +87,8 @@ STALE = "an update leaves the job the CPUs of its old size: stock never starts i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
-    Known(ANY, PARTS, r"^job \S+_\d+ Reason$", "Licenses|JobArrayTaskLimit", "None",
-          "a task runs, and stock shows why the rest of its array waits in another partition", "RUNNING"),
+    Known(ANY, PARTS, r"^job \S+_\d+ Reason$", "Licenses|JobArrayTaskLimit|Resources", "None",
+          "a task has started, and stock shows why the rest of its array waits in another partition", "RUNNING|COMPLETED"),
     Known(ANY, r"^in .* -c\d", "^command err$", r".*Invalid generic resource \(gres\) specification.*", ".*More processors requested than permitted.*",
           "a node of the job has too few CPUs for a task: stock blames the gres"),
     Known(ANY, "--signal=TERM@", r"^job \S+ said$", ".*DUE TO TIME LIMIT.*", ".*DUE to SIGNAL Terminated.*",
@@ -98,11 +98,12 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "conf TopologyParam=Dragonfly", r"^job \S+ Switches$", "", r"[2-9]@\S+", "more than one switch means any there: stock forgets the wish, ours shows it"),
     Known(ANY, r"sacct .*Priority", "^command out$", r"[^\n]*\|(500|1000)(\|[^\n]*)?", r"[^\n]*\|50(\|[^\n]*)?",
           "stock's accounts keep the priority that a job had in an earlier partition; scontrol shows ours on both"),
+    Known(ANY, r"sacct .*Priority", "^command out$", r"[^\n]*\|50(\|[^\n]*)?", r"[^\n]*\|(0|500)(\|[^\n]*)?", "the same, or before a hold"),
     Known(ANY, r"--time-min=", "^command err$", ".*Invalid qos specification", ".*Invalid time-min.*", "it is refused for two reasons: either is told"),
     Known(ANY, "srun --jobid", "^command err$", ".*Invalid user id", ".*Access/permission denied",
           "a step in another's job: stock's step manager has other words for it than its controller"),
     Known(ANY, "KeepPartInfo", r"^partition \S+ DefMemPerCPU$", r"\d+", r"\d+", "stock forgets this one of the settings that it is to keep"),
-    Known(ANY, r"-d after:\{j\d+\}", r"^job \S+ Reason$", "Dependency", "BeginTime",
+    Known(ANY, r"-d after:\{j\d+\}", r"^job \S+ Reason$", "Dependency", "BeginTime|PartitionDown",
           "it waited for the start of an array that was cancelled: stock has not counted the tasks that never ran"),
     Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|job_requeued_in\w+",
           "the PrologSlurmctld of its last run goes on: ours tells what it waits for after that"),
@@ -681,6 +682,26 @@ TABLE: tuple[Known, ...] = (
           "when a limit has replaced the reason for a moment, stock forgets that the owner may release the job", "PENDING"),
     Known(ANY, "^conf .*DefMemPerGPU=", r"^job \S+ (MemPerTres|MinMemoryTRES)$", "", r"gpu:\d+|\d+M",
           "stock shows the default when it has looked for nodes for the job", "PENDING"),
+    Known(ANY, "sacctmgr|Gres=gpu", r"^job \S+ Reason$", f"{LIMIT}|None", "BadConstraints", "no node can ever take it: ours has looked already", "PENDING"),
+    Known(ANY, "ReqNodeList=", r"^job \S+ Reason$", "BadConstraints", "Licenses", TWO),
+    Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says what is bad"),
+    Known(ANY, "^set .*AllowAccounts=", r"^job \S+ Reason$", f"Resources|{KEPT}", "AccountNotAllowed",
+          "its account may not use the partition any more: stock goes on telling what it found before"),
+    Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ Reason$", "PartitionTimeLimit", "QOSMaxWallDurationPerJobLimit", TWO),
+    Known(ANY, r" -a \S+%", r"^job j\d+ Reason$", "JobArrayTaskLimit", "Priority", "a task has ended, and stock has not come as far as to the next", "BEHIND"),
+    Known(ANY, "TimeLimit=UNLIMITED", r"^sacct \S+ [^.]+$", r"(\S+\|){4}\d\d:\d\d:00\|.*", r"(\S+\|){4}UNLIMITED\|.*",
+          "stock's accounts keep the time limit that was lifted"),
+    Known(ANY, "update reservationname=", r"^reservation \S+ TRES$", r".*license/lic=0", r".*license/lic=[1-9]",
+          "after an update stock shows none of the licenses that the reservation still has"),
+    Known(ANY, " -d aftercorr:", "^queue order$", r".*_\d.*", r".*_\d.*", "tasks that wait for others get records of their own in another order"),
+    Known(ANY, r"scancel -s \w+ \{j\d+\+0", "^command status$", "229", "0", "another component has ended: stock fails for that, ours signals those that run"),
+    Known(ANY, r"--reservation=\w+,", r"^sacct \S+ [^.]+$", r".*\|PENDING\|.*", "",
+          "none of its reservations has begun: stock calls it eligible, unlike a job that names one"),
+    Known(ANY, "(conf|set) .*MaxMemPerCPU=", r"^job \S+ (CPUs/Task|env SLURM_CPUS_PER_TASK)$|^sacct \S+ \S+ ReqCPUS$", "3|6", "4|8",
+          "stock gives each task fewer CPUs than -c has asked for when it reckons those for the job's memory"),
+    Known(ANY, "select/linear", r"^job \S+ Exclusive$", "NODE", "NO", "stock goes on showing the whole nodes of a job's last run", "PENDING"),
+    Known(ANY, r"sacctmgr .*(withcoord|dump)", "^command (out|err)$", r".*(\||Coordinator=')sub\b.*", r"((?!\bsub\b).)*",
+          "stock goes on naming the coordinator of an account that was deleted"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -829,6 +850,8 @@ BETTER: tuple[Better, ...] = (
            "the step asks for no memory of its own: stock tells of memory whenever it cannot lay out the tasks"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.*(--gres|--gpus|-G))", "Insufficient GRES available in allocation", r"\1",
            "the step inherits its job's GPUs, and fits: stock puts tasks on nodes that have too few of them"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*(--gpus-per-task|--ntasks-per-gpu)).*=plane=", "Requested node configuration is not available", r"\1",
+           "stock wants room for whole planes on each node"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
@@ -980,6 +1003,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "JobState", "PENDING", "RUNNING", "stock wants room for whole planes on each node, and waits"),
     Apart(ANY, r"-d after:\{j\w+\}\+1", "JobState", "RUNNING|PENDING", "RUNNING|PENDING", "ours looks every 15 seconds whether that minute is over", waited="Dependency"),
     Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "NumNodes", "3", "2", "stock wants room for whole planes on each node"),
+    Apart(ANY, r"(?=.*--gpus-per-task).*=plane=", "NumNodes", "2", "1", "the same"),
     Apart(ANY, "conf .*CR_ONE_TASK_PER_CORE", "Reason", "JobHeldAdmin", "None", "stock chooses nodes, does not find the cores there, and holds the job", " sbatch "),
     Apart(ANY, "conf SchedulerType=sched/builtin", "JobState", "PENDING", "RUNNING", "stock keeps the nodes of a job's first partition "
           "for the job, and so from it in the second; only its backfill would start it there", r" -p \w+,"),
@@ -994,6 +1018,8 @@ APART: tuple[Apart, ...] = (
           r"^(?!.* -n\d).*--mincpus=.* --mem-per-cpu="),
     Apart(ANY, "conf .*MaxMemPerCPU=", "NumCPUs", "6|9", "8|12", "stock gives some node fewer CPUs than MaxMemPerCPU wants for the job's memory there",
           r" -n\d.* --mem="),
+    Apart(ANY, r"-p learn .*\./task\.sh", "NodeList", r"g\d", r"g\d",
+          "for a job that may not wait stock wants all memory of a node, not that of DefMemPerGPU, and passes over nodes that are in use"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -1164,7 +1190,7 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
     Or its node has jobs that share and jobs that do not, each kind on cores of its own.  Stock keeps them on different nodes,
     and takes for one that shares also a job that has asked to in a partition that does not allow it."""
     def running(seen: Seen, node: str) -> list[str]:
-        return [name for name, field in seen if field == f"on {node} CPUs" and seen.get((name, "JobState")) == "RUNNING"]
+        return [name for name, field in seen if field == f"on {node} CPUs" and seen.get((name, "JobState")) in ("RUNNING", "STOPPED")]
 
     def overfull(seen: Seen) -> bool:
         return any(sum(int(seen[job, f"on {node} CPUs"]) for job in running(seen, node)) > int(seen[f"node {node}", "CPUTot"])
@@ -1204,8 +1230,9 @@ def just_left(before: Seen, seen: Seen) -> set[str]:
 
 def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
     """Several jobs that have just ended become clean one after the other: ours starts the next job on the nodes of the first
-    of them, or on others, stock looks at all some moments later."""
-    return len(just_ended(before, seen)) > 1 and node_names(stock) - node_names(ours) <= just_left(before, seen)
+    of them, or on others, stock looks at all some moments later.  Or stock starts it elsewhere while the last is cleaned."""
+    there, here, left = node_names(stock), node_names(ours), just_left(before, seen)
+    return len(just_ended(before, seen)) > 1 and (there - here <= left or bool(here - there) and here - there <= left)
 
 
 def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> bool:

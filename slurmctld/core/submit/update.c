@@ -689,6 +689,8 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		/* before a task gets a record of its own */
 		each[i] = update_refusal(c, ev, j, d->account);
 		refused |= each[i] == E_USER_ID_MISSING;
+		if (each[i] == E_OK && t.v[i].task != NO_VAL && job_is_finished(j))
+			each[i] = E_JOB_FINISHED;
 		if (each[i] != E_OK)
 			continue;
 		j = job_target_alone(c, &t.v[i]);
