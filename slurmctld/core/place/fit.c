@@ -349,22 +349,12 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 	return e;
 }
 
-/* "--gpus=4 --ntasks-per-node=4" without -n and -N: each further node would bring the job more tasks for the same devices. */
-static bool more_nodes_bring_tasks(const struct core *c, const struct requirements *r)
-{
-	if (!r->tpn || r->tasks_set || r->max_nodes <= r->min_nodes || value_or(r->job->max_nodes, 0))
-		return false;
-	for (uint32_t t = 0; r->gres && t < c->gres_type_count; t++)
-		if (r->gres[t].job)
-			return true;
-	return false;
-}
-
-/* A job for which more nodes mean more tasks gets its least number of nodes where they will do, whatever their weight. */
+/* With --ntasks-per-node and without -N a job gets just the nodes that its tasks fill, whatever their weight.  More are
+ * the last resort: without -n each of them brings further tasks. */
 static enum err fit_unsized(struct core *c, struct requirements *r, enum fit_view view,
 			    struct arena *mem, struct placement *out)
 {
-	if (more_nodes_bring_tasks(c, r)) {
+	if (r->tpn && !r->spread && r->max_nodes > r->min_nodes && !value_or(r->job->max_nodes, 0)) {
 		struct requirements few = *r;
 
 		few.max_nodes = few.want_nodes = r->min_nodes;
