@@ -349,20 +349,22 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 	return e;
 }
 
-/* With --ntasks-per-node and without -N a job gets just the nodes that its tasks fill, whatever their weight.  More are
- * the last resort: without -n each of them brings further tasks. */
+/* With --ntasks-per-node and without -N a job gets just the nodes that its tasks fill, and waits for them.  It gets more
+ * only in a reservation, or if so few can never do, as for "--gpus=6" on nodes of four: without -n each further node
+ * brings further tasks. */
 static enum err fit_unsized(struct core *c, struct requirements *r, enum fit_view view,
 			    struct arena *mem, struct placement *out)
 {
-	if (r->tpn && !r->spread && r->max_nodes > r->min_nodes && !value_or(r->job->max_nodes, 0)) {
-		struct requirements few = *r;
+	struct requirements few;
+	enum err e;
 
-		few.max_nodes = few.want_nodes = r->min_nodes;
-		few.one_node = r->min_nodes == 1;
-		if (fit_apart(c, &few, view, mem, out) == E_OK)
-			return E_OK;
-	}
-	return fit_apart(c, r, view, mem, out);
+	if (!r->tpn || r->spread || r->max_nodes <= r->min_nodes || value_or(r->job->max_nodes, 0))
+		return fit_apart(c, r, view, mem, out);
+	few = *r;
+	few.max_nodes = few.want_nodes = r->min_nodes;
+	few.one_node = r->min_nodes == 1;
+	e = fit_apart(c, &few, view, mem, out);
+	return e == E_OK || (!r->own && fit_alone(c, &few)) ? e : fit_apart(c, r, view, mem, out);
 }
 
 /* "--nodes=1,3,8": the largest of these that can be had. */

@@ -27,14 +27,23 @@ static uint32_t taken_without(const struct request *q)
 	return 0;
 }
 
+/* With --ntasks-per-node and without -N a job waits for just the nodes that its tasks fill: more are no start for it. */
+static uint32_t nodes_wanted_most(const struct job *j)
+{
+	uint32_t each = value_or16(j->rare->ntasks_per_node, 0);
+
+	return each && !value_or(j->max_nodes, 0) ? (j->num_tasks + each - 1) / each : NODES;
+}
+
 /* Nodes without which a waiting job would start; 0: there are none. */
 static uint32_t starts_without(struct job *j)
 {
-	uint32_t set = (1u << NODES) - 2;
+	uint32_t set = (1u << NODES) - 2, got;
 
 	for (; set; set--) {
 		job_str_set(j, JS_EXC_NODES, nodes_of(set));
-		if (would_get(j))
+		got = would_get(j);
+		if (got && (uint32_t)__builtin_popcount(got) <= nodes_wanted_most(j))
 			break;
 	}
 	job_str_set(j, JS_EXC_NODES, NULL);
