@@ -168,7 +168,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "StartTime=now", r"^sacct ", r"\S+\|\S+\|CANCELLED[^|]*\|.*", "", "StartTime makes a held job eligible on stock, and sacct lists it"),
     Known(ANY, "StartTime=now|requeue|state=down", r"^job \S+ Ages$", "no", "", "it waits for its time and for something else: ours tells the time"),
     Known(ANY, "create reservationname=", "^command err$", ".*nodes are busy", ".*Duplicate reservation name", "it is refused for two reasons: either is told"),
-    Known(ANY, "gres=gpu:0", r"^(partition \S+ TRES|node \S+ CfgTRES)$", r".*gres/gpu=.*", ANY,
+    Known(ANY, "gres=(gpu:0)?$", r"^(partition \S+ TRES|node \S+ CfgTRES)$", r".*gres/gpu=.*", ANY,
           "stock goes on counting GPUs that a node offers no more"),
     Known(ANY, "RequeueExit", r"^sacct \S+ [^.]+$", r".*\|REQUEUED\|.*", r".*\|TIMEOUT\|.*", "ours keeps how that run has ended"),
     Known(ANY, "DefaultTime=NONE", r"^job \S+ TimeLimit$", "365-00:00:00|UNLIMITED", "365-00:00:00|UNLIMITED",

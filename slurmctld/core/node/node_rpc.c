@@ -230,7 +230,7 @@ static void change_resume(struct core *c, struct node *n, const struct update_no
 	if (m->resume_after != NO_VAL && (m->node_state == NODE_STATE_DOWN ||
 					  m->node_state == NODE_STATE_DRAIN))
 		n->resume_after = m->resume_after == INFINITE ? 0 : c->now + m->resume_after;
-	else if (m->node_state != NO_VAL && !same)
+	else if (!same)
 		n->resume_after = 0;
 	if (n->resume_after && c->ping_at > n->resume_after)
 		c->ping_at = n->resume_after;
@@ -244,7 +244,6 @@ static enum err change_node(struct core *c, const struct core_event *ev, struct 
 
 	if (m->topology_str && node_topology_set(c, n, m->topology_str))
 		rc = E_REQUESTED_TOPO_CONFIG_UNAVAILABLE;
-	change_resume(c, n, m);
 	if (m->reason && *m->reason)
 		node_reason(c, n, m->reason, ev->caller.uid, c->now);
 	if (m->node_state == NO_VAL)
@@ -253,6 +252,7 @@ static enum err change_node(struct core *c, const struct core_event *ev, struct 
 		effect_log(out, 3, "Invalid node state transition requested for node %s", n->name);
 		return change_refusal(c, m->node_state, ev->caller.version);
 	}
+	change_resume(c, n, m);
 	change_state(c, n, m->node_state, ev->caller.uid, ask, out);
 	effect_log(out, 3, "update_node: node %s state set by uid=%u", n->name, ev->caller.uid);
 	return rc;

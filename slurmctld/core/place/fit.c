@@ -54,7 +54,7 @@ bool fit_node_open(struct core *c, const struct requirements *r, const struct no
 		c->placer->kept_apart = true;
 		return false;
 	}
-	return !r->whole_user || !n->run_jobs || n->owner_uid == r->uid ||
+	return !r->whole_user || !(n->run_jobs + n->comp_jobs) || n->owner_uid == r->uid ||
 		share_only_user(c, n, r->uid);
 }
 
