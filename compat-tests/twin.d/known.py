@@ -683,7 +683,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "^conf .*DefMemPerGPU=", r"^job \S+ (MemPerTres|MinMemoryTRES)$", "", r"gpu:\d+|\d+M",
           "stock shows the default when it has looked for nodes for the job", "PENDING"),
     Known(ANY, "sacctmgr|Gres=gpu", r"^job \S+ Reason$", f"{LIMIT}|None", "BadConstraints", "no node can ever take it: ours has looked already", "PENDING"),
-    Known(ANY, "ReqNodeList=", r"^job \S+ Reason$", "BadConstraints", "Licenses", TWO),
     Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says what is bad"),
     Known(ANY, "^set .*AllowAccounts=", r"^job \S+ Reason$", f"Resources|{KEPT}", "AccountNotAllowed",
           "its account may not use the partition any more: stock goes on telling what it found before"),

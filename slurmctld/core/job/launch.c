@@ -438,10 +438,26 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 		c->gang_newcomer |= alloc_meets_sharers(c, j->alloc);
 }
 
-static void queue_time_begins(const struct core *c, struct job *j)
+/* Has the job waited for the begin of the reservation that it names, and has that come? */
+static bool reservation_has_come(const struct core *c, const struct job *j)
 {
-	if (reason_is_outside_queue(j->reason) && j->eligible_time && j->eligible_time < c->now)
+	const char *name = j->reason == WAIT_RESERVATION ? job_str(j, JS_RESERVATION) : NULL;
+	const struct resv *v = name ? resv_find(c, name) : NULL;
+
+	return v && j->eligible_time < resv_start(c, v) && resv_start(c, v) <= c->now;
+}
+
+static void queue_time_begins(struct core *c, struct job *j)
+{
+	if (!j->eligible_time || j->eligible_time >= c->now)
+		return;
+	if (reservation_has_come(c, j)) {
 		j->eligible_time = c->now;
+		j->accrue_time = j->accrue_time ? c->now : 0;
+		job_dirty(c, j);
+	} else if (reason_is_outside_queue(j->reason)) {
+		j->eligible_time = c->now;
+	}
 }
 
 void job_start(struct core *c, struct job *head, const struct placement *p, bool backfill,
