@@ -55,7 +55,8 @@ static long double *raw_of(const struct core *c, const struct usage_sum *s, stru
 	return s->tres ? memcpy(out, s->tres, c->tres_count * sizeof *out) : out;
 }
 
-/* In the fair tree a share is a part of one level.  The root stands on none, nor does who has the root's share (parent). */
+/* In the fair tree a share is a part of one level.  The root stands on no level, so it shows 0, and so does an
+ * association that inherits the root's share by fairshare=parent. */
 static double share_shown(const struct core *c, const struct assoc *a)
 {
 	while (a->parent && a->rec->shares_raw == SHARES_PARENT)

@@ -438,7 +438,7 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 		c->gang_newcomer |= alloc_meets_sharers(c, j->alloc);
 }
 
-/* Has the job waited for the begin of the reservation that it names, and has that come? */
+/* Was the job waiting for the reservation that it names, and has this reservation now begun? */
 static bool reservation_has_come(const struct core *c, const struct job *j)
 {
 	const char *name = j->reason == WAIT_RESERVATION ? job_str(j, JS_RESERVATION) : NULL;

@@ -70,7 +70,7 @@ void feature_str_set(struct job *j, enum job_string which, const char *expr)
 	free(text);
 }
 
-/* Of each name, `units` becomes what `other` has, times that many, where this is more. */
+/* Raise `units` to `times` the amounts in `other`.  All types of a gres name are compared, and replaced, together. */
 static void gres_raise(const struct core *c, uint64_t *units, const uint64_t *other, uint64_t times)
 {
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {

@@ -347,7 +347,7 @@ uint32_t gres_bare(const struct core *c, uint32_t t);
 /* Is the type such a name; do two types have the same name? */
 bool gres_is_bare(const struct core *c, uint32_t t);
 bool gres_same_name(const struct core *c, uint32_t a, uint32_t b);
-/* Units of all types of t's name; of v, which is per type. */
+/* The sum of v, which has a count for each type, over all types with the name of type t. */
 uint64_t gres_sum(const struct core *c, uint32_t t, const uint64_t *v);
 /* "gres/qpu:1", "gres:qpu:1", "qpu:1", "gpu:tesla:2,qpu": units per gres_type.
  * E_INVALID_GRES for a name nobody configured. */

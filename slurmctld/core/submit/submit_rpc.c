@@ -78,9 +78,9 @@ static const struct part *last_part(const struct core *c, const struct job *j)
 	return last;
 }
 
-/* Does a limit of accounts hold the job, so that it is queued though the nodes answer `rc`?  Nodes are then looked at
- * when the limit allows.  A limit on the number of nodes lets in no job that not even one node suits, or that names a node
- * outside its partition. */
+/* The partition's nodes cannot run the job, for the reason `rc`.  Is the job queued all the same, because a limit of
+ * accounts holds it?  A limit on the number of nodes excuses neither a job that no single node suits, nor one that names
+ * a node outside its partition. */
 static bool limit_comes_first(struct core *c, const struct job *j, const struct part *p, enum err rc)
 {
 	uint32_t wait = assoc_may_try(c, j, p), of_nodes = 0;
