@@ -299,6 +299,10 @@ static pid_t task_epilogs(struct step *s, const struct task *t)
 		log_error("fork: %s", strerror(errno));
 	if (pid != 0)
 		return pid > 0 ? pid : 0;
+	if (!cgroup_add(getpid())) {
+		log_error("TaskEpilog cannot enter the step's control groups on %s, whose log says why", s->start.node_name);
+		_exit(1);
+	}
 	envv_copy(&e, &s->env);
 	step_env_task(s, t, 0, &e);
 	envv_set(&e, "SLURM_SCRIPT_CONTEXT", "epilog_task");

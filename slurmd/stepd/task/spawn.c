@@ -184,7 +184,7 @@ static void script_child(const struct step *s, const char *path, const struct en
 
 	signals_reset();
 	(void)setpgid(0, 0);
-	if (!cgroup_add(getpid()) || user_become(s) != E_OK)
+	if (user_become(s) != E_OK)
 		_exit(127);
 	if (chdir(s->cwd) < 0)
 		(void)!chdir("/tmp");
