@@ -94,6 +94,14 @@ def batch():
     like(calls(), rf"^run c1\.{j}\.4294967291\.0 ", "by the runtime", calls())
 
 
+def mistyped():
+    oci(RUN + END)
+    j = sbatch(f"-p normal -w c1 -o typo.out --container={shared('nosuch', C)}", wrap="true", c=C, user="alice")
+    same(wait_end(j, c=C), "FAILED", "a job whose bundle is not there fails")
+    like(slurp(shared("typo.out", C), 5), "container: .*nosuch", "and is told why")
+    same(wait_nodes({"c1": "idle"}, 10, C), True, "its node serves on", node_states(C))
+
+
 def terminal(cmd, typed):
     """What a command writes to a terminal."""
     master, slave = pty.openpty()
@@ -287,6 +295,6 @@ if STOCK and VER < (23, 2):
     print("1..0 # SKIP this release knows containers only by name")
     sys.exit(0)
 if OUR_NODE:
-    main(setup, step, batch, allocation, patterns, named, created, left_alone, behind, killed, attacks, runc, by_default)
+    main(setup, step, batch, mistyped, allocation, patterns, named, created, left_alone, behind, killed, attacks, runc, by_default)
 else:
     main(setup, step, batch, allocation, patterns, named)

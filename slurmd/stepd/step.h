@@ -150,6 +150,7 @@ struct step {
 	bool out_of_memory;             /* the kernel ended processes of it */
 	bool reported;                  /* the end was sent up the tree */
 	uint32_t setup_rc;              /* wire error: the step could not start */
+	bool asked_wrong;               /* the request is to blame for setup_rc, not the node */
 	uint32_t worst_status;          /* of the children in the tree too */
 	struct bitset *children;        /* descendants heard of; NULL none */
 	struct acct *acct_children;     /* usage they reported */

@@ -615,7 +615,7 @@ void report_complete(struct step *s, uint32_t rc)
  * job; the word for that is known since 25.05. */
 static uint32_t node_fault(const struct step *s)
 {
-	if (s->setup_rc == E_D_IO_ERROR ||
+	if (s->setup_rc == E_D_IO_ERROR || s->asked_wrong ||
 	    (s->setup_rc == E_SPANK_JOB_FAILURE && !wire_version_in(s->release, SINCE(25_05))))
 		return 0;
 	return s->setup_rc;

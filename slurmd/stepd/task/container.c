@@ -47,6 +47,13 @@ static void fail(enum err e, const char *why)
 	box.why = mem_strdup(why);
 }
 
+/* The job has named a bundle or a runtime that is not there: any other node would say the same. */
+static void refuse(struct step *s, const char *why)
+{
+	s->asked_wrong = true;
+	fail(E_D_SETUP_ENVIRONMENT_ERROR, why);
+}
+
 /* --- the directory --- */
 
 /* Whoever may write to a directory on the way may put another in the place of the next. */
@@ -170,7 +177,7 @@ void container_begin(struct step *s)
 		return;
 	if (runtime && strcmp(runtime, "runtime/oci") != 0) {
 		log_error("there is no plugin %.100s on this node", runtime);
-		fail(E_D_SETUP_ENVIRONMENT_ERROR, "--runtime: oci and none are there");
+		refuse(s, "--runtime: oci and none are there");
 		return;
 	}
 	if (!bundle || !*bundle)
@@ -186,7 +193,7 @@ void container_begin(struct step *s)
 	if (o->ignorefileconfigjson) {
 		box.facts.root = mem_strdup(box.step.bundle);
 	} else if (bundle_read(s, box.step.bundle, &box.facts, &why) != E_OK) {
-		fail(E_D_SETUP_ENVIRONMENT_ERROR, why.text);
+		refuse(s, why.text);
 		return;
 	}
 	box.step.root = box.facts.root;
