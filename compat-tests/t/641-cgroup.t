@@ -57,8 +57,8 @@ READ_ONLY = "for m in /sys/fs/cgroup /sys/fs/cgroup/*; do mount -o remount,bind,
 VERSION = "cgroup/v2" if os.path.exists("/sys/fs/cgroup/cgroup.controllers") else "cgroup/v1"
 
 
-def configured(plugin):
-    d = new_cluster(start=False, conf={"TaskPlugin": "task/affinity,task/cgroup", "ProctrackType": "proctrack/cgroup"})
+def configured(plugin, **conf):
+    d = new_cluster(start=False, conf={"TaskPlugin": "task/affinity,task/cgroup", "ProctrackType": "proctrack/cgroup", **conf})
     path = d.path("etc", "ours", "cgroup.conf")
     text = slurp(path).replace("autodetect", plugin)
     with open(path, "w") as f:
@@ -89,8 +89,15 @@ if "ours" in DAEMONS.split(",")[-1]:
     same(wait_nodes({"c1": "drained"}, 30, d), True, "with CgroupPlugin=cgroup/v1 or v2 it is drained")
     like(run("sinfo -h -R -o %E", c=d).out, "Read-only file system", "with the reason")
     d.stop()
-    d = configured(VERSION)
+    d = configured(VERSION, TaskProlog="{dir}/shared/before", TaskEpilog="{dir}/shared/after")
+    site_program("before", "echo export FROM=prolog", d)
+    site_program("after", "cat /proc/self/cgroup > after.$SLURM_JOB_USER", d)
+    os.chmod(shared("", d), 0o1777)
     d.start(nodes=["c1"])
+    r = run("srun -p normal -w c1 printenv FROM", c=d, user="alice", timeout=60)
+    same((r.rc, r.out), (0, "prolog\n"), "a user's task has its TaskProlog", r)
+    like(slurp(shared("after.alice", d), 10), "/job_.*/step_0", "and its TaskEpilog runs in the step's groups")
+    wait_for(lambda: not job_groups("c1", d), 10)
     j = sbatch("-p normal -w c1 -o /dev/null", wrap="sleep 200", c=d)
     wait_for(lambda: processes("sleep 200", d), 30)
     for group in job_groups("c1", d):       # the next step finds its group made, and closed
@@ -100,9 +107,31 @@ if "ours" in DAEMONS.split(",")[-1]:
     r = run(f"srun --jobid={j} --overlap echo runs", c=d, timeout=60)
     ok(not r.out and "cannot enter its control groups" in r.err and "launch failed" in r.err,
        "a task that cannot enter its groups does not run", r)
+    if VERSION == "cgroup/v1":              # in version 2 a group has these files only once its parent allows
+        for step, (kind, name) in enumerate((("memory", "memory.limit_in_bytes"), ("cpuset", "cpuset.cpus")), 1):
+            group = next(g for g in job_groups("c1", d) if f"/{kind}/" in g)
+            os.makedirs(f"{group}/step_{step}")
+            for inherited in ("cpuset.cpus", "cpuset.mems") * (kind == "cpuset"):
+                with open(f"{group}/step_{step}/{inherited}", "w") as f:
+                    f.write(slurp(f"{group}/{inherited}"))
+            limit = f"{group}/step_{step}/{name}"
+            subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "sh", "-c", f"mount --bind {limit} {limit}; mount -o remount,bind,ro {limit}"])
+            r = run(f"srun --jobid={j} --overlap echo runs", c=d, timeout=60)
+            ok(not r.out and "no control groups" in r.err, f"nor does a step whose {name} cannot be set", r)
     run(f"scancel {j}", c=d)
     wait_end(j, 30, d)
     subprocess.run(["nsenter", "-m", "-t", str(d.pid("c1")), "sh", "-c", READ_ONLY])
     r = run("srun -p normal -w c1 echo runs", c=d, user="alice", timeout=60)
     ok(not r.out and "no control groups" in r.err, "and a step whose groups cannot be made later does not run without them", r)
+if DAEMONS == "ours" and VER >= (26, 5) and VERSION == "cgroup/v1":    # version 2 takes the limit, and kills
+    d = configured("autodetect", PrologFlags="Contain")
+    d.start(nodes=["c1"])
+    j = sbatch("-p normal -w c1 --mem=600 -o /dev/null", c=d,
+               wrap="python3 -c 'import os, time; os.write(os.memfd_create(\"x\"), bytes(200 << 20)); os.mknod(\"full\"); time.sleep(100)'")
+    wait_for(lambda: os.path.exists(shared("full", d)), 30)
+    run(f"scontrol update jobid={j} MinMemoryNode=100", c=d)
+    if len(slurp("/proc/swaps").splitlines()) < 2:
+        ok(wait_for(lambda: f"JobId={j} keeps its memory" in slurp(d.path("log", "slurmctld.log")), 20), "a job gives back memory that it uses")
+        same(job(j, d)["MinMemoryNode"], "600M", "the kernel refuses, and the job is still charged for it")
+    cancel_all(d)
 done()

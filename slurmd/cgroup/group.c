@@ -124,6 +124,11 @@ char *cgroup_path(const struct cgroups *g, enum cgroup_kind k, const struct cgro
 	return path;
 }
 
+const char *cgroup_swap_file(const struct cgroups *g)
+{
+	return g->version == 2 ? "memory.swap.max" : "memory.memsw.limit_in_bytes";
+}
+
 void cgroup_cut_job(const struct cgroups *g, char *path)
 {
 	for (int i = g->version == 2 ? 2 : 1; i > 0; i--)

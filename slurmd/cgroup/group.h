@@ -33,6 +33,9 @@ struct cgroups {
 uint32_t cgroup_wanted(const struct conf *c);
 const char *cgroup_kind_name(enum cgroup_kind k);
 
+/* The file that limits swap; a kernel that does not count swap has none. */
+const char *cgroup_swap_file(const struct cgroups *g);
+
 /* One file of a group.  False with errno. */
 bool cgroup_write(const char *dir, const char *file, const char *text);
 bool cgroup_read(const char *dir, const char *file, char *text, size_t size);

@@ -316,6 +316,19 @@ static uint8_t version_find(const char *mount)
 	return 0;
 }
 
+/* Jobs are kept to their memory all the same, so the node serves. */
+static void swap_check(struct finding *f)
+{
+	const struct cgroups *g = &f->out->groups;
+	const char *file = cgroup_swap_file(g);
+
+	if (f->conf->cgroup.constrainswapspace && g->have & 1u << CG_MEMORY &&
+	    access(g->version == 2 ? arena_printf(f->mem, "%s/%s", g->root, file) :
+		   arena_printf(f->mem, "%s/memory/%s/%s", g->mount, g->root, file), F_OK))
+		strbuf_printf(&f->gap, "%sthe kernel does not count swap (swapaccount=1 on its command line): ConstrainSwapSpace has no effect",
+			      f->gap.len ? "; " : "");
+}
+
 void cgroup_node_open(const struct conf *c, const char *node, const char *stepd, struct arena *mem,
 		      struct cgroup_node *out)
 {
@@ -341,6 +354,7 @@ void cgroup_node_open(const struct conf *c, const char *node, const char *stepd,
 		open_v1(&f);
 	else
 		open_v2(&f);
+	swap_check(&f);
 	if (f.gap.len)
 		out->gap = arena_strdup(mem, f.gap.s);
 	strbuf_fini(&f.gap);

@@ -134,6 +134,21 @@ static void do_terminate(struct step *s, const struct stepd_request *q)
 	life_terminate(s, q->signal == SIGKILL);
 }
 
+/* The job gives memory back.  The kernel refuses a limit below what it cannot take away, as files in /dev/shm. */
+static enum err do_memory(struct step *s, uint64_t job_mb)
+{
+	uint64_t step_mb = s->mem_mb && s->mem_mb < job_mb ? s->mem_mb : job_mb;
+
+	if (!cgroup_memory(s, job_mb, step_mb)) {
+		(void)cgroup_memory(s, s->job_mem_mb, s->mem_mb);
+		return E_INVALID_TASK_MEMORY;
+	}
+	s->job_mem_mb = job_mb;
+	s->mem_mb = step_mb;
+	manage_memory(job_mb);
+	return E_OK;
+}
+
 static void do_timelimit(struct step *s, const struct stepd_request *q)
 {
 	static const uint32_t words[] = { WSIG_TIME_LIMIT, WSIG_PREEMPTED, WSIG_NODE_FAIL,
@@ -314,12 +329,7 @@ enum err ctl_request(struct step *s, const struct stepd_request *q, struct stepd
 	case STEPD_MANAGE:
 		return manage_request(q, r, mem, o);
 	case STEPD_MEMORY:
-		if (!s->mem_mb || s->mem_mb > q->flags)
-			s->mem_mb = q->flags;
-		s->job_mem_mb = q->flags;
-		cgroup_memory(s);
-		manage_memory(q->flags);
-		return E_OK;
+		return do_memory(s, q->flags);
 	case STEPD_WEIGH:
 		do_weigh(s, r, o);
 		return E_OK;

@@ -51,12 +51,12 @@ static uint64_t between(uint64_t v, uint64_t least, uint64_t most)
 	return v < least ? least : v > most ? most : v;
 }
 
-static void put_number(const char *dir, const char *file, uint64_t n)
+static bool put_number(const char *dir, const char *file, uint64_t n)
 {
 	char text[32];
 
 	(void)snprintf(text, sizeof text, "%llu", (unsigned long long)n);
-	(void)put(dir, file, text);
+	return put(dir, file, text);
 }
 
 /* Limits in bytes of somebody who was given mb (0: no limit of his own) on a node with
@@ -83,37 +83,39 @@ static struct memory memory_of(const struct conf_cgroup *c, uint64_t mb, uint64_
 	return m;
 }
 
-static void memory_limit(const struct step *s, const char *dir, uint64_t mb)
+/* False: the limit of RAM was refused.  A kernel that does not count swap was told of when slurmd started. */
+static bool memory_limit(const struct step *s, const char *dir, uint64_t mb)
 {
 	const struct conf_cgroup *c = &s->conf->cgroup;
 	const struct conf_node *n = conf_node_find(s->conf, s->start.node_name);
 	struct memory m = memory_of(c, mb, n && n->real_memory_mb ? n->real_memory_mb :
 				    (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE) >> 20);
+	const char *ram = unified() ? "memory.max" : "memory.limit_in_bytes";
+	bool good = put_number(dir, ram, m.ram);
 
-	put_number(dir, unified() ? "memory.max" : "memory.limit_in_bytes", m.ram);
-	if (m.soft < m.ram)
-		put_number(dir, unified() ? "memory.high" : "memory.soft_limit_in_bytes", m.soft);
-	if (!c->constrainswapspace)
-		return;
-	/* version 1 counts memory and swap together */
-	put_number(dir, unified() ? "memory.swap.max" : "memory.memsw.limit_in_bytes",
-		   unified() ? m.both - m.ram : m.both);
-	if (!unified() && s->conf->cgroup_origin[CONF_CGROUP_KEY_memoryswappiness].text)
-		put_number(dir, "memory.swappiness", between(c->memoryswappiness, 0, 100));
+	/* version 1 counts memory and swap together, and takes no limit of RAM above that of both */
+	if (c->constrainswapspace && put_number(dir, cgroup_swap_file(&groups), unified() ? m.both - m.ram : m.both) && !good)
+		good = put_number(dir, ram, m.ram);
+	if (good && m.soft < m.ram)
+		(void)put_number(dir, unified() ? "memory.high" : "memory.soft_limit_in_bytes", m.soft);
+	if (c->constrainswapspace && !unified() && s->conf->cgroup_origin[CONF_CGROUP_KEY_memoryswappiness].text)
+		(void)put_number(dir, "memory.swappiness", between(c->memoryswappiness, 0, 100));
+	return good;
 }
 
 /* The job's group has a limit too: its script and its steps share what it was given. */
-void cgroup_memory(const struct step *s)
+bool cgroup_memory(const struct step *s, uint64_t job_mb, uint64_t step_mb)
 {
 	char *job;
+	bool good;
 
 	if (!group[CG_MEMORY])
-		return;
+		return true;
 	job = mem_strdup(group[CG_MEMORY]);
 	cgroup_cut_job(&groups, job);
-	memory_limit(s, job, s->job_mem_mb);
-	memory_limit(s, group[CG_MEMORY], s->mem_mb);
+	good = memory_limit(s, job, job_mb) && memory_limit(s, group[CG_MEMORY], step_mb);
 	free(job);
+	return good;
 }
 
 /* --oom-kill-step: where one process of a step finds no memory, the kernel ends all of them. */
@@ -127,19 +129,18 @@ static void together(const struct step *s)
 }
 
 /* "0-1,4,": the kernel takes a comma at the end. */
-static void cores_limit(const struct step *s)
+static bool cores_limit(const struct step *s)
 {
 	cpu_set_t set;
 	char text[4096] = "";
 	size_t len = 0;
 
 	if (!group[CG_CPUSET] || !step_cpus_given(s, &set))
-		return;
+		return true;
 	for (int i = 0; i < CPU_SETSIZE && len + 16 < sizeof text; i++)
 		if (CPU_ISSET(i, &set))
 			len += (size_t)snprintf(text + len, sizeof text - len, "%d,", i);
-	if (len)
-		(void)put(group[CG_CPUSET], "cpuset.cpus", text);
+	return !len || put(group[CG_CPUSET], "cpuset.cpus", text);
 }
 
 static bool devices_limit(const char *dir, const struct step *s, const struct task *t)
@@ -202,10 +203,10 @@ bool cgroup_open(const struct step *s)
 		free(system);
 	}
 	groups_make(s);
-	cgroup_memory(s);
+	good = cgroup_memory(s, s->job_mem_mb, s->mem_mb);
 	together(s);
-	cores_limit(s);
-	good = !group[CG_DEVICES] || devices_limit(group[CG_DEVICES], s, NULL);
+	good &= cores_limit(s);
+	good &= !group[CG_DEVICES] || devices_limit(group[CG_DEVICES], s, NULL);
 	for (int k = 0; k < CG_KINDS; k++)
 		good &= group[k] || !(groups.have & 1u << k);
 	return good_enough(good);

@@ -13,8 +13,8 @@
  * not let us do; the step runs without it.  False, here and below: something has failed
  * that CgroupPlugin=cgroup/v1 or v2 relies on, and nothing of the user's may run. */
 bool cgroup_open(const struct step *s);
-/* Give the group the memory that the step and its job have now. */
-void cgroup_memory(const struct step *s);
+/* Limit the memory of the step and of its job.  False, whatever CgroupPlugin says: the kernel has refused. */
+bool cgroup_memory(const struct step *s, uint64_t job_mb, uint64_t step_mb);
 /* A process belongs to the step from now on. */
 bool cgroup_add(pid_t pid);
 /* The same for a forked task that still waits: it may have fewer devices. */
