@@ -202,6 +202,50 @@ def login_shell():
         same(wait_nodes({"c1": "drained" if word and not always else "idle"}, 30, c), True, "and the node", node_states(c))
 
 
+def login_leftovers():
+    if STOCK and VER < (24, 11):
+        return skip("what a profile starts", "this release leaves it")
+    c = new_cluster(nodes=["c1"])
+    with open(c.path("home", "bob", ".profile"), "w") as f:
+        f.write("export FROM=profile\nsleep 4371 >/dev/null &\nsetsid -f sleep 4372 >/dev/null\n")
+    j = sbatch("-p normal --export=NONE -o /dev/null", wrap='test "$FROM" = profile', c=c, user="bob")
+    same(wait_end(j, 40, c), "COMPLETED", "a job has what its user's profile sets")
+    ok(wait_for(lambda: not processes("sleep 437", c), 10), "and what that has started does not stay on the node")
+
+
+def second_runs():
+    """What a node says or skips for one run of a job does not touch the next."""
+    if VER < (26, 5) and DAEMONS != "ours":
+        return skip("second runs", "requeue_delay and SLUIDs are younger")
+    quick = QUICK["SchedulerParameters"] + ",requeue_delay=2"
+    c = new_cluster(start=False, conf={"SchedulerParameters": quick, "Epilog": "{dir}/shared/after"})
+    site_program("after", "echo $SLURMD_NODENAME >> epilogs", c)
+    c.start(nodes=["c1", "c2"])
+    j = sbatch("-p normal -N2 -o /dev/null", wrap='[ -n "$SLURM_RESTART_COUNT" ] || sleep 4373', c=c)
+    wait_for(lambda: processes("sleep 4373", c), 30)
+    run(f"scontrol requeue {j}", c=c)
+    wait_state(j, "COMPLETED", 40, c)
+    ok(wait_for(lambda: sorted(slurp(shared("epilogs", c)).split()) == ["c1", "c1", "c2", "c2"], 10),
+       "each run has its Epilog, also where it had no step", slurp(shared("epilogs", c)))
+    c.stop()
+
+    c = new_cluster(start=False, conf={"SchedulerParameters": quick, "Prolog": "{dir}/shared/before", "PrologFlags": "Alloc", "ReturnToService": "0"})
+    site_program("before", "[ $SLURMD_NODENAME = c2 ] || exit 0\ntouch hangs\nfor i in $(seq 600); do [ -e fail ] && break; sleep .1; done; exit 1", c)
+    c.start(nodes=["c1", "c2", "c3"])
+    j = sbatch("-p normal -n4 -N1 --mem=100 -o /dev/null : -p normal -n4 -N1 --mem=100", wrap="sleep 4374", c=c)
+    wait_for(lambda: os.path.exists(shared("hangs", c)), 30)
+    run("scontrol update nodename=c2 state=down reason=hangs", c=c)
+    second = "RUNNING 1 c1\nRUNNING 1 c3"
+
+    def shown():
+        return "\n".join(sorted(" ".join(line.split()) for line in run("squeue -h -O State,RestartCnt,NodeList", c=c).out.splitlines()))
+    ok(wait_for(lambda: shown() == second, 40), "a heterogeneous job runs again without the node whose Prolog hangs", shown())
+    open(shared("fail", c), "w").close()
+    wait_for(lambda: not processes("sleep .1", c), 10)
+    ok(not wait_for(lambda: shown() != second, 4), "and goes on when that Prolog fails at last", shown())
+    run(f"scancel {j}", c=c)
+
+
 def stranger():
     """A user whom the controller knows and one node does not."""
     def start(**conf):
@@ -238,4 +282,4 @@ def stranger():
     same(wait_nodes({"c1": "idle"}, 30, c), True, "the node serves on", node_states(c))
 
 
-main(plain, alloc, registering, script_is_late, nohold, full, read_only, output, login_shell, stranger)
+main(plain, alloc, registering, script_is_late, nohold, full, read_only, output, login_shell, login_leftovers, second_runs, stranger)

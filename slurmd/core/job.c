@@ -38,6 +38,7 @@ struct njob {
 	bool batch;                     /* its script was started */
 	uint32_t restarts;              /* in this run of the job */
 	uint32_t runs;                  /* one more than the most restarts that a request has named; 0: none came */
+	int64_t ended;                  /* when the controller ordered the end of the last run */
 };
 
 struct node_jobs {
@@ -511,6 +512,8 @@ static void on_end(struct run *r, const struct node_job_event *ev)
 	struct njob *b = r->b;
 	bool asks = ev->how == HOW_TERMINATE;   /* waits for the answer's meaning */
 
+	if (b->ended && ev->begun > b->ended && ev->begun <= ev->ended)     /* a later run, that has started nothing here */
+		job_reopen(r);
 	if (b->end == END_DONE) {
 		job_emit(r, NODE_JOB_DO_REPLY, ev->ref, asks ? E_D_KILL_JOB_ALREADY_COMPLETE : 0);
 		if (ev->how == HOW_TIMELIMIT || ev->how == HOW_PREEMPT)
@@ -533,6 +536,7 @@ static void on_end(struct run *r, const struct node_job_event *ev)
 	}
 	wait_release(r, E_D_CREDENTIAL_REVOKED);
 	b->how = ev->how;
+	b->ended = ev->ended;
 	b->end_ref = ev->ref;
 	b->end_quiet = ev->how == HOW_ABORT;
 	if (b->prolog == PRO_AWAITED)

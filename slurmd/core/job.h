@@ -56,6 +56,7 @@ struct node_job_event {
 	bool prepared;          /* likewise: its prolog has run under an earlier slurmd */
 	bool unallocated;       /* NODE_JOB_LAUNCH: no controller knows the job, or will ask for its prolog */
 	bool revoked;           /* NODE_JOB_PROLOG_ASKED: the order to end this run has overtaken it */
+	int64_t begun, ended;   /* NODE_JOB_END: the start of the run and the time of the order, by the controller's clock */
 };
 
 enum node_job_effect_type {

@@ -166,13 +166,15 @@ static unsigned group_kill(const struct step *s, bool remove)
 	return killed;
 }
 
-static void batch_report(struct daemon *d, uint32_t job_id, int status)
+static void batch_report(const struct step *s, int status)
 {
+	struct daemon *d = s->d;
 	struct ctld_call *c = ctld_call_new(d, REQUEST_COMPLETE_BATCH_SCRIPT);
 	struct complete_batch_script_msg *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&complete_batch_script_msg_desc, m);
-	m->step_id.job_id = job_id;
+	m->step_id.job_id = s->job_id;
+	m->step_id.sluid = s->sluid;
 	m->step_id.step_id = STEP_BATCH;
 	m->job_rc = (uint32_t)status;
 	m->node_name = arena_strdup(&c->mem, d->site->name);
@@ -220,7 +222,7 @@ void orphan_step(const struct step *s)
 	log_error("slurmstepd of step %s was killed; %u of its processes were ended",
 		  step_name(s->job_id, s->step_id, s->het_comp, name), n);
 	if (s->step_id == STEP_BATCH)
-		batch_report(s->d, s->job_id, SIGKILL);
+		batch_report(s, SIGKILL);
 	else if (s->node_rank != NO_VAL)
 		step_report(s->d, s->job_id, s->step_id, s->het_comp, s->node_rank, SIGKILL);
 }

@@ -295,12 +295,40 @@ void ctld_job_kill(struct daemon *d, uint32_t job_id, uint64_t sluid, const char
 	ctld_call_start(c);
 }
 
+static void requeue_done(struct ctld_call *c);
+
+/* sluid: of the run that has failed, so that a late word does not hit the next one; 0: whichever runs. */
+static void requeue_start(struct daemon *d, uint32_t job_id, uint64_t sluid, uint32_t code)
+{
+	bool nohold = conf_sub_set(d->site->conf, CONF_SUB(schedulerparameters, nohold_on_prolog_fail));
+	struct ctld_call *c = ctld_call_new(d, REQUEST_JOB_REQUEUE);
+	struct job_requeue_msg *m = arena_alloc(&c->mem, sizeof *m);
+
+	wire_init(&job_requeue_msg_desc, m);
+	m->step_id.job_id = job_id;
+	m->step_id.sluid = sluid;
+	/* controllers of before 24.05 hold it only when they are told to */
+	m->flags = JOB_LAUNCH_FAILED | (nohold ? 0 : JOB_REQUEUE_HOLD);
+	if (code == E_D_SETUP_ENVIRONMENT_ERROR)
+		m->flags |= JOB_GETENV_FAILED;
+	c->body = m;
+	c->insist = true;
+	c->done = requeue_done;
+	c->arg = (void *)(uintptr_t)code;
+	ctld_call_start(c);
+}
+
 /* Only what cannot go back to the queue is ended: of a job that was requeued for
  * another node's failure there is nothing left to do. */
 static void requeue_done(struct ctld_call *c)
 {
 	const struct job_requeue_msg *m = c->body;
 
+	/* Slurm's controller goes by the SLUID alone, and has found a component of this run. */
+	if (c->result == E_NOT_HET_JOB_LEADER && m->step_id.sluid) {
+		requeue_start(c->d, m->step_id.job_id, 0, (uint32_t)(uintptr_t)c->arg);
+		return;
+	}
 	if (c->result != E_DISABLED && c->result != E_BATCH_ONLY)
 		return;
 	log_info("Could not launch job %u and not able to requeue it, cancelling job",
@@ -373,10 +401,6 @@ static void spool_failed(struct daemon *d, uint32_t job_id, const char *reason)
 
 void ctld_launch_failed(struct daemon *d, const struct step_id_members *run, uint32_t job_id, uint32_t code)
 {
-	bool nohold = conf_sub_set(d->site->conf, CONF_SUB(schedulerparameters, nohold_on_prolog_fail));
-	struct ctld_call *c;
-	struct job_requeue_msg *m;
-
 	/* The controller has ended this run in between, and may have put the job back into its queue. */
 	if (code == E_D_CREDENTIAL_REVOKED) {
 		log_info("job %u was ended before its script began", job_id);
@@ -391,20 +415,7 @@ void ctld_launch_failed(struct daemon *d, const struct step_id_members *run, uin
 		script_failed(d, job_id, code);
 		return;
 	}
-	c = ctld_call_new(d, REQUEST_JOB_REQUEUE);
-	m = arena_alloc(&c->mem, sizeof *m);
-	wire_init(&job_requeue_msg_desc, m);
-	m->step_id.job_id = job_id;
-	m->step_id.sluid = run->job_id == job_id ? run->sluid : 0;
-	/* controllers of before 24.05 hold it only when they are told to */
-	m->flags = JOB_LAUNCH_FAILED | (nohold ? 0 : JOB_REQUEUE_HOLD);
-	if (code == E_D_SETUP_ENVIRONMENT_ERROR)
-		m->flags |= JOB_GETENV_FAILED;
-	c->body = m;
-	c->insist = true;
-	c->done = requeue_done;
-	c->arg = (void *)(uintptr_t)code;
-	ctld_call_start(c);
+	requeue_start(d, job_id, run->sluid, code);
 	if (code == E_D_PROLOG_FAILED || code == E_D_SETUP_ENVIRONMENT_ERROR)
 		d->above->show_up(d, code, false);  /* the controller drains us */
 }

@@ -22,7 +22,7 @@ static void job_end(struct req *q, enum node_job_how how)
 {
 	const struct kill_job_msg *m = q->body;
 	struct node_job_event ev = { .type = NODE_JOB_END, .job_id = m->step_id.job_id, .ref = q->ref,
-			       .how = how };
+			       .how = how, .begun = (int64_t)m->start_time, .ended = (int64_t)m->time };
 
 	log_debug("%s for job %u, uid = %u", q->type->name, ev.job_id, q->who.uid);
 	q->job_id = ev.job_id;

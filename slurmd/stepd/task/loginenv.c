@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -21,6 +22,7 @@
 #include "wire/base/log.h"
 
 #define TIMEOUT_SEC 120
+#define KILL_ROUNDS 20
 #define OUTPUT_MAX  (4u << 20)
 #define START "SLUICE-ENVIRONMENT-STARTS-HERE"
 #define STOP  "SLUICE-ENVIRONMENT-STOPS-HERE"
@@ -103,6 +105,22 @@ static bool loginenv_parse(const struct strbuf *b, struct envv *e)
 	return false;
 }
 
+/* The shell has a session of its own, and a profile may have started an agent.  Who was forking is found in the next round. */
+static void descendants_end(void)
+{
+	for (uint32_t round = 0, left = 1; left && round < KILL_ROUNDS; round++) {
+		struct pid_list l;
+
+		proc_list(&l);
+		for (uint32_t i = 0; i < l.n; i++)
+			kill(l.v[i], SIGKILL);
+		if (l.n)
+			(void)poll(NULL, 0, 5);
+		left = l.n;
+		free(l.v);
+	}
+}
+
 bool step_needs_login_env(const struct step *s)
 {
 	return conf_sub_set(s->conf, CONF_SUB(schedulerparameters, requeue_setup_env_fail)) ||
@@ -124,6 +142,7 @@ bool step_login_env(struct step *s)
 		log_error("pipe: %s", strerror(errno));
 		return false;
 	}
+	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 	pid = fork();
 	if (pid == 0)
 		child_shell(s->user, fds[1]);
@@ -137,11 +156,12 @@ bool step_login_env(struct step *s)
 			  step_needs_login_env(s) ? "" : "; the job runs with what was submitted");
 	close(fds[0]);
 	if (pid > 0) {
-		kill(-pid, SIGKILL);
 		kill(pid, SIGKILL);
 		while (waitpid(pid, NULL, 0) < 0 && errno == EINTR)
 			;
+		descendants_end();
 	}
+	(void)prctl(PR_SET_CHILD_SUBREAPER, 0);
 	strbuf_fini(&out);
 	for (uint32_t i = 0; i < s->env.n; i++)
 		envv_put(&merged, s->env.v[i]);
