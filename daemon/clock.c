@@ -32,3 +32,12 @@ time_t clock_mono_sec(void)
 {
 	return (time_t)(clock_mono_usec() / 1000000);
 }
+
+int32_t clock_utc_offset(int64_t at)
+{
+	time_t t = (time_t)at;
+	struct tm tm = { 0 };
+
+	localtime_r(&t, &tm);
+	return (int32_t)tm.tm_gmtoff;
+}

@@ -12,6 +12,8 @@ int64_t clock_mono_usec(void);
 time_t clock_mono_sec(void);
 /* Since 1970. */
 int64_t clock_wall_usec(void);
+/* By how many seconds local time is ahead of UTC at that time. */
+int32_t clock_utc_offset(int64_t at);
 /* In so many milliseconds, of CLOCK_MONOTONIC: until when to wait. */
 struct timespec clock_in(int64_t msec);
 

@@ -77,6 +77,12 @@ def changes():
           err=rx("Requested reservation is invalid"))
     check("scontrol delete reservation=nosuch", rc=1, out=None,
           err=rx("Requested reservation is invalid"))
+    if OURS:        # stock forgets who was denied
+        check(f"{NEW} reservationname=r2 starttime=now duration=60 users=-bob nodes=c3", out=None)
+        check("scontrol update reservation=r2 groups=", out=done_)
+        check("sbatch -H -p normal -t 1 --reservation=r2 --wrap=true", "who is denied stays so without groups", user="bob", rc=1, out=None,
+              err=rx("Access denied"))
+        check("scontrol delete reservation=r2", out="")
     check("scontrol delete reservation=r1", out="")
     ok(wait_for(lambda: sinfo_state("c1") == "idle", 40), "sinfo: idle again")
 

@@ -540,8 +540,11 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		clock_went_back(c, ev->now);
 	c->now = ev->now;
 	c->now_usec = ev->now_usec ? ev->now_usec : ev->now * 1000000;
-	if (ev->utc_offset != c->utc_offset)
-		resv_follow_clock(c, ev->utc_offset);
+	if (ev->utc_offset != c->utc_offset || (ev->utc_offset_at && !c->utc_offset_at)) {
+		c->utc_offset = ev->utc_offset;
+		c->utc_offset_at = ev->utc_offset_at;
+		resv_follow_clock(c);
+	}
 	if (ev->utc_offset != c->zone.offset || ev->utc_change_at != c->zone.change_at)
 		cron_follow_clock(c, &(struct cron_zone){ ev->utc_offset, ev->utc_change_at,
 							  ev->utc_after });

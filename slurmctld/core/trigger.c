@@ -138,9 +138,14 @@ static void test_job(struct core *c, struct effects *out, struct trigger *t)
 	}
 	if (!j)         /* nothing will happen to it any more */
 		return;
-	if (t->trig_type & TRIGGER_TIME && job_is_running(j) && j->run->end_time &&
+	if (t->trig_type & TRIGGER_TIME && (job_is_running(j) || job_base(j) == JOB_TIMEOUT) && j->run->end_time &&
 	    j->run->end_time - c->now <= -offset(t)) {
 		go_off(c, out, t, id, 0);
+		return;
+	}
+	if (t->node_lost) {
+		t->node_lost = false;
+		go_off(c, out, t, id, offset(t));
 		return;
 	}
 	if (!job_str(j, JS_NODES) || nodes_parse(c, job_str(j, JS_NODES), set, NULL) != E_OK)

@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "daemon/process.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/import/export_i.h"
@@ -331,7 +332,6 @@ int stock_import(struct conf *conf, const char *dir, const struct import_options
 	struct effects rows = { 0 };
 	struct err_text why = { "" };
 	time_t now = time(NULL);
-	struct tm tm;
 	int rc = 1;
 	enum err e;
 
@@ -342,7 +342,8 @@ int stock_import(struct conf *conf, const char *dir, const struct import_options
 	conf_unref(conf);
 	if (e)
 		return import_fail("nothing was written", why.text);
-	im.core->utc_offset = (int32_t)localtime_r(&now, &tm)->tm_gmtoff;
+	im.core->utc_offset = clock_utc_offset(now);
+	im.core->utc_offset_at = clock_utc_offset;
 	if (all_read(&im, &rows, &why))
 		import_fail("nothing was written", why.text);
 	else

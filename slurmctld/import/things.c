@@ -261,7 +261,7 @@ static void resv_take(struct import *im, const struct saved_resv *s)
 	r->idle_since = s->idle_start_time;
 	r->recorded = s->start_time;
 	r->core_text = cores_text(c, s);
-	r->utc_offset = c->utc_offset;
+	r->utc_offset = resv_utc_offset(c, r->start);
 	uids_find(r);
 	while (*at && (*at)->id < r->id)
 		at = &(*at)->next;

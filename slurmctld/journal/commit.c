@@ -179,29 +179,20 @@ static void set_tick(struct commit_queue *s)
 	watch_wait(&s->tick, 0, wait < 1000 ? 1000 : wait);
 }
 
-static int32_t utc_offset(int64_t at)
-{
-	time_t t = (time_t)at;
-	struct tm tm = { 0 };
-
-	localtime_r(&t, &tm);
-	return (int32_t)tm.tm_gmtoff;
-}
-
 /* When does the offset change within a year and a bit?  0: it does not. */
 static int64_t offset_change(int64_t now, int32_t offset)
 {
 	int64_t before = now, after = now, middle;
 
-	for (int week = 0; week < 56 && utc_offset(after) == offset; week++) {
+	for (int week = 0; week < 56 && clock_utc_offset(after) == offset; week++) {
 		before = after;
 		after += 7 * 86400;
 	}
-	if (utc_offset(after) == offset)
+	if (clock_utc_offset(after) == offset)
 		return 0;
 	while (after - before > 1) {
 		middle = before + (after - before) / 2;
-		if (utc_offset(middle) == offset)
+		if (clock_utc_offset(middle) == offset)
 			before = middle;
 		else
 			after = middle;
@@ -218,17 +209,18 @@ static void local_time(struct core_event *ev)
 	if (ev->now / 900 != quarter) {
 		int32_t was = offset;
 
-		offset = utc_offset(ev->now);
+		offset = clock_utc_offset(ev->now);
 		quarter = ev->now / 900;
 		if (was != offset || ev->now / 86400 != day) {
 			change = offset_change(ev->now, offset);
-			after = change ? utc_offset(change) : 0;
+			after = change ? clock_utc_offset(change) : 0;
 			day = ev->now / 86400;
 		}
 	}
 	ev->utc_offset = offset;
 	ev->utc_change_at = change;
 	ev->utc_after = after;
+	ev->utc_offset_at = clock_utc_offset;
 }
 
 void commit_run(struct ctld *c, struct core_event *ev, struct request *req)

@@ -111,8 +111,11 @@ void node_kill_jobs(struct core *c, struct node *n, struct effects *out)
 	for (uint32_t i = 0; i < count; i++) {
 		struct job *j = share_job(c, id[i], n);
 
-		if (j)
-			job_lost_node(c, j, n, out);
+		if (!j)
+			continue;
+		if ((n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
+			trigger_job_lost_node(c, j->id);
+		job_lost_node(c, j, n, out);
 	}
 }
 

@@ -18,8 +18,8 @@ void resv_remove(struct core *c, struct resv *r);
 void resv_advance(struct core *c, struct resv *r);
 /* Its jobs that run, and that wait. */
 void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, uint32_t *wait);
-/* Local time is so many seconds from UTC now: what repeats stays at its hour. */
-void resv_follow_clock(struct core *c, int32_t utc_offset);
+/* The offset of local time has changed, or is known for the first time. */
+void resv_follow_clock(struct core *c);
 /* Other nodes for those that are down or, with REPLACE, in use. */
 void resv_replace_all(struct core *c, struct effects *out);
 /* Node flags RES and MAINT as they should be now. */

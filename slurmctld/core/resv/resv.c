@@ -12,24 +12,18 @@
 
 /* ---- time -------------------------------------------------------------- */
 
-/* Clocks went forward or back: what repeats stays at its hour. */
-static void resv_shift(const struct core *c, struct resv *r)
+/* What repeats stays at its hour when the site changes its time zone.  Earlier versions also stored the next repetition
+ * with the offset of before a change of the clocks. */
+void resv_follow_clock(struct core *c)
 {
-	if (!(r->flags & RESV_HOURLY)) {
-		r->start -= c->utc_offset - r->utc_offset;
-		r->end -= c->utc_offset - r->utc_offset;
-	}
-	r->utc_offset = c->utc_offset;
-}
-
-/* One that is under way follows when it ends. */
-void resv_follow_clock(struct core *c, int32_t utc_offset)
-{
-	c->utc_offset = utc_offset;
 	for (struct resv *r = c->resv_first; r; r = r->next) {
-		if (utc_offset == r->utc_offset || !(r->flags & RESV_REPEATS) || resv_is_active(c, r))
+		int32_t by = resv_utc_offset(c, r->start) - r->utc_offset;
+
+		if (!by || !(r->flags & RESV_REPEATS) || r->flags & RESV_HOURLY || resv_is_active(c, r))
 			continue;
-		resv_shift(c, r);
+		r->start -= by;
+		r->end -= by;
+		r->utc_offset = resv_utc_offset(c, r->start);
 		c->resv_at = c->now;
 		resv_dirty(c, r);
 	}
@@ -158,8 +152,8 @@ void resv_advance(struct core *c, struct resv *r)
 {
 	core_row_gone(c, TAB_RESV, r->id);
 	resv_record_end(c, r);
-	resv_shift(c, r);
-	resv_next_times(r->flags, c->utc_offset, &r->start, &r->end);
+	resv_next_times(c, r->flags, &r->start, &r->end);
+	r->utc_offset = resv_utc_offset(c, r->start);
 	r->id = c->next_resv_id++;
 	r->idle_since = 0;
 	resv_dirty(c, r);
@@ -310,12 +304,17 @@ void resv_ask_groups(const struct core *c, struct effects *out)
 		}
 }
 
+static bool follows_nodes(const struct resv *r)
+{
+	return r->flags & (RESV_PART_NODES | RESV_ALL_NODES) && !r->core_text;
+}
+
 /* Its partition or all its nodes are no more. */
 static bool is_lost(const struct core *c, const struct resv *r)
 {
 	if (r->partition && !part_find(c, r->partition))
 		return true;
-	return r->node_text && bitset_next(r->nodes, 0) == UINT32_MAX;
+	return r->node_text && !follows_nodes(r) && bitset_next(r->nodes, 0) == UINT32_MAX;
 }
 
 static void nodes_settle(struct core *c, struct resv *r)
@@ -323,10 +322,9 @@ static void nodes_settle(struct core *c, struct resv *r)
 	char *was = r->node_text;
 
 	bitset_free(r->nodes);
-	r->nodes = NULL;
+	r->nodes = was || follows_nodes(r) ? bitset_new(c->node_count) : NULL;
 	if (!was)
 		return;
-	r->nodes = bitset_new(c->node_count);
 	nodes_parse(c, was, r->nodes, NULL);
 	if (bitset_next(r->nodes, 0) == UINT32_MAX)
 		return;

@@ -190,6 +190,8 @@ static struct job *as_job(struct change *k, uint32_t nodes)
 	j->max_nodes = k->node_cnt == NO_VAL ? NO_VAL : nodes;
 	j->cpus_per_task = job_rare(j)->ntasks_per_core = job_rare(j)->threads_per_core = 1;
 	j->pn_min_cpus = (uint16_t)(k->per_node ? k->per_node : 1);
+	if (k->per_node)
+		job_rare(j)->ntasks_per_node = (uint16_t)k->per_node;
 	j->pn_min_memory = NO_VAL64;
 	j->shared = NO_VAL16;
 	j->bitflags = JOB_NTASKS_SET | USE_MIN_NODES;

@@ -34,10 +34,11 @@ void resv_put_in_place(struct core *c, struct resv *old, struct resv *r);
 /* resv_names.c: who may use it. */
 enum err resv_change_people(struct change *k);
 
-/* resv_nodes.c: nodes of the request; and so many more whole nodes beside those that stay (may be NULL). */
+/* resv_nodes.c: nodes of the request; and so many more whole nodes beside those that stay, and
+ * none of those that it has left (either may be NULL). */
 enum err resv_first_nodes(struct change *k);
 enum err resv_change_nodes(struct change *k);
-enum err resv_pick_more(struct change *k, const struct bitset *stay, uint32_t want);
+enum err resv_pick_more(struct change *k, const struct bitset *stay, const struct bitset *left, uint32_t want);
 enum err resv_pick_partition(struct change *k, const struct part **p);
 void resv_nodes_named(struct resv *r, const struct core *c, struct arena *mem);
 /* Do the two meet in time? */

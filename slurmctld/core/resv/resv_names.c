@@ -197,7 +197,7 @@ static enum err change_groups(struct change *k)
 	rc = names_change(k, &r->groups, &not, text, E_GROUP_ID_MISSING);
 	if (rc == E_OK && (r->groups || !r->users))
 		rc = uids_follow(k, before, r->groups, E_GROUP_ID_MISSING);
-	r->user_not = false;
+	r->user_not &= !r->groups;
 	return rc;
 }
 

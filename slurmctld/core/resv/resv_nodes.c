@@ -290,7 +290,7 @@ static enum err take_needs(struct change *k, const struct feat_expr *f,
 	return rc;
 }
 
-enum err resv_pick_more(struct change *k, const struct bitset *stay, uint32_t want)
+enum err resv_pick_more(struct change *k, const struct bitset *stay, const struct bitset *left, uint32_t want)
 {
 	struct resv *r = k->r;
 	const struct part *p = NULL;
@@ -303,7 +303,7 @@ enum err resv_pick_more(struct change *k, const struct bitset *stay, uint32_t wa
 	if (!r->nodes)
 		r->nodes = bitset_new(k->c->node_count);
 	set = mem_set(k, p->nodes);
-	bitset_and_not(set, k->old && k->old->nodes ? k->old->nodes : r->nodes);
+	bitset_and_not(set, left ? left : r->nodes);
 	rc = resv_features(k, &f);
 	if (rc != E_OK)
 		return rc;
@@ -342,7 +342,7 @@ static enum err resv_nodes_resize(struct change *k)
 		return E_RESERVATION_INVALID;
 	k->r->flags &= ~(RESV_PART_NODES | RESV_ALL_NODES);
 	if (k->node_cnt > have)
-		return resv_pick_more(k, have ? mem_set(k, k->r->nodes) : NULL, k->node_cnt - have);
+		return resv_pick_more(k, have ? mem_set(k, k->r->nodes) : NULL, NULL, k->node_cnt - have);
 	if (k->node_cnt < have)
 		drop_some(k, k->node_cnt);
 	return E_OK;
@@ -459,7 +459,7 @@ enum err resv_first_nodes(struct change *k)
 		else if (k->node_cnt == NO_VAL || !k->node_cnt)
 			rc = E_INVALID_NODE_NAME;
 		else
-			rc = resv_pick_more(k, NULL, k->node_cnt);
+			rc = resv_pick_more(k, NULL, NULL, k->node_cnt);
 	} else if (k->core_cnt != NO_VAL || k->gres) {
 		rc = E_INVALID_CPU_COUNT;
 	}

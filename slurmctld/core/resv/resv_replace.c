@@ -41,7 +41,7 @@ static enum err other_nodes(struct change *k, const struct bitset *keep)
 	uint32_t want = bitset_count(k->old->nodes) - bitset_count(keep), got, left;
 
 	bitset_clear_all(r->nodes);
-	resv_pick_more(k, keep, want);
+	resv_pick_more(k, keep, k->old->nodes, want);
 	bitset_foreach(i, r->nodes)
 		if (!may_stay(r, k->c->node[i]))
 			bitset_clear(r->nodes, i);

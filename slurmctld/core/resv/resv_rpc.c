@@ -83,9 +83,19 @@ static enum err read_gres(struct change *k, const char *p)
 	return E_OK;
 }
 
+/* "5", "5k" or "5m"; what is beyond 32 bits counts as more than any cluster has. */
+static uint32_t count_of(const char *text)
+{
+	char *unit;
+	uint64_t n = strtoull(text, &unit, 10);
+	int shift = tolower((unsigned char)*unit) == 'k' ? 10 : tolower((unsigned char)*unit) == 'm' ? 20 : 0;
+
+	return n > (uint64_t)INT32_MAX >> shift ? INT32_MAX : (uint32_t)n << shift;
+}
+
 static enum err read_tres(struct change *k, char *p)
 {
-	uint32_t n = (uint32_t)strtoul(p + strcspn(p, "=") + (strchr(p, '=') != NULL), NULL, 10);
+	uint32_t n = count_of(p + strcspn(p, "=") + (strchr(p, '=') != NULL));
 
 	if (tres_find(k->c, p, strcspn(p, "=")) == NO_VAL || isdigit((unsigned char)*p) || !strchr(p, '='))
 		return E_INVALID_TRES;
@@ -226,8 +236,8 @@ static enum err first_times(struct change *k)
 	struct resv *r = k->r;
 	int64_t now = k->c->now;
 
-	r->utc_offset = k->c->utc_offset;
 	r->start = m->start_time == (int64_t)NO_VAL ? now : m->start_time;
+	r->utc_offset = resv_utc_offset(k->c, r->start);
 	if (r->flags & RESV_TIME_FLOAT && r->start < now)
 		r->start = now;
 	if (r->start + (r->flags & RESV_FORCE_START ? (int64_t)m->duration * 60 : 0) <
@@ -262,7 +272,7 @@ static enum err change_times(struct change *k)
 		if (m->start_time < now - PAST_SEC)
 			return E_INVALID_TIME_VALUE;
 		r->start = m->start_time;
-		r->utc_offset = k->c->utc_offset;
+		r->utc_offset = resv_utc_offset(k->c, r->start);
 		if (r->duration_min != NO_VAL)
 			r->end = r->start + (int64_t)r->duration_min * 60;
 	}

@@ -70,6 +70,7 @@ struct core_event {
 	int32_t utc_offset;             /* of local time, now */
 	int64_t utc_change_at;          /* when it changes next; 0 never */
 	int32_t utc_after;              /* what it is then */
+	int32_t (*utc_offset_at)(int64_t at);   /* what it is at any time; NULL: as now */
 	/* EV_RPC */
 	uint64_t conn;                  /* names the connection in replies */
 	struct caller caller;

@@ -319,13 +319,30 @@ static int day_step(uint64_t flags, int wday)
 	return 0;
 }
 
-void resv_next_times(uint64_t flags, int32_t utc_offset, int64_t *start, int64_t *end)
+int32_t resv_utc_offset(const struct core *c, int64_t at)
 {
-	int64_t step = flags & RESV_HOURLY ? 3600 :
-		day_step(flags, resv_weekday(*start + utc_offset)) * INT64_C(86400);
+	return c->utc_offset_at ? c->utc_offset_at(at) : c->utc_offset;
+}
 
-	*start += step;
-	*end += step;
+/* The same time of day so many days later; an hour later where the clocks leave that out. */
+static int64_t days_later(const struct core *c, int64_t t, int days)
+{
+	int64_t plain = t + days * INT64_C(86400);
+	int32_t then = resv_utc_offset(c, plain);
+	int64_t moved = plain + resv_utc_offset(c, t) - then;
+
+	return moved == plain || resv_utc_offset(c, moved) == then ? moved : plain;
+}
+
+void resv_next_times(const struct core *c, uint64_t flags, int64_t *start, int64_t *end)
+{
+	int days = day_step(flags, resv_weekday(*start + resv_utc_offset(c, *start)));
+	int64_t length = *end - *start;
+
+	*start = flags & RESV_HOURLY ? *start + 3600 : days_later(c, *start, days);
+	*end = flags & RESV_HOURLY ? *end + 3600 : days_later(c, *end, days);
+	if (*end <= *start)
+		*end = *start + length;
 }
 
 /* Do two, with all their repetitions, ever meet? */
@@ -338,11 +355,11 @@ bool resv_times_meet(const struct core *c, int64_t s1, int64_t e1, uint64_t f1, 
 		if (e1 <= e2) {
 			if (!(f1 & RESV_REPEATS))
 				return false;
-			resv_next_times(f1, c->utc_offset, &s1, &e1);
+			resv_next_times(c, f1, &s1, &e1);
 		} else {
 			if (!(f2 & RESV_REPEATS))
 				return false;
-			resv_next_times(f2, c->utc_offset, &s2, &e2);
+			resv_next_times(c, f2, &s2, &e2);
 		}
 	}
 	return false;

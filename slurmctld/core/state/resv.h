@@ -74,7 +74,7 @@ struct resv {
 	char *dev_text;
 	uint64_t flags;
 	int64_t start, end;
-	int32_t utc_offset;             /* of local time, when those were set */
+	int32_t utc_offset;             /* of local time at that start */
 	uint32_t duration_min;          /* NO_VAL: the end was given */
 	uint32_t max_start_delay, purge_comp_time;
 	uint32_t watts;                 /* told by 22.05 to 23.11 only */
@@ -135,8 +135,10 @@ uint64_t *resv_gres_alloc(const struct core *c, struct resv *r, uint32_t node);
 bool resv_listed(const char *list, const char *name);
 /* resv_listed() for accounts and QOS, whose names may be written in capitals. */
 bool resv_listed_nocase(const char *list, const char *name);
-/* Move start and end to the next repetition. */
-void resv_next_times(uint64_t flags, int32_t utc_offset, int64_t *start, int64_t *end);
+/* Of local time at that time. */
+int32_t resv_utc_offset(const struct core *c, int64_t at);
+/* Move start and end to the next repetition: days are those of the calendar, with 23 to 25 hours. */
+void resv_next_times(const struct core *c, uint64_t flags, int64_t *start, int64_t *end);
 
 /* Do two, with all their repetitions, ever meet? */
 bool resv_times_meet(const struct core *c, int64_t s1, int64_t e1, uint64_t f1, int64_t s2,

@@ -9,7 +9,8 @@
 
 static bool resv_overlaps(const struct core *c, const struct resv *r, int64_t from, int64_t to)
 {
-	return r->nodes && resv_start(c, r) < to && resv_end(c, r) > from;
+	/* one that floats towards an EndTime comes to begin behind that, and then keeps its nodes from that time on */
+	return r->nodes && (resv_start(c, r) < to || resv_end(c, r) < to) && resv_end(c, r) > from;
 }
 
 static void block_cores(const struct core *c, struct resv_blocked *s, uint32_t node,

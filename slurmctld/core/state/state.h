@@ -168,6 +168,7 @@ struct core {
 	bool dirty_resvs;
 	int64_t last_resv_update;
 	int32_t utc_offset;             /* of local time */
+	int32_t (*utc_offset_at)(int64_t at);   /* see core_event */
 	struct cron_zone zone;          /* local time, for crontabs */
 	struct crontab *crontabs;       /* crontab.c */
 	bool dirty_crontabs;

@@ -51,6 +51,7 @@ struct trigger {
 	char *res_id, *program;
 	char *arg;                      /* what it went off for; NULL: armed */
 	int64_t due;                    /* when the program is started, then */
+	bool node_lost;                 /* in this event a node of its job went down; the job may have no nodes any more */
 	struct trigger *next;
 };
 
@@ -62,6 +63,8 @@ extern const uint32_t trigger_node_event[TRIGGER_NODE_EVENTS];
 void trigger_node(struct core *c, const struct node *n, uint32_t old);
 /* A node was given State=RESUME, or its ResumeAfter has come. */
 void trigger_node_resumed(struct core *c, const struct node *n);
+/* A node that is DOWN is taken from the job. */
+void trigger_job_lost_node(struct core *c, uint32_t job_id);
 /* Something that is neither a node nor a job. */
 void trigger_event(struct core *c, uint32_t types);
 /* Nodes to which that TRIGGER_* happened during this event; NULL: none. */

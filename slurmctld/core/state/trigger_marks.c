@@ -57,6 +57,12 @@ void trigger_node_resumed(struct core *c, const struct node *n)
 		note_node(c, TRIGGER_RESUME, n);
 }
 
+void trigger_job_lost_node(struct core *c, uint32_t job_id)
+{
+	for (struct trigger *t = c->trig_first; t; t = t->next)
+		t->node_lost |= t->res_type == TRIGGER_RES_JOB && t->job_id == job_id && t->trig_type & TRIGGER_DOWN && !t->arg;
+}
+
 void trigger_event(struct core *c, uint32_t types)
 {
 	if (c->trig_first)

@@ -49,19 +49,38 @@ static void make(struct world *w, const char *name, int64_t start, uint32_t minu
 	request(w, REQUEST_CREATE_RESERVATION, &m);
 }
 
+#define SUMMER 1010000
+
+static int32_t summer_time(int64_t at)
+{
+	return at < SUMMER ? 0 : 3600;
+}
+
+static void tick_in_zone(struct world *w, int64_t sec)
+{
+	w->now += sec;
+	step(w, &(struct core_event){ .kind = EV_TICK, .utc_offset = summer_time(w->now), .utc_offset_at = summer_time });
+}
+
 static void summer_night(void)
 {
-	struct core_event summer = { .kind = EV_TICK, .utc_offset = 3600 };
 	struct world w;
 
-	world_begin(&w, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=c1\nPartitionName=normal Nodes=c1 Default=YES\n");
+	world_begin(&w, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=c[1-4]\nPartitionName=normal Nodes=c[1-4] Default=YES\n");
 	register_all(&w);
+	make(&w, "stored", SUMMER + 40000, 10, RESV_DAILY, "c4");
+	tick_in_zone(&w, 0);
+	ok(resv_find(w.c, "stored")->start == SUMMER + 40000 - 3600, "a repetition that an earlier version has stored without regard to summer time is mended");
 	make(&w, "night", w.now + 60, 600, RESV_DAILY, "c1");
-	tick(&w, 120);
-	step(&w, &summer);
-	w.now += 600 * 60;
-	step(&w, &summer);
+	make(&w, "short", w.now + 60, 10, RESV_DAILY, "c2");
+	make(&w, "later", SUMMER + 50000, 10, RESV_WEEKLY, "c3");
+	tick_in_zone(&w, 700);
+	ok(resv_find(w.c, "short")->start == 1000060 + 23 * 3600, "the repetition behind the change has its hour before the change");
+	tick_in_zone(&w, 600 * 60);
 	ok(resv_find(w.c, "night")->start == 1000060 + 23 * 3600, "one that is under way when summer time begins keeps its hour");
+	ok(resv_find(w.c, "night")->end == 1000060 + 34 * 3600, "and that of its end");
+	ok(resv_find(w.c, "short")->start == 1000060 + 23 * 3600 && resv_find(w.c, "later")->start == SUMMER + 50000,
+	   "the change moves none, also not one that was made for a day behind it");
 	world_end(&w);
 }
 
@@ -328,6 +347,47 @@ static void replaced_once(void)
 	world_end(&w);
 }
 
+/* Does a trigger of that type for a running job go off, when its node goes down or else its time is up? */
+static bool job_trigger_fires(uint32_t type)
+{
+	struct event_name runnable = { .found = true };
+	struct trigger_item item;
+	struct trigger_msg m = { .record_count = 1, .items = &item };
+	struct job_desc_msg *d;
+	struct update_node_msg u;
+	struct world w;
+	char id[16];
+	bool fired;
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	d = desc(&w, true);
+	d->req_nodes = "c1";
+	d->time_limit = 1;
+	(void)snprintf(id, sizeof id, "%u", submit(&w, d));
+	sched(&w);
+	wire_init(&trigger_item_desc, &item);
+	item.res_type = TRIGGER_RES_JOB;
+	item.res_id = id;
+	item.trig_type = type;
+	item.offset = TRIGGER_OFFSET;
+	item.program = "/bin/tell";
+	step(&w, &(struct core_event){ .kind = EV_RPC, .conn = 7, .type = REQUEST_TRIGGER_SET, .body = &m, .names = &runnable, .name_count = 1,
+				       .caller = { .root_or_slurm = true, .operator_ = true, .version = V24_11 } });
+	fired = w.c->trig_first;
+	wire_init(&update_node_msg_desc, &u);
+	u.node_names = "c1";
+	u.node_state = NODE_STATE_DOWN;
+	u.reason = "test";
+	if (type == TRIGGER_DOWN)
+		rpc_as(&w, 0, REQUEST_UPDATE_NODE, &u);
+	else
+		tick(&w, 60);
+	fired &= !w.c->trig_first;
+	world_end(&w);
+	return fired;
+}
+
 static void triggers(void)
 {
 	struct event_name runnable = { .found = true };
@@ -384,5 +444,7 @@ int main(void)
 	licensed();
 	replaced_once();
 	triggers();
+	ok(job_trigger_fires(TRIGGER_TIME), "a trigger for the time limit goes off in the second in which the job is ended");
+	ok(job_trigger_fires(TRIGGER_DOWN), "and one for a lost node when the job has gone back to the queue");
 	return tap_done();
 }
