@@ -237,6 +237,8 @@ static const char *const completions[] = {
 	" cluster=name), next_wckey=(SELECT ifnull(max(id),0)+1 FROM wckey WHERE cluster=name)",
 	"UPDATE counter SET next=(SELECT ifnull(max(db_index),0)+1 FROM job WHERE db_index"
 	" BETWEEN 0 AND 1099511627775) WHERE name='job'",
+	/* Slurm may have purged jobs that ended earlier: see roll_jobs_gone() */
+	"INSERT OR REPLACE INTO counter SELECT 'jobs_gone', ifnull(min(end), 0) FROM job WHERE end>0",
 	"DROP TABLE text_number",
 };
 

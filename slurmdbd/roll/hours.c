@@ -42,6 +42,7 @@ struct roll {
 	struct db *db;
 	const struct settings *set;
 	int64_t cl, start;
+	int64_t whole_from;             /* earlier hours lack jobs that were purged: what was counted with those stays */
 	uint32_t hours;
 	struct arena mem;
 	struct hour hour[HOURS_MAX];
@@ -473,6 +474,17 @@ static void tally_settle(struct tally *t)
 	}
 }
 
+static int64_t alloc_stored(const struct roll *r, int64_t start, uint32_t tres)
+{
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT alloc_secs FROM cluster_usage WHERE period=0");
+	query_int(&q, " AND cl=", r->cl);
+	query_int(&q, " AND start=", start);
+	query_int(&q, " AND tres=", tres);
+	return query_value(&q, 0);
+}
+
 static enum err clusters_store(struct roll *r)
 {
 	enum err e = E_OK;
@@ -500,6 +512,8 @@ static enum err clusters_store(struct roll *r)
 			v[8] = t->idle;
 			v[9] = t->plan;
 			v[10] = t->over;
+			if (v[2] < r->whole_from && t->alloc < alloc_stored(r, v[2], t->tres))
+				continue;
 			query_begin(
 			    &q, r->db,
 			    "INSERT OR REPLACE INTO cluster_usage (cl, period, start, tres,"
@@ -521,7 +535,7 @@ static enum err shares_store(struct roll *r)
 	/* an earlier count may have had more in it */
 	query_begin(&q, r->db, "DELETE FROM usage WHERE period=0 AND cl=");
 	query_int(&q, "", r->cl);
-	query_int(&q, " AND kind IN (0,1,2) AND start>=", r->start);
+	query_int(&q, " AND kind IN (0,1,2) AND start>=", later(r->start, r->whole_from));
 	query_int(&q, " AND start<", r->start + r->hours * HOUR);
 	e = query_run(&q);
 	for (uint32_t i = 0; i < r->shares.cap && !e; i++) {
@@ -537,7 +551,7 @@ static enum err shares_store(struct roll *r)
 		    " VALUES");
 		for (int k = 0; k < 8; k++)
 			query_int(&q, k ? "," : " (", v[k]);
-		query_add(&q, ")");
+		query_add(&q, ") ON CONFLICT DO UPDATE SET alloc_secs=max(alloc_secs, excluded.alloc_secs)");
 		e = query_run(&q);
 	}
 	return e;
@@ -551,10 +565,13 @@ enum err hours_roll(struct db *db, const struct settings *set, int64_t cl, int64
 			  .cl = cl,
 			  .start = start,
 			  .hours = (uint32_t)((end - start) / HOUR) };
+	struct query q;
 	enum err e;
 
 	if (r.hours > HOURS_MAX)
 		r.hours = HOURS_MAX;
+	query_begin(&q, db, "SELECT next FROM counter WHERE name='jobs_gone'");
+	r.whole_from = query_value(&q, 0);
 	e = resvs_load(&r);
 	if (!e)
 		e = registrations_count(&r);

@@ -13,10 +13,10 @@
 #include "wire/consts.h"
 #include "wire/proto/dbd_cond.h"
 
-/* Their use is noted once a day (job_record.c); that of a job which is not over counts, too. */
+/* Their use is noted once a day (job_record.c); a job that was submitted long ago uses them until its end. */
 #define TEXT_OLD(kind, hash)                                                                       \
 	"kind=" kind " AND last_used<?1-86400 AND hash NOT IN (SELECT ifnull(j." hash ", '') FROM" \
-	" job j WHERE j.cl IN (SELECT id FROM cluster) AND " JOB_UNTIL "=4294967296000)"
+	" job j WHERE j.cl IN (SELECT id FROM cluster) AND " JOB_UNTIL ">=?1 AND j.submit<?1)"
 
 /* A kind of rows: its table with its key, which rows are older than ?1, and where its age is.  Scripts and
  * environments that have none go with their jobs. */
@@ -211,6 +211,8 @@ static enum err kind_purge(struct db *db, const struct kind *k, const struct pur
 		query_add(&q, ")");
 		e = query_run(&q);
 		gone = e ? 0 : db_changes(db);
+		if (gone && streq(k->table, "job"))
+			e = roll_jobs_gone(db, before);
 		if (e)
 			db_rollback(db);
 		else

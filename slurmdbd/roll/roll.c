@@ -180,3 +180,12 @@ enum err roll_span(struct db *db, const struct settings *set, int64_t cl, int64_
 			e = sums_roll(db, cl, t, p);
 	return e;
 }
+
+enum err roll_jobs_gone(struct db *db, int64_t before)
+{
+	struct query q;
+
+	query_begin(&q, db, "INSERT INTO counter VALUES ('jobs_gone', ?) ON CONFLICT (name) DO UPDATE SET next=max(next, excluded.next)");
+	query_int(&q, NULL, before);
+	return query_run(&q);
+}

@@ -20,5 +20,7 @@ bool roll_step(struct db *db, const struct settings *set, int64_t cl, int64_t no
 /* All of a span anew, as sacctmgr's roll-up orders it. */
 enum err roll_span(struct db *db, const struct settings *set, int64_t cl, int64_t start,
 		   int64_t end);
+/* Jobs that ended before that time were purged.  Earlier hours may be counted again, and their usage can then only grow. */
+enum err roll_jobs_gone(struct db *db, int64_t before);
 
 #endif

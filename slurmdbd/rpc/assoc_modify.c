@@ -111,6 +111,8 @@ static void qos_change(struct target *t, const struct slurmdb_assoc_rec *m, stru
 		} else if (t->qos[0]) {
 			t->qos = *p == '+' ? list_with(t->qos, id, mem)
 					   : list_without(t->qos, id, mem);
+			if (!t->qos[0])         /* it has its account's list now, which may bring that QOS back */
+				t->delta = list_with("", p, mem);
 		} else {
 			t->delta = list_without(t->delta, arena_printf(mem, "+%s", id), mem);
 			t->delta = list_without(t->delta, arena_printf(mem, "-%s", id), mem);

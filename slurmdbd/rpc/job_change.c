@@ -118,7 +118,7 @@ enum err job_fix_runaway(struct request *r)
 		const struct slurmdb_job_rec *j = &m->list[i];
 		struct query q;
 
-		query_begin(&q, r->db, "UPDATE job SET end=max(start, eligible, submit), state=");
+		query_begin(&q, r->db, "UPDATE job SET end=max(start, iif(eligible=4294967295, 0, eligible), submit), state=");
 		query_int(&q, "", state);
 		query_int(&q, ", flags=flags | ", JOB_ALTERED);
 		query_int(&q, " WHERE end=0 AND db_index=", (int64_t)j->db_index);

@@ -54,6 +54,8 @@ static void qos_load(struct request *r, struct query *q, uint32_t bits, struct s
 		rec->grace_time = 0;
 }
 
+#define COND_NO_PREEMPT_MODE 0x10       /* "where preemptmode=cluster": the QOS has none of its own */
+
 static void qos_cond_add(struct query *q, const struct slurmdb_qos_cond *c)
 {
 	if (!c->with_deleted && !(c->flags & QOSCOND_DELETED))
@@ -61,8 +63,10 @@ static void qos_cond_add(struct query *q, const struct slurmdb_qos_cond *c)
 	query_in_words(q, "description", LIST_OF(c, description));
 	query_in(q, "id", LIST_OF(c, id));
 	query_in_words(q, "name", LIST_OF(c, name));
-	if (c->preempt_mode && c->preempt_mode != NO_VAL16)
-		query_int(q, " AND preempt_mode & ", c->preempt_mode);
+	if (c->preempt_mode && c->preempt_mode != NO_VAL16) {
+		query_int(q, " AND (preempt_mode & ", c->preempt_mode);
+		query_add(q, c->preempt_mode & COND_NO_PREEMPT_MODE ? " OR NOT ifnull(preempt_mode, 0))" : ")");
+	}
 }
 
 enum err qos_get(struct request *r)
@@ -330,23 +334,11 @@ enum err qos_remove(struct request *r)
 	answer_begin(r, DBD_GOT_LIST);
 	for (uint32_t i = 0; i < f.count; i++) {
 		struct query q;
-		const char *job;
 
-		query_begin(&q, r->db,
-			    "SELECT (SELECT printf('JobID = %-10d C = %-10s A = %-10s U = %-9s%s', jobid, c.name,"
-			    " a.acct, a.user, iif(a.partition<>'', ' P = ' || a.partition, '')) FROM cluster c"
-			    " LEFT JOIN assoc a ON a.cluster=c.name AND a.id=j.associd WHERE c.id=j.cl)"
-			    " FROM job j WHERE " JOB_UNTIL "=4294967296000 AND cl IN"
-			    " (SELECT id FROM cluster) AND qosid=");
-		query_int(&q, "", f.v[i].id);
-		job = query_string(&q, r->mem);
-		if (job) {
-			answer_begin(r, DBD_GOT_LIST);
-			answer_name(r, arena_printf(r->mem, "%s Q = %-9s", job, f.v[i].name));
-			answer_end(r, E_JOBS_RUNNING_ON_ASSOC);
-			r->undo = true;
+		active_job_begin(&q, r);
+		query_int(&q, " AND qosid=", f.v[i].id);
+		if (active_job_refuses(&q, r, ""))
 			return E_OK;
-		}
 		qos_forget(r, f.v[i].id);
 		query_begin(&q, r->db, "UPDATE qos SET deleted=1, mod_time=");
 		query_int(&q, "", r->now);

@@ -159,9 +159,9 @@ static bool is_pool(const struct slurmdb_res_rec *res)
 }
 
 /* The part that is all of it. */
-static uint32_t whole_of(const struct request *r, const struct slurmdb_res_rec *res)
+static uint32_t whole_of(const struct slurmdb_res_rec *res)
 {
-	return res->flags & RES_ABSOLUTE || r->set->all_resources_absolute ? res->count : 100;
+	return res->flags & RES_ABSOLUTE ? res->count : 100;
 }
 
 /* Parts of all clusters together must not be more than there is; of a shared pool each is all, or nothing. */
@@ -171,7 +171,7 @@ static enum err parts_check(struct request *r, const struct slurmdb_res_rec *res
 	struct query q;
 
 	query_begin(&q, r->db, pool ? "SELECT total(allowed AND allowed<>" : "SELECT (total(allowed)>");
-	query_int(&q, "", whole_of(r, res));
+	query_int(&q, "", whole_of(res));
 	query_int(&q, ") FROM cluster_res WHERE res=", res->id);
 	return !query_value(&q, 0) ? E_OK : pool ? E_INVALID_SHARED_POOL_ALLOWED : E_OVER_ALLOCATE;
 }
@@ -181,7 +181,7 @@ static enum err part_set(struct request *r, struct slurmdb_res_rec *res, const c
 {
 	struct query q;
 
-	if (is_pool(res) && allowed && allowed != whole_of(r, res))
+	if (is_pool(res) && allowed && allowed != whole_of(res))
 		return E_INVALID_SHARED_POOL_ALLOWED;
 	query_begin(&q, r->db,
 		    "INSERT OR REPLACE INTO cluster_res (res, cluster, allowed) VALUES (");
@@ -206,14 +206,17 @@ static enum err res_row(struct request *r, struct slurmdb_res_rec *rec)
 		query_begin(
 		    &q, r->db,
 		    "INSERT INTO res (name, server, description, manager, count, type, flags,"
-		    " creation_time, last_update) VALUES (:name, ifnull(:server,'slurmdb'),"
-		    " ifnull(:description,:name), ifnull(:manager,''), ?, ?, ?, ?, ?) ON CONFLICT"
+		    " last_consumed, creation_time, last_update) VALUES (:name, ifnull(:server,'slurmdb'),"
+		    " ifnull(:description,:name), ifnull(:manager,''), ?, ?, ?, ?, ?, ?) ON CONFLICT"
 		    " (name, server) DO UPDATE SET deleted=0, count=iif(deleted, excluded.count,"
-		    " count), flags=iif(deleted, excluded.flags, flags) RETURNING id");
+		    " count), flags=iif(deleted, excluded.flags, flags),"
+		    " last_consumed=iif(deleted, excluded.last_consumed, last_consumed) RETURNING id");
 		query_from(&q, &slurmdb_res_rec_desc, rec);
 		query_int(&q, NULL, rec->count == NO_VAL ? 0 : rec->count);
 		query_int(&q, NULL, rec->type == NO_VAL || !rec->type ? 1 : rec->type);
-		query_int(&q, NULL, rec->flags & RES_NOTSET ? 0 : rec->flags & RES_FLAGS);
+		query_int(&q, NULL, (rec->flags & RES_NOTSET ? 0 : rec->flags & RES_FLAGS) |
+			  (r->set->all_resources_absolute ? RES_ABSOLUTE : 0));
+		query_int(&q, NULL, rec->last_consumed == NO_VAL ? 0 : rec->last_consumed);
 		query_int(&q, NULL, r->now);
 		query_int(&q, NULL, r->now);
 		rec->id = (uint32_t)query_value(&q, 0);
@@ -339,6 +342,8 @@ enum err res_modify(struct request *r)
 		uint32_t allowed = about_parts(&m->cond) ? allowed_of(&m->rec) : NO_VAL;
 		bool was_pool = is_pool(v);
 
+		if (allowed == NO_VAL && !res_info(&m->rec, r->mem))    /* its name and server stay */
+			break;
 		e = res_row_change(r, v, &m->rec);
 		if (!about_parts(&m->cond))
 			answer_name(r, res_text(v, NULL, r->mem));

@@ -116,12 +116,13 @@ static void resv_usage(struct request *r, int64_t cl, struct slurmdb_reservation
 	uint32_t n = 0;
 	struct query q;
 
+	/* CROSS: with job as the inner table SQLite 3.40 puts a Bloom filter before job_until, which lets no row pass */
 	query_begin(
 	    &q, r->db,
 	    "SELECT t.id AS id, t.type AS type, nullif(t.name,'') AS name, sum(max(0,"
 	    " min(iif(j.end, j.end, ?1), ?1) - max(j.start, ?2)) * CAST(substr(j.tres_alloc_str,"
 	    " instr(',' || j.tres_alloc_str, ',' || t.id || '=') + length(t.id) + 1) AS INT)) AS"
-	    " alloc_secs FROM job j JOIN tres t ON instr(',' || j.tres_alloc_str, ',' || t.id ||"
+	    " alloc_secs FROM job j CROSS JOIN tres t ON instr(',' || j.tres_alloc_str, ',' || t.id ||"
 	    " '=') WHERE j.cl=?3 AND j.resvid=?4 AND j.start>0 AND " JOB_UNTIL ">?2"
 	    " GROUP BY t.id HAVING alloc_secs>0");
 	query_int(&q, NULL, rec->time_end && rec->time_end < r->now ? rec->time_end : r->now);

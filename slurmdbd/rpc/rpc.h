@@ -104,6 +104,11 @@ void txn_note_alike(struct request *r, uint16_t action, struct txn_change *v, ui
  * day: the caller adds which, and that nothing has used them. */
 void young_begin(struct query *q, struct request *r, const char *table);
 
+/* Begin to look for a job that is not over: the caller adds " AND ...".  True from the second: there is one, the answer
+ * names it with `more` behind, and the request is undone. */
+void active_job_begin(struct query *q, struct request *r);
+bool active_job_refuses(struct query *q, struct request *r, const char *more);
+
 /* Names of the clusters that a condition names, or of all; at most max are put into
  * list.  The second gives a cluster's number, 0 when there is none. */
 uint32_t clusters_asked(struct request *r, const char *const *list, uint32_t count,

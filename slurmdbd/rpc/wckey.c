@@ -251,6 +251,11 @@ enum err wckey_remove(struct request *r)
 	for (uint32_t i = 0; i < n && !e; i++) {
 		struct query q;
 
+		active_job_begin(&q, r);
+		query_str(&q, " AND cl IN (SELECT id FROM cluster WHERE name=", v[i].cluster);
+		query_int(&q, ") AND wckeyid=", v[i].id);
+		if (active_job_refuses(&q, r, arena_printf(r->mem, " W = %-9s", v[i].name)))
+			return E_OK;
 		query_begin(&q, r->db, "UPDATE wckey SET deleted=1, is_def=0, mod_time=");
 		query_int(&q, "", r->now);
 		query_str(&q, " WHERE cluster=", v[i].cluster);

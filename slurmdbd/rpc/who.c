@@ -82,6 +82,29 @@ void young_begin(struct query *q, struct request *r, const char *table)
 	query_int(q, " WHERE deleted=1 AND creation_time>", r->now - YOUNG);
 }
 
+void active_job_begin(struct query *q, struct request *r)
+{
+	query_begin(q, r->db,
+		    "SELECT (SELECT printf('JobID = %-10d C = %-10s A = %-10s U = %-9s%s Q = %-9s', jobid, c.name,"
+		    " a.acct, a.user, iif(a.partition<>'', ' P = ' || a.partition, ''),"
+		    " (SELECT name FROM qos WHERE qos.id=j.qosid)) FROM cluster c"
+		    " LEFT JOIN assoc a ON a.cluster=c.name AND a.id=j.associd WHERE c.id=j.cl)"
+		    " FROM job j WHERE " JOB_UNTIL "=4294967296000 AND cl IN (SELECT id FROM cluster)");
+}
+
+bool active_job_refuses(struct query *q, struct request *r, const char *more)
+{
+	const char *job = query_string(q, r->mem);
+
+	if (!job)
+		return false;
+	answer_begin(r, DBD_GOT_LIST);
+	answer_name(r, arena_printf(r->mem, "%s%s", job, more));
+	answer_end(r, E_JOBS_RUNNING_ON_ASSOC);
+	r->undo = true;
+	return true;
+}
+
 void txn_note(struct request *r, uint16_t action, const char *cluster, const char *name,
 	      const char *info)
 {

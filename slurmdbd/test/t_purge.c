@@ -157,9 +157,9 @@ static void texts(struct db *db)
 		"DELETE FROM job; INSERT INTO cluster (id, name) VALUES (1, 'c');"
 		"INSERT INTO job (db_index, cl, jobid, uid, gid, jobname, state, eligible, submit, end, script_hash)"
 		" VALUES (7, 1, 7, 1, 1, 'x', 3, 5, 1649800000, 1649800100, 'old'),"
-		" (8, 1, 8, 1, 1, 'x', 1, 5, 1649800000, 0, 'runs');"
+		" (8, 1, 8, 1, 1, 'x', 1, 5, 1649800000, 0, 'runs'), (9, 1, 9, 1, 1, 'x', 3, 5, 1649800000, 1749999000, 'long');"
 		"INSERT INTO text (cl, kind, hash, last_used) VALUES (1, 1, 'old', 1649800000),"
-		" (1, 1, 'runs', 1649800000), (1, 1, 'new', 1749999000);";
+		" (1, 1, 'runs', 1649800000), (1, 1, 'long', 1649800000), (1, 1, 'new', 1749999000);";
 	struct slurmdb_archive_cond c;
 	struct purge p = { .cond = &c, .now = NOW };
 	struct settings s;
@@ -169,8 +169,8 @@ static void texts(struct db *db)
 	s.purge_job = 1 | PURGE_DAYS;
 	purge_from_settings(&s, &c);
 	ok(!db_exec(db, rows) && !purge_run(db, &p), "jobs with scripts are purged");
-	query_begin(&q, db, "SELECT count(*) FROM text WHERE hash IN ('runs', 'new')");
-	ok(query_value(&q, 0) == 2 && rows_of(db, "text") == 2, "and the scripts of those only");
+	query_begin(&q, db, "SELECT count(*) FROM text WHERE hash IN ('runs', 'long', 'new')");
+	ok(query_value(&q, 0) == 3 && rows_of(db, "text") == 3, "and the scripts of those only");
 	settings_fini(&s);
 }
 

@@ -11,12 +11,14 @@
 #include <unistd.h>
 
 #include "slurmdbd/import/import.h"
+#include "slurmdbd/roll/purge.h"
 #include "slurmdbd/roll/roll.h"
 #include "slurmdbd/rpc/limits.h"
 #include "slurmdbd/store/schema.h"
 #include "slurmdbd/store/usage.h"
 #include "wire/base/log.h"
 #include "wire/base/tap.h"
+#include "wire/proto/dbd_cond.h"
 
 #define is_int(got, want, ...) int_is((int64_t)(got), (want), __LINE__, __VA_ARGS__)
 #define is_str(got, want, ...) str_is((got), (want), __LINE__, __VA_ARGS__)
@@ -227,6 +229,7 @@ static void rolled(void)
 		" (1, 1, 1, 7, 1, 1, 'j', 3, 7200, 7200, 7200, 12600, '1=2');";
 	struct err_text why = { "" };
 	struct db *db = db_open(path_of("r"), true, &why);
+	struct slurmdb_archive_cond old;
 	struct settings set;
 
 	settings_init(&set);
@@ -240,6 +243,11 @@ static void rolled(void)
 			    "start=10800"), 3600, "the node's hour");
 	is_int(value_of(db, "SELECT sum(alloc_secs+down_secs+pdown_secs+idle_secs+plan_secs) FROM "
 			    "cluster_usage WHERE period=0 AND tres=1"), 4 * 7200, "nothing is lost");
+	purge_from_settings(&(struct settings){ .purge_job = 1 | PURGE_HOURS }, &old);
+	is_int(purge_run(db, &(struct purge){ .cond = &old, .now = 36000 }) || value_of(db, "SELECT count(*) FROM job"), 0, "the job is purged");
+	is_int(roll_span(db, &set, 1, 7200, 14400), E_OK, "its hours are added up again");
+	is_int(value_of(db, "SELECT sum(alloc_secs) FROM usage WHERE kind=0 AND period=0 AND id=7"), 10800, "its account keeps the usage");
+	is_int(value_of(db, "SELECT sum(alloc_secs) FROM cluster_usage WHERE period=0 AND tres=1"), 10800, "and so does the cluster");
 	settings_fini(&set);
 	db_close(db);
 }
