@@ -11,7 +11,7 @@ from sltest import DAEMONS, OURS, REL, check, job, main, new_cluster, ok, run, r
 
 # own
 # limit 300
-c = None
+c = dbd = None
 FUZZY = {"LicenseParameters": "RemoteFuzzyMatch"} if REL >= "26.05" else {}
 
 
@@ -20,11 +20,11 @@ def order(text, **how):
 
 
 def start(daemons=DAEMONS):
-    global c
+    global c, dbd
     c = new_cluster(daemons, start=False, part_lines="PartitionName=all Default=YES Nodes=c[1,3] DefMemPerCPU=10\n"
                     "PartitionName=other Nodes=c1\n",
                     conf={**sldbd.ACCT, "AccountingStorageEnforce": "associations,limits", "PrivateData": "reservations"})
-    sldbd.accounted(c, "ours" if OURS else REL)
+    dbd = sldbd.accounted(c, "ours" if OURS else REL)
     ok(sldbd.registered(c, REL), "the cluster is registered")
     for text in ("account science,arts", "account phys parent=science", "user alice account=phys", "user bob account=arts"):
         order("add " + text)
@@ -144,6 +144,41 @@ def shared_pool():
     ok(wait_for(lambda: "Total=0" in run("scontrol show lic cad@slurmdb", c=c).out), "a part of nothing is shown")
 
 
+def all_absolute():
+    if REL < "23.02":
+        return
+    dbd.conf = "AllResourcesAbsolute=yes\nTrackWCKey=yes\n"
+    c.kill("slurmdbd", wait=20)
+    dbd.start_dbd()
+    dbd.wait()
+    ok(sldbd.registered(c, REL), "the service is back")
+    order("add resource counted count=500 cluster=linux allowed=200")
+    ok(wait_for(lambda: "Total=200 " in run("scontrol show lic counted@slurmdb", c=c).out, 60), "AllResourcesAbsolute: a cluster's part is a number",
+       run("scontrol show lic", c=c))
+
+
+def wckey_in_use():
+    if REL < "26.05":
+        return
+    order("add user alice wckey=k1,k2")
+    jid = sbatch("-o /dev/null --wckey=k2", wrap="sleep 100", c=c, user="alice")
+    wait_for(lambda: run(f"sacct -nPX -j {jid} -o state", c=c).out == "RUNNING\n", 60)
+    order("delete user alice wckey=k2", rc=1, out=None, err=rx("Job.s. active"))
+    run(f"scancel {jid}", c=c)
+
+
+def time_of_second_qos():
+    if REL < "24.11" or not OURS:       # stock keeps the time of the first
+        return
+    order("add qos full priority=10 GrpJobs=0")
+    order("add qos brief MaxWall=5")
+    order("modify user bob set qos+=full,brief")
+    wait_for(lambda: run("sbatch --test-only -q brief --wrap=true", c=c, user="bob").rc == 0, 60)
+    jid = sbatch("-o /dev/null -q full,brief", wrap="true", c=c, user="bob")
+    ok(wait_for(lambda: [job(jid, c).get(k) for k in ("JobState", "TimeLimit")] == ["COMPLETED", "00:05:00"], 60),
+       "a job without a time has MaxWall of the QOS in which it starts", job(jid, c))
+
+
 def without_server():
     if not FUZZY:
         return
@@ -181,4 +216,4 @@ def last_limit_goes():
 
 main(start, more_and_less, coordinator_adds, new_cluster_has_default_qos, reservation_of_account, shared_pool, without_server,
      license_per_task, one_partition_alone, relative_to_one, runaway_failed, minutes_keep_their_names, cold_start,
-     last_limit_goes)
+     all_absolute, wckey_in_use, time_of_second_qos, last_limit_goes)

@@ -404,6 +404,7 @@ static void used_free(struct used *u)
 	free(u->tres);
 	free(u->rate);
 	free(u->until);
+	free(u->owed);
 	free(u->node_jobs);
 	bitset_free(u->nodes);
 	memset(u, 0, sizeof(*u));
@@ -634,7 +635,7 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	struct dbd_qos_list q = { .list = l->qos, .count = l->qoses };
 	struct dbd_wckey_list w = { .list = l->wckey, .count = l->wckeys };
 	struct dbd_res_list r = { .list = l->res, .count = l->resources };
-	uint64_t *hash, of_qos;
+	uint64_t *hash, of_qos, of_res;
 
 	accounts_build(c, l);
 	assoc_recount(c);
@@ -646,7 +647,10 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	if (hash[2] != of_qos)
 		settings_touch(c);
 	accounts_put(c, out, ROW_WCKEYS, &dbd_wckey_list_desc, &w, &hash[3]);
+	of_res = hash[4];
 	accounts_put(c, out, ROW_RES, &dbd_res_list_desc, &r, &hash[4]);
+	if (hash[4] != of_res)
+		c->node_gen++;          /* partitions count its licenses among what they have */
 	c->share_at = c->now;           /* shares may be others now */
 	c->aging_at = c->now;
 	c->wants_sched = true;

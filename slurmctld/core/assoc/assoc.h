@@ -56,6 +56,7 @@ struct used {
 	uint64_t *tres;                 /* of running jobs; NULL nothing yet */
 	long double *rate;              /* ... by the usage factor of their QOS */
 	long double *until;             /* ... times the seconds from core->used_base to their ends */
+	long double *owed;              /* ... times the seconds up to their ends that are not in their usage yet */
 	uint16_t *node_jobs;            /* per node of the cluster: a node counts once */
 	struct bitset *nodes;           /* those that have any; with node_jobs */
 };
@@ -98,6 +99,7 @@ struct qos {
 	double norm_priority;
 	uint64_t *percent[LIMIT_COUNT]; /* relative: what the limits are computed from */
 	int64_t relative_at;            /* ... and when they were */
+	uint32_t relative_gen;          /* ... with core->node_gen then */
 };
 
 struct accounts {

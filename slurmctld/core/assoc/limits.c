@@ -77,6 +77,7 @@ struct gate {
 	struct qos *qos[2], *own;       /* in their order; the job's */
 	bool safe;                      /* only what can run to its end starts */
 	bool alone;                     /* what other jobs use, and have used, is left out */
+	bool minutes_only;              /* of the limits of resources only those count that a shorter time can meet */
 	double factor;                  /* LimitFactor of a QOS: for resources of associations */
 	uint32_t minutes;               /* the job's limit, by the usage factor */
 	struct limit_hit hit;           /* the last limit that was broken */
@@ -281,13 +282,26 @@ struct want {
 	bool least;                     /* it may come to more */
 };
 
+/* How many of the group's nodes could have room for the job now. */
+static uint64_t nodes_to_share(const struct gate *g, const struct used *u)
+{
+	bool makes_room = g->c->conf->preemptmode || (g->p->max_share & (uint16_t)~SHARED_FORCE) > 1;
+	uint64_t n = 0;
+
+	if (!makes_room && part_gives_whole_nodes(g->p, g->j))
+		return 0;
+	bitset_foreach(i, u->nodes)
+		n += bitset_test(g->p->nodes, i) && (makes_room || g->c->node[i]->cpus_alloc < g->c->node[i]->cpus);
+	return n;
+}
+
 /* Nodes that the group does not have yet: one that is shared counts once. */
-static uint64_t new_nodes(const struct used *u, const struct want *w)
+static uint64_t new_nodes(const struct gate *g, const struct used *u, const struct want *w)
 {
 	uint64_t n = 0;
 
-	if (w->least && u->node_jobs) {         /* it may share all that the group has */
-		n = bitset_count(u->nodes);
+	if (w->least && u->node_jobs) {
+		n = nodes_to_share(g, u);
 		return w->tres[TRES_NODE] > n ? w->tres[TRES_NODE] - n : 0;
 	}
 	if (!w->nodes || !u->node_jobs)
@@ -307,7 +321,7 @@ static uint64_t would_use(const struct gate *g, enum limit kind, const struct us
 			  const struct usage_sum *s, const struct want *w, uint32_t t)
 {
 	struct fellows_use more = fellows_in(g->c, u, t);
-	uint64_t now;
+	long double secs;
 
 	/* UsageFactor=0: what others have spent is not its concern */
 	if (g->own && g->own->rec->usage_factor == 0 &&
@@ -316,14 +330,16 @@ static uint64_t would_use(const struct gate *g, enum limit kind, const struct us
 	u = u && !g->alone ? u : &none;
 	switch (kind) {
 	case LIMIT_GRP: case LIMIT_ACCT: case LIMIT_USER:
-		return (u->tres ? u->tres[t] : 0) + more.tres + (t == TRES_NODE ? new_nodes(u, w) : w->tres[t]);
+		return (u->tres ? u->tres[t] : 0) + more.tres + (t == TRES_NODE ? new_nodes(g, u, w) : w->tres[t]);
 	case LIMIT_GRP_RUN_MINS: case LIMIT_ACCT_RUN_MINS: case LIMIT_USER_RUN_MINS:
 		return used_run_secs(g->c, u, t) / 60 + more.minutes + want_minutes(g, w, t);
 	case LIMIT_GRP_MINS:
-		now = s->tres && !g->alone ? (uint64_t)(s->tres[t] / 60) : 0;
+		secs = s->tres && !g->alone ? s->tres[t] : 0;
 		/* what is used up is used up; what is left has to last only if so asked */
-		return g->safe ? now + used_run_secs(g->c, u, t) / 60 + more.minutes + want_minutes(g, w, t) :
-			now + 1;
+		if (!g->safe)
+			return (uint64_t)(secs / 60) + 1;
+		secs += u->owed && u->owed[t] > 0 ? u->owed[t] + 0.5L : 0;
+		return (uint64_t)(secs / 60) + more.minutes + want_minutes(g, w, t);
 	case LIMIT_JOB_MINS:
 		return want_minutes(g, w, t);
 	case LIMIT_NODE:
@@ -333,9 +349,15 @@ static uint64_t would_use(const struct gate *g, enum limit kind, const struct us
 	}
 }
 
+static bool is_of_minutes(enum limit kind)
+{
+	return kind == LIMIT_GRP_MINS || kind == LIMIT_GRP_RUN_MINS || kind == LIMIT_JOB_MINS ||
+	       kind == LIMIT_ACCT_RUN_MINS || kind == LIMIT_USER_RUN_MINS;
+}
+
 static void limit_note(struct gate *g, enum limit kind, uint32_t tres, uint64_t bound)
 {
-	bool minutes = kind == LIMIT_GRP_MINS || kind == LIMIT_GRP_RUN_MINS || kind == LIMIT_JOB_MINS;
+	bool minutes = is_of_minutes(kind);
 
 	g->hit.bound = bound;
 	g->hit.unit = tres != TRES_MEM ? minutes ? " minutes" : "" : minutes ? " MB minutes" : " MB";
@@ -361,6 +383,12 @@ static bool may_spread(const struct gate *g, uint32_t t)
 	return tasks && (t != TRES_MEM || j->pn_min_memory & MEM_PER_CPU);
 }
 
+/* A job gets no license and no gres that it has not asked for, except with whole nodes, or of a type that it has left open. */
+static bool may_get_more(const struct gate *g, const struct want *w, uint32_t t)
+{
+	return t < TRES_FIXED || w->tres[t] || strchr(g->c->tres[t], ':') || part_gives_whole_nodes(g->p, g->j);
+}
+
 /* The first resource beyond a limit, or NO_VAL. */
 static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 			     const struct used *u, const struct usage_sum *s, const struct want *w,
@@ -369,10 +397,12 @@ static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *li
 	/* the limit of a QOS is what it says */
 	double factor = of_qos || (kind != LIMIT_GRP && kind != LIMIT_JOB) ? 1 : g->factor;
 
+	if (g->minutes_only && !is_of_minutes(kind))
+		return NO_VAL;
 	for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
 		uint64_t use;
 
-		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && (!limit[t] || w->least)) ||
+		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && (!limit[t] || (w->least && may_get_more(g, w, t)))) ||
 		    limit_hidden(g, kind, limit, t) || is_lifted(g->j, t))
 			continue;
 		/* on how many nodes it will lie is still open */
@@ -382,7 +412,7 @@ static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *li
 		if (kind != LIMIT_MIN && !w->tres[t])
 			continue;
 		if (t == TRES_NODE && (kind == LIMIT_GRP || kind == LIMIT_ACCT || kind == LIMIT_USER) &&
-		    !g->alone && !new_nodes(u, w))
+		    !g->alone && !new_nodes(g, u, w))
 			continue;
 		use = would_use(g, kind, u, s, w, t);
 		if (kind == LIMIT_MIN ? use < limit[t] : factor == 1 ? use > limit[t] :
@@ -517,6 +547,7 @@ uint32_t assoc_minutes_left(const struct core *c, const struct job *j)
 		return most;
 	v = arena_zalloc(&mem, c->tres_count * sizeof(*v));
 	tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, v);
+	g.minutes_only = true;
 	for (uint32_t m = most; fits < most; m = fits + (most - fits + 1) / 2) {
 		struct gate with = g;
 

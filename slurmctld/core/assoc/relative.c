@@ -37,6 +37,9 @@ void qos_follow_nodes(const struct core *c, struct qos *q)
 
 	if (!(q->rec->flags & QOS_RELATIVE) || q->relative_at > c->last_node_update)
 		return;
+	/* Each start and end of a job is an update of nodes: those alone cost one walk over all nodes a second. */
+	if (q->relative_at == c->now && q->relative_gen == c->node_gen)
+		return;
 	has = mem_zalloc(c->tres_count * sizeof(*has));
 	resources_of(c, qos_part(c, q), has);
 	for (int k = 0; k < LIMIT_COUNT; k++)
@@ -48,4 +51,5 @@ void qos_follow_nodes(const struct core *c, struct qos *q)
 		}
 	free(has);
 	q->relative_at = c->now;
+	q->relative_gen = c->node_gen;
 }

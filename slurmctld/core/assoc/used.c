@@ -23,6 +23,7 @@ struct job_charge {
 	int64_t end;                    /* by its time limit */
 	int64_t resized;                /* when it became what it is charged for */
 	int64_t counted;                /* its usage is up to here */
+	int64_t owes;                   /* seconds from there to its end, as they were added to used->owed */
 	double factor;                  /* of its QOS */
 	double cost;                    /* its billing, not rounded */
 	struct bitset *nodes;           /* behind tres; NULL: not running */
@@ -82,6 +83,7 @@ static void used_count(const struct core *c, struct used *u, const struct job_ch
 	if (!u->rate) {
 		u->rate = mem_zalloc(c->tres_count * sizeof(*u->rate));
 		u->until = mem_zalloc(c->tres_count * sizeof(*u->until));
+		u->owed = mem_zalloc(c->tres_count * sizeof(*u->owed));
 	}
 	for (uint32_t i = 0; i < c->tres_count; i++) {
 		long double r = k->overdue ? 0 : (long double)k->tres[i] * (add ? k->factor : -k->factor);
@@ -91,6 +93,7 @@ static void used_count(const struct core *c, struct used *u, const struct job_ch
 		/* what rounding has left goes with the last job */
 		u->rate[i] = u->jobs ? u->rate[i] + r : 0;
 		u->until[i] = u->jobs ? u->until[i] + r * (k->end > c->used_base ? k->end - c->used_base : 0) : 0;
+		u->owed[i] = u->jobs ? u->owed[i] + r * k->owes : 0;
 	}
 	used_nodes(c, u, k->nodes, add);
 }
@@ -190,10 +193,13 @@ static void qos_count(const struct core *c, uint32_t id, const struct job *j, co
 
 static void charge_count(struct core *c, const struct job *j, bool add)
 {
-	const struct job_charge *k = j->charge;
+	struct job_charge *k = j->charge;
 	struct assoc *a = assoc_find(c, k->assoc_id);
 	const char *acct = a ? a->rec->acct : NULL;
+	int64_t from = k->counted > j->start_time ? k->counted : j->start_time;
 
+	if (add)
+		k->owes = k->end > from ? k->end - from : 0;
 	qos_count(c, k->part_qos_id, j, acct, AS_BOTH, add);
 	if (k->qos_id != k->part_qos_id)
 		qos_count(c, k->qos_id, j, acct, k->qos_id == k->first_qos_id ? AS_BOTH : AS_ACTIVE, add);
@@ -389,6 +395,7 @@ void assoc_job_overdue(struct core *c, struct job *j)
 
 	if (!k || !k->running || k->overdue == (k->end <= c->now))
 		return;
+	share_count_job(c, j);
 	charge_count(c, j, false);
 	k->overdue = !k->overdue;
 	charge_count(c, j, true);
@@ -476,8 +483,15 @@ static void charge_until(struct core *c, const struct job *j, int64_t until)
 
 void share_count_job(struct core *c, struct job *j)
 {
-	if (j->charge && j->charge->running && j->charge->count)
-		charge_until(c, j, job_base(j) == JOB_SUSPENDED && j->run->suspend_time < c->now ? j->run->suspend_time : c->now);
+	bool safe = c->conf->accountingstorageenforce & ENFORCE_SAFE;   /* nothing else reads what jobs owe */
+
+	if (!j->charge || !j->charge->running || !j->charge->count)
+		return;
+	if (safe)
+		charge_count(c, j, false);
+	charge_until(c, j, job_base(j) == JOB_SUSPENDED && j->run->suspend_time < c->now ? j->run->suspend_time : c->now);
+	if (safe)
+		charge_count(c, j, true);
 }
 
 void assoc_catch_up(struct core *c)

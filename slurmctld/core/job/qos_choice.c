@@ -17,6 +17,7 @@ static bool lets_start(struct core *c, const struct job *j, const struct qos *q,
 	if (resv_job_valid(c, j, job_str(j, JS_RESERVATION), q->rec->name) == E_RESERVATION_ACCESS)
 		return false;
 	there.qos_id = q->rec->id;
+	assoc_time_follow(c, &there);
 	wait = job_may_start_in_any(c, &there, part, job_parts(c, j, part, JOB_PARTS_MAX), true);
 	there.priority = 1;     /* the choice does not hang on the priority that follows from it */
 	return wait ? job_wait_is_planned(wait) : !in_pass || !sched_limit_refuses(c, &there);
@@ -26,6 +27,7 @@ void job_qos_take(struct core *c, struct job *j, const struct qos *q)
 {
 	j->qos_id = q->rec->id;
 	job_str_set(j, JS_QOS, q->rec->name);
+	assoc_time_follow(c, j);
 	if (j->priority && j->priority != NO_VAL && !j->direct_prio && sched_is_multifactor(c))
 		j->priority = sched_priority(c, j);
 }

@@ -223,6 +223,7 @@ static bool start_in_other_qos(struct core *c, struct backfill *b, const struct 
 
 	for (uint32_t i = 0; i < count; i++) {
 		there.qos_id = named[i]->rec->id;
+		assoc_time_follow(c, &there);
 		arena_reset(&b->plan.place);
 		if (there.qos_id == j->qos_id ||
 		    resv_job_valid(c, j, job_str(j, JS_RESERVATION), named[i]->rec->name) == E_RESERVATION_ACCESS ||

@@ -327,6 +327,14 @@ void tres_of_nodes(const struct core *c, const struct bitset *set, const struct 
 	char *licenses = licenses_tres(c, c->conf->licenses, NULL);
 
 	tres_parse(c, licenses, 0, v);
+	for (uint32_t i = 0; i < c->license_part_count; i++) {
+		char *name = mem_printf("license/%s", c->license_parts[i].name);
+		uint32_t t = tres_find(c, name, strlen(name));
+
+		if (t != NO_VAL)
+			v[t] = c->license_parts[i].total;
+		free(name);
+	}
 	count_nodes(c, set, p, v);
 	count_gres(c, set, v);
 	v[TRES_BILLING] = !p && has_prices(c) ? prices_of(c, set) : tres_billing(c, p, v);
