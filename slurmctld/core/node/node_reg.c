@@ -400,7 +400,7 @@ static void node_reg_invalid(struct core *c, struct node *n, const char *why, st
 	booted = n->state & NODE_POWER_AWAY;
 	node_move(c, n, base | (n->state & ~(uint32_t)(NODE_STATE_BASE | NODE_STATE_NO_RESPOND |
 						       NODE_POWER_AWAY)) |
-		  NODE_STATE_INVALID_REG | NODE_STATE_DRAIN);
+		  NODE_STATE_INVALID_REG | (base == NODE_STATE_DOWN || n->state & NODE_STATE_FAIL ? 0 : NODE_STATE_DRAIN));
 	if (booted)
 		node_kill_jobs(c, n, out);
 	if (!streq(n->reason, why))

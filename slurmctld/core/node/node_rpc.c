@@ -127,7 +127,8 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 			  (n->next_state != NO_VAL && n->next_state & NODE_STATE_UNDRAIN ?
 			   NODE_STATE_DRAIN : 0)));
 		n->next_state = NO_VAL;
-		node_reason(c, n, NULL, NO_VAL, 0);
+		if (!(n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL)) && (n->state & NODE_STATE_BASE) != NODE_STATE_DOWN)
+			node_reason(c, n, NULL, NO_VAL, 0);
 		break;
 	default:
 		if (power_change_known(want))

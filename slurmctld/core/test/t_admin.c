@@ -424,6 +424,11 @@ static void low_memory(void)
 	ok(n->state & NODE_STATE_INVALID_REG && n->state & NODE_STATE_DRAIN &&
 	   streq(n->reason, "Low RealMemory (reported:3000 < 100.00% of configured:4000)"),
 	   "less than configured: %s", n->reason ? n->reason : "-");
+	m.node_name = "c2";
+	node_move(w.c, node_find(w.c, "c2"), NODE_STATE_DOWN);
+	rpc_as(&w, 0, MESSAGE_NODE_REGISTRATION_STATUS, &m);
+	ok((node_find(w.c, "c2")->state & (NODE_STATE_INVALID_REG | NODE_STATE_DRAIN)) == NODE_STATE_INVALID_REG,
+	   "one that is down is not drained for that");
 	rpc_as(&w, 1000, MESSAGE_NODE_REGISTRATION_STATUS, &m);
 	ok(reply_rc(&w) == E_USER_ID_MISSING, "users are no nodes");
 	m.node_name = "c77";
