@@ -93,6 +93,19 @@ def memory():
     same((wait_end(j, 60, c), job(j, c).get("Restarts")), ("COMPLETED", "1"), "a script that ends before its step does", job(j, c))
 
 
+def by_gpus():
+    if not may_group("memory"):
+        return skip("out of memory with GPUs", "no control groups here")
+    g = new_cluster(nodes=["q1"], node_lines=slcluster.NODE_LINES.replace("qpu:1", "gpu:1"), gres="NodeName=q[1-2] Name=gpu File=/dev/full\n",
+                    part_lines="PartitionName=own Nodes=q1\nPartitionName=usual Nodes=q1 DefMemPerGPU=120\n",
+                    conf={"TaskPlugin": "task/cgroup", "GresTypes": "gpu", "SchedulerParameters": QUICK["SchedulerParameters"] + ",requeue_delay=0"})
+    for asked in ("-p own --mem-per-gpu=120", "-p usual"):
+        j = sbatch(f"{asked} --gres=gpu:1 -o /dev/null", c=g, script="#!/bin/sh\n#SLUICE retry=oom:2\nsrun python3 -c 'bytearray(140 << 20)'\n")
+        same((wait_end(j, 60, g), job(j, g).get("SystemComment")), ("COMPLETED", "ran out of memory with 120M per GPU: again with 180M (1 of 2)"),
+             f"{asked}: each GPU brings more", job(j, g))
+    g.stop()
+
+
 def time_up():
     for name, more, code in (("term", "", 0), ("usr1", "--signal=B:USR1@55", 3)):
         out, state = shared(f"{name}.out", c), shared(f"{name}.state", c)
@@ -124,6 +137,9 @@ def arrays():
     r = run(["sbatch", "--parsable", "-p", "normal", "-o", "none", "-H", f"--array=failed:{j}%1", "--wrap", "true"], c=c, user="alice")
     same(run(["squeue", "-h", "-o", "%K", "-j", r.out.strip()], c=c).out.strip(), "2,5%1", "--array=failed:JOBID: those two", r)
     run(["scancel", r.out.strip()], c=c)
+    r = run(["sbatch", "--parsable", "-p", "normal", "-o", "none", "-H", f"--array=failed:{r.out.strip()}", "--wrap", "true"], c=c, user="alice")
+    same(run(["squeue", "-h", "-o", "%K", "-j", r.out.strip()], c=c).out.strip(), "2,5", "tasks that were cancelled before their start count", r)
+    run(["scancel", r.out.strip()], c=c)
     for who, what, why in (("bob", j, "you have no such array"), ("alice", "4", "you have no such array"), ("alice", "x", "write --array=failed:JOBID")):
         r = run(["sbatch", "-p", "normal", f"--array=failed:{what}", "--wrap", "true"], c=c, user=who)
         ok(r.rc and why in r.err, f"failed:{what} of {who}: {why}", r)
@@ -143,4 +159,4 @@ def forbidden():
 if STOCK:
     skip("lines #SLUICE", "stock takes them for comments")
     done()
-main(start, mistakes, arrays, memory, time_up, forbidden)
+main(start, mistakes, arrays, memory, by_gpus, time_up, forbidden)

@@ -87,6 +87,11 @@ STALE = "an update leaves the job the CPUs of its old size: stock never starts i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"sbatch(?!.* -t ).* -q \w+,", r"^job \S+ TimeLimit$", r"UNLIMITED|[\d:-]+", r"UNLIMITED|[\d:-]+",
+          "a job that names no time keeps that of its first QOS, also beyond MaxWall of the one in which it starts", "RUNNING"),
+    Known(ANY, "delete resource", r"^job \S+ Licenses$", r"\(null\)", r"\S+@\S+", "ours still shows what a job had when that license is gone", "COMPLETED"),
+    Known(ANY, "EndTime=", r"^(job \S+ TimeLimit|sacct \S+ [^.]+)$", r"(.*\|)?29\d{5}-[\d:]+(\|.*)?", r"(.*\|)?\d\d:\d\d:00(\|.*)?",
+          "a job without a limit is given an end: stock counts down from its number for UNLIMITED, and shows 8,000 years"),
     Known(ANY, PARTS, r"^job \S+_\d+ Reason$", "Licenses|JobArrayTaskLimit|Resources", "None",
           "a task has started, and stock shows why the rest of its array waits in another partition", "RUNNING|COMPLETED"),
     Known(ANY, r"^in .* -c\d", "^command err$", r".*Invalid generic resource \(gres\) specification.*", ".*More processors requested than permitted.*",

@@ -235,6 +235,8 @@ static void add_batch(struct env *e, struct core *c, const struct job *j)
 	/* An update of the tasks changes the sum of their GPUs.  Components of a job have variables of other names. */
 	if (job_text_names_gpu(job_str(j, JS_TRES_PER_TASK)) && !j->rare->het_job_id)
 		add(e, "SLURM_GPUS", gpus_text(job_str(j, JS_TRES_PER_JOB)));
+	if (j->run->retried_oom)        /* or its steps would ask for what sbatch has exported */
+		add(e, "SLURM_MEM_PER_GPU", j->bitflags & JOB_MEM_SET ? NULL : gpus_text(job_str(j, JS_MEM_PER_TRES)));
 	add(e, "SLURM_TASKS_PER_NODE", job_tasks_per_node(c, e->out, j));
 }
 

@@ -137,7 +137,7 @@ enum err array_task_signal(struct core *c, const struct job_target *t, uint16_t 
 
 	if (signal != SIGKILL)
 		return E_TRANSITION_STATE_NO_UPDATE;
-	if (!head->array || !bitset_test(head->array->pending, t->task))
+	if (job_is_finished(head) || !head->array || !bitset_test(head->array->pending, t->task))
 		return E_ALREADY_DONE;
 	if (bitset_count(head->array->pending) == 1) {
 		kill_cancel(c, head, uid, out);
@@ -354,6 +354,8 @@ static void requeue_unstarted(struct core *c, struct job *j, uint32_t flags,
 static enum err requeue_one(struct core *c, const struct core_event *ev, struct job *j,
 			    uint32_t flags, struct effects *out)
 {
+	const char *parts = job_str(j, JS_PARTITION);
+
 	if (!job_may_act(c, ev, j))
 		return E_ACCESS_DENIED;
 	/* "incomplete": what does not run is left alone */
@@ -367,6 +369,8 @@ static enum err requeue_one(struct core *c, const struct core_event *ev, struct 
 		return E_BATCH_ONLY;
 	if (job_is_pending(j))
 		return E_JOB_PENDING;
+	if (!part_next_named(c, &parts))        /* deleted since its end */
+		return E_DISABLED;
 	if (flags & JOB_LAUNCH_FAILED && ev->caller.root_or_slurm)
 		requeue_unstarted(c, j, flags, out);
 	else

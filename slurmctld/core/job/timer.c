@@ -85,17 +85,22 @@ static int64_t pending_due_at(const struct core *c, const struct job *j)
 	return t;
 }
 
-/* The first record of an array has its throttle, and speaks for it: that stays until all tasks have ended, and so do the
- * few of which its mail will tell. */
+/* The first record of an array has its throttle, and speaks for tasks that never had a record: it goes last.  The few
+ * tasks of which its mail will tell stay until all have ended. */
 static int64_t purge_due(const struct core *c, const struct job *j)
 {
 	int64_t at = het_purge_at(c, j);
 
 	if (at > c->now || (j->id != j->array_job_id && !mail_needs_task(c, j)))
 		return at;
-	for (const struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t))
-		if (!job_is_finished(t))
+	for (const struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t)) {
+		int64_t own = het_purge_at(c, t);
+
+		if (!job_is_finished(t) || (t != j && job_is_completing(t)))
 			return c->now + c->conf->minjobage;
+		if (t != j && j->id == j->array_job_id && at <= (own > c->now ? own : c->now))
+			at = (own > c->now ? own : c->now) + 1;
+	}
 	return at;
 }
 

@@ -279,6 +279,8 @@ static uint64_t for_tasks(struct choice *x, const struct bitset *cores, uint64_t
 	for (uint32_t k = 0; k < x->sockets; k++)
 		got += take(x, x->near[k], tasks[k] * each < want - got ? tasks[k] * each : want - got);
 	got += take(x, x->any, want - got);
+	if (x->bound)           /* a task was counted where its cores begin, and may reach into other sockets */
+		got += take_sockets(x, true, want - got);
 	for (uint32_t k = 0; k < x->sockets && !x->bound; k++)
 		got += take(x, x->near[k], want - got);
 	return got;

@@ -57,6 +57,7 @@ struct part *part_new(struct core *c, const char *name)
 	p->suspend_time_sec = NO_VAL;
 	p->resume_timeout = NO_VAL16;
 	p->suspend_timeout = NO_VAL16;
+	part_count(c, p);
 	return p;
 }
 

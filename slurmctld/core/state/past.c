@@ -192,6 +192,9 @@ void past_array_forget(struct core *c, uint32_t array_id)
 void past_task_failed(struct core *c, const struct job *j)
 {
 	past_task_cancelled(c, j, j->array_task_id);
+	if (j->array)
+		bitset_foreach(task, j->array->pending)
+			past_task_cancelled(c, j, task);
 }
 
 const struct past *past_of_name(const struct core *c, uint32_t uid, const char *name)

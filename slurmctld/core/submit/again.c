@@ -10,9 +10,11 @@
 
 #define WORD "failed:"
 
-static bool task_failed(const struct job *t)
+static void tasks_add(struct bitset *set, const struct bitset *more)
 {
-	return job_is_finished(t) && job_base(t) != JOB_COMPLETE && t->array_task_id != NO_VAL;
+	bitset_foreach(i, more)
+		if (i < set->bits)
+			bitset_set(set, i);
 }
 
 static bool is_his(const struct draft *t, uint32_t uid)
@@ -31,12 +33,15 @@ static enum err failed_tasks(const struct core *c, const struct draft *t, uint32
 	if (gone && (!gone->failed || !is_his(t, gone->uid)))
 		gone = NULL;
 	if (gone)
-		bitset_foreach(i, gone->failed)
-			if (i < set->bits)
-				bitset_set(set, i);
-	for (const struct job *k = any; k; k = job_array_next(k))
-		if (task_failed(k) && k->array_task_id < set->bits)
+		tasks_add(set, gone->failed);
+	for (const struct job *k = any; k; k = job_array_next(k)) {
+		if (!job_is_finished(k) || job_base(k) == JOB_COMPLETE)
+			continue;
+		if (k->array)           /* they ended together, before their start */
+			tasks_add(set, k->array->pending);
+		else if (k->array_task_id < set->bits)
 			bitset_set(set, k->array_task_id);
+	}
 	*list = bitset_count(set) ? bitset_to_ranges(set) : NULL;
 	bitset_free(set);
 	if (!any && !gone)

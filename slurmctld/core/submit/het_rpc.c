@@ -78,7 +78,7 @@ static void desc_copy(struct het_submit *t, const struct job_desc_list_msg *m, b
 		t->desc[i].mail_type = 0;
 		t->desc[i].mail_user = NULL;
 		if (batch)
-			t->desc[i].script = m->tmp_msg[0].script;
+			t->desc[i].script = t->desc[i].bitflags & EXTERNAL_JOB ? NULL : m->tmp_msg[0].script;
 	}
 	exclude_named(t);
 }

@@ -303,6 +303,8 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 		if (j->time_limit_min != INFINITE)
 			j->time_limit_min = (uint32_t)((int64_t)j->time_limit_min +
 						       (d->end_time - j->run->end_time + 30) / 60);
+		else
+			j->time_limit_min = (uint32_t)((d->end_time - j->start_time - j->run->tot_sus_sec) / 60 + 1);
 		job_run(j)->end_time = d->end_time;
 		j->bitflags &= ~JOB_TIME_USUAL;
 		update_note_who(j, k, JOB_LIFT_TIME);

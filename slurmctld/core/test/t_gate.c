@@ -302,6 +302,7 @@ static void throttle_outlives_last_task(void)
 	over(job_find_task(W.c, id, 0)->id);
 	over(job_find_task(W.c, id, 1)->id);
 	tick(&W, W.c->conf->minjobage + 1);
+	tick(&W, 1);                    /* the first record goes last */
 	ok(!W.c->job_count, "then all are forgotten");
 	world_end(&W);
 }
