@@ -87,7 +87,7 @@ bool conf_gres_flag(const char *word, size_t len, uint32_t *flag)
 	return false;
 }
 
-/* Flags= of a record; words are told apart at commas. */
+/* Flags= of a record; words are told apart at commas, bars and blanks. */
 static uint32_t flags_parse(struct parse *p, const struct record *r, const char *name,
 			    const char *text)
 {
@@ -95,14 +95,14 @@ static uint32_t flags_parse(struct parse *p, const struct record *r, const char 
 	bool one_named = false, none = false;
 
 	while (*text) {
-		size_t len = strcspn(text, ",");
+		size_t len = strcspn(text, ",| ");
 
-		if (!conf_gres_flag(text, len, &f))
+		if (len && !conf_gres_flag(text, len, &f))
 			record_problem(p, r, false, "Name=%s: unknown Flags=%.*s", name,
 				       (int)len, text);
 		one_named |= len == 11 && strncasecmp(text + 3, "_sharing", 8) == 0;
 		none |= len == 10 && strncasecmp(text, "no_gpu_env", len) == 0;
-		text += len + (text[len] == ',');
+		text += len + (text[len] != '\0');
 	}
 	if (none && f & CONF_GRES_ENV)
 		record_problem(p, r, true, "Name=%s: no_gpu_env with other variables", name);
@@ -142,6 +142,10 @@ static bool gres_parse(struct arena *mem, const char *s, size_t len,
 	if (last) {
 		*last = '\0';
 		g->type = last + 1;
+	}
+	if (g->type && !strncasecmp(g->type, "no_consume:", 11)) {
+		g->type += 11;
+		g->no_consume = true;
 	}
 	g->flags = flags_default(g->name) | (g->type ? CONF_GRES_TYPE : 0);
 	return *g->name && (!g->type || (*g->type && !strchr(g->type, ':')));
@@ -520,8 +524,8 @@ static void node_merge(struct parse *p, struct conf_node *n,
 		if (!len)
 			continue;
 		if (!gres_parse(mem, s, len, &want)) {
-			node_problem(p, n, true, "cannot be parsed");
-			break;
+			node_problem(p, n, false, "cannot be parsed, ignored");
+			continue;
 		}
 		if (!type_known(p->c, want.name)) {
 			node_problem(p, n, false, "is not in GresTypes, "

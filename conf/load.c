@@ -61,7 +61,7 @@ static enum err file_read(void *ctx, const char *path, char **text,
 		return err_set(why, E_FAIL, "%s: %s", path, strerror(errno));
 	if (fstat(fd, &st) < 0)
 		rc = err_set(why, E_FAIL, "%s: %s", path, strerror(errno));
-	else if (!S_ISREG(st.st_mode))
+	else if (!S_ISREG(st.st_mode) && !streq(path, "/dev/null"))
 		rc = err_set(why, E_FAIL, "%s: is not a regular file", path);
 	else if (st.st_size > FILE_MAX)
 		rc = err_set(why, E_FAIL, "%s: is larger than 64 MB", path);

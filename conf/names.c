@@ -256,7 +256,7 @@ bool conf_names_parse(const struct conf_names *t, const char *list,
 	char word[64];
 
 	for (const char *p = list; *p;) {
-		size_t n = strcspn(p, ",;");
+		size_t n = strcspn(p, t->inside ? ",;:|+ \t" : ",;");      /* words that are found inside others have any separator */
 		const struct conf_name *name = NULL;
 
 		if (n && n < sizeof(word)) {

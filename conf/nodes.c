@@ -5,12 +5,14 @@
  * not fit together is corrected with a warning. */
 #include "conf/parse.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "conf/suboptions.h"
 #include "conf/value.h"
+#include "wire/base/strbuf.h"
 
 /* Names of one record with what goes with each by position. */
 struct columns {
@@ -88,28 +90,33 @@ static void topology_fill(struct parse *p, const struct record *r,
 			       r->name);
 }
 
-/* CPUSpecList is a list such as "0-1,4". */
-static bool cpu_list_valid(const char *s, uint32_t cpus)
+/* CPUSpecList is a list such as "0-1,4", "[0-1]" or "0-7:2".  Returns it without brackets and strides; NULL: it is wrong. */
+static char *cpu_list_plain(struct arena *mem, const char *s, uint32_t cpus)
 {
-	while (*s) {
-		char *end;
-		unsigned long lo = strtoul(s, &end, 10), hi = lo;
+	struct strbuf plain = { 0 };
+	bool good = true;
+	char *text;
 
-		if (end == s || *s == '-' || *s == '+')
-			return false;
-		if (*end == '-') {
-			s = end + 1;
-			hi = strtoul(s, &end, 10);
-			if (end == s)
-				return false;
-		}
-		if (lo > hi || hi >= cpus)
-			return false;
+	for (s += *s == '['; *s && good && !streq(s, "]"); s += *s == ',') {
+		char *end;
+		unsigned long lo = strtoul(s, &end, 10), hi = lo, step = 0;
+		const char *first = s;
+
+		good = isdigit((unsigned char)*s);
+		if (*end == '-' && isdigit((unsigned char)end[1]))
+			hi = strtoul(end + 1, &end, 10);
+		if (*end == ':' && isdigit((unsigned char)end[1]))
+			good &= (step = strtoul(end + 1, &end, 10)) > 0 && step <= cpus;
 		s = end;
-		if (*s && *s++ != ',')
-			return false;
+		good &= lo <= hi && hi < cpus && (!*s || *s == ',' || streq(s, "]"));
+		if (!step)
+			strbuf_printf(&plain, "%s%.*s", plain.len ? "," : "", (int)(end - first), first);
+		for (; good && step && lo <= hi; lo += step)
+			strbuf_printf(&plain, "%s%lu", plain.len ? "," : "", lo);
 	}
-	return true;
+	text = good ? arena_strdup(mem, plain.len ? plain.s : "") : NULL;
+	strbuf_fini(&plain);
+	return text;
 }
 
 static void specialization_fill(struct parse *p, const struct record *r,
@@ -122,10 +129,8 @@ static void specialization_fill(struct parse *p, const struct record *r,
 		n->core_spec_cnt = 1;
 	}
 	n->cpu_spec_list = record_text(p, r, NODE_CPUSpecList);
-	if (n->cpu_spec_list && !cpu_list_valid(n->cpu_spec_list, n->cpus)) {
+	if (n->cpu_spec_list && !(n->cpu_spec_list = cpu_list_plain(&p->c->mem, n->cpu_spec_list, n->cpus)))
 		nodes_warn(p, r, "CPUSpecList does not fit CPUs, ignored");
-		n->cpu_spec_list = NULL;
-	}
 	if (n->core_spec_cnt && n->cpu_spec_list) {
 		nodes_warn(p, r, "CoreSpecCount is ignored with CPUSpecList");
 		n->core_spec_cnt = 0;

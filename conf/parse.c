@@ -179,6 +179,16 @@ static void unknown_word(struct parse *p, enum line_kind kind,
 	free(word);
 }
 
+/* "a,b(address)": machines of which one at a time has that address. */
+static bool hosts_valid(struct parse *p, const char *text)
+{
+	char *plain = arena_strdup(&p->c->mem, text), *open = strchr(plain, '(');
+
+	for (char *at = plain; open && at < open; at++)
+		*at = *at == ',' ? '.' : *at;
+	return name_valid(plain);
+}
+
 /* The words behind "NodeName=..."; *s ends where they end. */
 static void record_parse(struct parse *p, enum line_kind kind,
 			 const char *name, const char **s)
@@ -219,7 +229,7 @@ static void record_parse(struct parse *p, enum line_kind kind,
 	}
 	/* Node lists are split first, and each name is looked at then. */
 	if (kind != LINE_NODE && kind != LINE_DOWN && kind != LINE_GRES &&
-	    !name_valid(name))
+	    !(kind == LINE_HOST ? hosts_valid(p, name) : name_valid(name)))
 		parse_problem(p, true, "%s=%s: not a name", kinds[kind].name,
 			      name);
 	r = record_add(p);
@@ -663,7 +673,9 @@ bool parse_side_file(struct parse *p, const char *name)
 	char *text;
 
 	if (p->reader->read(p->reader->ctx, path, &text, &why)) {
-		parse_problem_at(p, path, 0, true, "%s", why.text);
+		p->file = path;
+		p->line = 0;
+		parse_problem(p, true, "%s", why.text);
 		return true;
 	}
 	if (!text)

@@ -119,7 +119,7 @@ static void over_time_fill(struct parse *p, const struct record *r,
 	part->over_time_limit_min = CONF_NO_VAL16;
 	if (!s)
 		return;
-	if (value_number(s, CONF_INFINITE, &v))
+	if (!value_decimal(s, &v))
 		record_problem(p, r, false, "PartitionName=%s: bad "
 			       "OverTimeLimit=%s, ignored", r->name, s);
 	else
@@ -133,7 +133,7 @@ static uint16_t share_count(struct parse *p, const struct record *r,
 	char *end;
 	long n = strtol(s, &end, 10);
 
-	if (end != s && !*end && n >= least && n < CONF_SHARED_FORCE)
+	if (end != s && (!*end || streq(end, ",")) && n >= least && n < CONF_SHARED_FORCE)
 		return (uint16_t)n | flag;
 	record_problem(p, r, false, "PartitionName=%s: bad OverSubscribe "
 		       "count '%s', using NO", r->name, s);

@@ -116,6 +116,8 @@ static void name_check(struct check *k, const struct group *g, const char *word)
 	prefix = strlen(g->prefix);
 	if (strncmp(word, g->prefix, prefix) == 0 && word[prefix] == '/')
 		name = word + prefix + 1;
+	else if (g->key == CONF_KEY_credtype && !strncmp(word, "auth/", 5))
+		name = word + 5;
 	else if (!(g->wants & SHORT))
 		name = "";
 	for (const struct plugin *p = plugins; p < plugins + PLUGINS; p++) {

@@ -209,10 +209,27 @@ static void topology_move(struct conf *c, const char *word)
 		c->communicationparameters ? "," : "", word);
 }
 
+/* A list of plugins in which each has this prefix, and no other. */
+static char *with_prefix(struct conf *c, char *list, const char *prefix)
+{
+	char *full = NULL;
+
+	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',') {
+		const char *slash = memchr(p, '/', strcspn(p, ",")), *name = slash ? slash + 1 : p;
+
+		full = arena_printf(&c->mem, "%s%s%s/%.*s", full ? full : "", full ? "," : "", prefix, (int)strcspn(name, ","), name);
+	}
+	return full ? full : list;
+}
+
 static void spellings_move(struct parse *p)
 {
 	struct conf *c = p->c;
 
+	c->authtype = with_prefix(c, c->authtype, "auth");
+	c->authalttypes = with_prefix(c, c->authalttypes, "auth");
+	c->credtype = with_prefix(c, c->credtype, "cred");
+	c->hashplugin = with_prefix(c, c->hashplugin, "hash");
 	if (!c->bcastparameters && c->sbcastparameters) {
 		c->bcastparameters = c->sbcastparameters;
 		PROBLEM(p, sbcastparameters, false,
@@ -388,6 +405,8 @@ static void times_check(struct parse *p)
 	if (c->messagetimeout > 100)
 		PROBLEM(p, messagetimeout, false, "MessageTimeout is too high "
 			"for effective fault-tolerance");
+	if (!(c->healthchecknodestate & (0xff | CONF_HEALTH_START_ONLY | CONF_HEALTH_REBOOT_ONLY)))
+		c->healthchecknodestate |= 0xff;        /* CYCLE alone: ANY */
 	if (c->schedulertimeslice < 5) {
 		PROBLEM(p, schedulertimeslice, false,
 			"SchedulerTimeSlice must be at least 5, using 30");

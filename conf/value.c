@@ -165,6 +165,13 @@ bool value_minutes(const char *text, uint32_t *out)
 	return true;
 }
 
+bool value_decimal(const char *text, uint64_t *out)
+{
+	while (text[0] == '0' && isdigit((unsigned char)text[1]))
+		text++;
+	return !value_number(text, CONF_INFINITE, out);
+}
+
 bool value_suspend(const char *text, uint32_t *out)
 {
 	uint64_t v;
@@ -173,7 +180,7 @@ bool value_suspend(const char *text, uint32_t *out)
 		*out = CONF_INFINITE;
 		return true;
 	}
-	if (value_number(text, CONF_INFINITE, &v))
+	if (!value_decimal(text, &v))
 		return false;
 	*out = (uint32_t)v;
 	return true;

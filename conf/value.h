@@ -27,6 +27,8 @@ bool value_count(const char *text, uint64_t *out);
 bool value_seconds(const char *text, uint32_t *out);
 /* The same in minutes, rounded up. */
 bool value_minutes(const char *text, uint32_t *out);
+/* As value_number() up to INFINITE, but a leading 0 does not make it octal. */
+bool value_decimal(const char *text, uint64_t *out);
 /* NONE, INFINITE, -1 or seconds. */
 bool value_suspend(const char *text, uint32_t *out);
 

@@ -196,14 +196,19 @@ static bool value_store(struct settings *s, const struct key *k, const char *val
 	}
 }
 
-/* A word, or words in quotes (a shell may read the file too); NULL: nothing is there. */
-static char *value_take(char *p, char **rest)
+/* A word, or words in quotes (a shell may read the file too); NULL: nothing is there.
+ * any_word: a quote that is not closed at the end of a word is a letter. */
+static char *value_take(char *p, bool any_word, char **rest)
 {
 	char quote;
 
 	p += strspn(p, " \t");
 	quote = *p == '"' || *p == '\'' ? *p : '\0';
-	*rest = quote ? strchr(p + 1, quote) : p + strcspn(p, " \t");
+	*rest = quote ? strchr(p + 1, quote) : NULL;
+	if (any_word && (!*rest || ((*rest)[1] && !strchr(" \t", (*rest)[1]))))
+		quote = '\0';
+	if (!quote)
+		*rest = p + strcspn(p, " \t");
 	if (!*p || !*rest)
 		return NULL;
 	if (**rest)
@@ -217,6 +222,7 @@ static enum err line_read(struct settings *s, char *line, const char *path, unsi
 {
 	char *value = strchr(line, '='), *end;
 	struct typed_odd odd;
+	bool secret;
 
 	if (typed_odd(line, &odd))
 		log_error("%s:%u: has a character U+%04X, which is taken as a letter and not as "
@@ -230,13 +236,14 @@ static enum err line_read(struct settings *s, char *line, const char *path, unsi
 	for (end = value; end > line && isspace((unsigned char)end[-1]); end--)
 		;
 	*end = '\0';
-	value = value_take(value + 1, &end);
+	secret = !strcasecmp(line, "StoragePass");
+	value = value_take(value + 1, secret, &end);
 	if (!value)
 		return err_set(why, E_FAIL, "%s:%u: %s= has no value: leave the line out, or write "
 			       "%s=\"\"", path, number, line, line);
 	if (*end)
 		return err_set(why, E_FAIL, "%s:%u: more than one value for %s: '%s'", path, number,
-			       line, end);
+			       line, secret ? "..." : end);
 	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
 		if (!strcasecmp(line, keys[i].name))
 			return value_store(s, &keys[i], value)

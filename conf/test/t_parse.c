@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "conf/names.h"
+#include "conf/plugins.h"
 #include "conf/value.h"
 
 /* ---- every key ---- */
@@ -281,7 +283,7 @@ static void test_problems(void)
 	expect_problem("PrologFlags=NoHold,Contain\n", true, 1, "NoHold");
 	expect_problem("DownNodes=x1\n", false, 1, "no such node x1");
 	expect_problem("NodeName=\xe2\x80\x9cn1\xe2\x80\x9d\n", false, 1, "no host");
-	expect_problem("NodeName=n1 Gres=gpu:x:\n", true, 1, "cannot be parsed");
+	expect_problem("NodeName=n1 Gres=gpu:x:\n", false, 1, "cannot be parsed");
 	expect_problem("NodeName=n1 Gres=gpu:2\n", false, 1, "GresTypes");
 }
 
@@ -383,6 +385,28 @@ static void test_hash(void)
 	conf_unref(cb);
 }
 
+/* Lines that sites have because Slurm takes them. */
+static void test_spellings(void)
+{
+	struct conf *c = test_conf("SlurmctldHost=a,b(10.0.0.1)\nAuthType=munge\nAuthAltTypes=jwt\nCredType=auth/munge\nHashPlugin=k12\n"
+				   "HealthCheckNodeState=CYCLE\nPrivateData=\"jobs nodes\"\nSuspendTime=0600\nGresTypes=gpu\n"
+				   "NodeName=n1 CPUs=8 CpuSpecList=[0-1] Gres=gpu:no_consume:a:2\nNodeName=n2 CPUs=8 CpuSpecList=0-5:2,7 Gres=gpu:2080ti\n"
+				   "PartitionName=p Nodes=ALL OverSubscribe=FORCE:2, OverTimeLimit=010\n");
+
+	if (!c)
+		return;
+	ok(streq(c->control_addrs[1], "10.0.0.1"), "machines that share an address");
+	ok(streq(c->authtype, "auth/munge") && streq(c->authalttypes, "auth/jwt") && streq(c->credtype, "cred/munge") &&
+	   streq(c->hashplugin, "hash/k12") && !conf_plugins_check(c, 3, &(struct conf_problems){ 0 }), "plugins without their prefix");
+	ok((c->healthchecknodestate & 0xff) == 0xff, "CYCLE alone checks all nodes");
+	ok(c->privatedata == (PRIVATE_JOBS | PRIVATE_NODES), "blanks between flags");
+	ok(c->suspendtime == 600 && c->parts[0].over_time_limit_min == 10, "times are not octal");
+	ok(streq(c->nodes[0].cpu_spec_list, "0-1") && streq(c->nodes[1].cpu_spec_list, "0,2,4,7"), "CpuSpecList in brackets, and with a stride");
+	ok(c->nodes[0].gres_count == 1 && c->nodes[0].gres_list[0].no_consume && !c->nodes[1].gres_count, "an odd Gres= concerns its node alone");
+	ok(c->parts[0].max_share == (2 | CONF_SHARED_FORCE), "a comma behind a count");
+	conf_unref(c);
+}
+
 int main(void)
 {
 	test_table();
@@ -390,6 +414,7 @@ int main(void)
 	test_lexing();
 	test_defaults();
 	test_values();
+	test_spellings();
 	test_problems();
 	test_marked();
 	test_typed();

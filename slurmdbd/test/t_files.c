@@ -39,6 +39,7 @@ static void test_settings(void)
 	settings_is("# x\nDbdHost=db\n", "db", NULL, "as it should be");
 	settings_is("\xef\xbb\xbf" "DbdHost=db\r\n", "db", NULL, "a byte order mark, CR LF");
 	settings_is("DbdHost = \"db\" # ours\n", "db", NULL, "blanks and quotes");
+	settings_is("DbdHost=db\nStoragePass='x7Gq\nStoragePass='ab'cd\n", "db", NULL, "passwords with quotes in them");
 	settings_is("# x\rDbdHost=db\r", NULL, ":1: ends in CR alone", "CR alone");
 	settings_is("DbdHost=db\nArchiveDir=/none\nArchiveScript=/none\n", "db", NULL,
 		    "places for what is never archived");
