@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -149,6 +150,7 @@ int slurm_spank_task_init(spank_t sp, int ac, char *av[])
 {
 	job_info_msg_t *m = NULL;
 	char *arg = NULL, text[256];
+	struct rlimit files;
 	uint32_t job = 0;
 
 	spank_get_item(sp, S_JOB_ID, &job);
@@ -157,6 +159,11 @@ int slurm_spank_task_init(spank_t sp, int ac, char *av[])
 	if (spank_option_getopt(sp, &option, &arg) == ESPANK_SUCCESS)
 		spank_setenv(sp, "WORDS_OPTION", arg, 1);
 	spank_unsetenv(sp, "WORDS_GONE");
+	if (spank_getenv(sp, "WORDS_FILES", text, sizeof text) == ESPANK_SUCCESS && !getrlimit(RLIMIT_NOFILE, &files)) {
+		files.rlim_cur = strtoul(text, NULL, 10);
+		setrlimit(RLIMIT_NOFILE, &files);
+		note(av[0], "node %s\n", getenv("SLURMD_NODENAME"));
+	}
 	if (slurm_load_job(&m, job, SHOW_DETAIL) == SLURM_SUCCESS) {
 		snprintf(text, sizeof text, "%u %s %s", m->job_array[0].time_limit,
 			 m->job_array[0].partition, m->job_array[0].name);

@@ -6,7 +6,7 @@ import shutil
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import (OURS, REL, check, job, main, may_group, new_cluster, ok, run, rx, same, sbatch, shared, slurp,  # noqa: E402
+from sltest import (OURS, REL, check, job, main, may_group, new_cluster, ok, popen, run, rx, same, sbatch, shared, slurp,  # noqa: E402
                     wait_for, wait_state)
 
 # own
@@ -59,6 +59,27 @@ def binding():
         check(f"salloc -n2 srun --external-launcher --cpu-bind=map_cpu:0 {CPUS}", c=c, err=None, out=rx(r"^\d+[,-]\d+$"))
 
 
+def many_masks():
+    r = run(["script", "-qec", "srun -n380 -O --mem=500 --cpu-bind=v --pty echo hi", "/dev/null"], c=c, timeout=100)
+    same(r.out.count("cpu-bind="), 380, "more lines about binding than a terminal holds", r.err)
+    if len(os.sched_getaffinity(0)) > 1:
+        r = run("srun -n2 --exclusive --cpu-bind=v,mask_cpu:0,1 true", c=c)
+        same((r.err.count(" set"), "FAILED" in r.err), (2, False), "a mask of 0 is all that the step has", r)
+
+
+def streams():
+    epilog = program(shared("slow", c), f'[ $SLURM_PROCID != 0 ] || for i in $(seq 40); do [ -e {shared("read", c)} ] && touch {shared("seen", c)} || sleep .1; done')
+    run(["sh", "-c", f"sleep 1 | srun -n2 --task-epilog={epilog} sh -c '[ $SLURM_PROCID = 0 ] || {{ cat; touch read; }}'"], c=c)
+    ok(os.path.exists(shared("seen", c)), "one task's epilog does not keep the input of another open")
+    jid = sbatch("-o /dev/null", wrap="srun -l -o at%t sh -c 'echo a; until [ -e on ]; do sleep .1; done; echo b; sleep 1'", c=c)
+    slurp(shared("at0", c), 30)
+    watcher = popen(f"sattach {jid}.0", c=c)
+    first = watcher.stdout.readline()
+    open(shared("on", c), "w").close()
+    same(first + watcher.communicate(timeout=60)[0], "a\nb\n", "sattach follows output that goes to files with labels")
+    wait_for(lambda: not run("squeue -h", c=c).out)
+
+
 def variables():
     check("srun -G1 sh -c 'echo $CUDA_VISIBLE_DEVICES'", "a variable that Flags= leave out is the user's", c=c, err=None,
           env={"CUDA_VISIBLE_DEVICES": "7"}, out="7\n")
@@ -95,4 +116,4 @@ def last_task_fails():
         check("scontrol update nodename=c1 state=resume", c=c)
 
 
-main(start, prologs, libraries, binding, variables, children, signal_for_tasks, last_task_fails)
+main(start, prologs, libraries, binding, many_masks, streams, variables, children, signal_for_tasks, last_task_fails)

@@ -115,6 +115,15 @@ def batch():
         like(text, rf"^{hook} 5 job={j} ", f"{hook} knows the job", text)
 
 
+def around_tasks():
+    fresh()
+    epilog = site_program("epilog", f"#!/bin/sh\necho epilog 2 of the task >> {log()}\n", c=C)
+    check(f"srun -p normal -w c1 --propagate=NONE --task-epilog={epilog} sh -c 'ulimit -Sn'", "a limit that task_init sets stays", c=C,
+          env={"WORDS_FILES": "333"}, out="333\n", err=None)
+    like(slurp(log()), "^node c1$", "a plugin knows its node")
+    same([x[0] for x in seen() if x[0] in ("epilog", "task_exit")], ["epilog", "task_exit"], "task_exit follows the task's epilog")
+
+
 def before_files():
     os.rmdir(log() + ".d")
     r = run(f"srun -p normal -w c1 -o {log()}.d/out%t echo good", c=C)
@@ -204,4 +213,4 @@ def elsewhere():
 if REL != "22.05":
     print("1..0 # SKIP the headers here are those of 22.05")
     sys.exit(0)
-main(setup, step, items, user, batch, before_files, fails, batch_fails, twice, stops, elsewhere)
+main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere)

@@ -303,6 +303,8 @@ static pid_t task_epilogs(struct step *s, const struct task *t)
 		log_error("TaskEpilog cannot enter the step's control groups on %s, whose log says why", s->start.node_name);
 		_exit(1);
 	}
+	if (s->io)
+		io_forked(s->io);
 	envv_copy(&e, &s->env);
 	step_env_task(s, t, 0, &e);
 	envv_set(&e, "SLURM_SCRIPT_CONTEXT", "epilog_task");
@@ -313,6 +315,7 @@ static pid_t task_epilogs(struct step *s, const struct task *t)
 
 static void task_ended(struct step *s, struct task *t)
 {
+	plugins_task_ended(s, t);
 	t->exited = true;
 	s->task_alive--;
 	if (s->task_alive && !event_pending(life.exits, EV_TIMEOUT, NULL))
@@ -360,7 +363,6 @@ static void task_reaped(struct step *s, struct task *t, int status,
 	else
 		log_verbose("task %u (%d) exited with exit code %d.", t->gtid, (int)t->pid,
 			    WEXITSTATUS(status));
-	plugins_task_ended(s, t);
 	t->epilog_pid = task_epilogs(s, t);
 	if (!t->epilog_pid)
 		task_ended(s, t);
@@ -689,9 +691,11 @@ void life_check(struct step *s)
 		life_enter(PHASE_KILL_AGAIN);
 	if (life.phase == PHASE_KILL_AGAIN && kill_over(s)) {
 		mpi_tasks_ended(life.terminating);
-		stderr_close();
+		if (s->kind != KIND_BATCH)      /* the output of a job has the last words of plugins, too */
+			stderr_close();
 		step_speed_end(s);
 		plugins_end(s);
+		stderr_close();
 		if (s->io)
 			io_sinks_close(s->io);
 		life_enter(PHASE_DRAIN);

@@ -144,6 +144,7 @@ struct step {
 	struct reporter *reporter;
 
 	pid_t pgid;
+	struct strbuf bound;            /* --cpu-bind=verbose: what the first task is to say for all */
 	int64_t start_time;
 	bool launched;                  /* tasks were forked */
 	bool suspended, aborted, cancel_said, over_memory;
@@ -225,7 +226,7 @@ int step_child_wait(int fd, pid_t pid, int max_sec, struct strbuf *output);
 void child_exec(struct step *s, struct task *t) __attribute__((noreturn));
 /* affinity.c: decide, and do it to a task that was forked. */
 enum err step_affinity(struct step *s, struct err_text *why);
-void step_bind(const struct step *s, const struct task *t);
+void step_bind(struct step *s, const struct task *t);
 /* The CPUs that the step was given here, by the kernel's numbers.  False: its
  * credential or this node's layout does not say. */
 bool step_cpus_given(const struct step *s, cpu_set_t *out);

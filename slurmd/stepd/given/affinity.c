@@ -349,6 +349,10 @@ static bool task_set(const struct step *s, const struct place *p, uint32_t ltid,
 	else
 		good = false;
 	free(entry);
+	if (good && type & CPU_BIND_MASK && !CPU_COUNT(set)) {  /* a mask of 0: all that the step has */
+		*set = p->avail;
+		to_kernel(p, type, set);
+	}
 	return good;
 }
 
@@ -403,7 +407,7 @@ static const char *kind_words(uint16_t type)
 }
 
 /* Here and not in the child: what is told about all tasks comes from one. */
-void step_bind(const struct step *s, const struct task *t)
+void step_bind(struct step *s, const struct task *t)
 {
 	cpu_set_t now;
 	bool good = true;
@@ -423,7 +427,7 @@ void step_bind(const struct step *s, const struct task *t)
 	else
 		(void)sched_getaffinity(t->pid, sizeof now, &now);
 	mask = bind_mask_text(&now);
-	dprintf(s->tasks[0].err_fd >= 0 ? s->tasks[0].err_fd : s->tasks[0].in_fd,
+	strbuf_printf(&s->bound,
 		"cpu-bind=%s - %s, task %2u %2u [%d]: mask %s%s%s\n",
 		kind_words(s->cpu_bind_type), s->start.node_name, t->gtid, t->ltid,
 		(int)t->pid, mask,

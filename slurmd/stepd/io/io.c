@@ -72,6 +72,7 @@ struct client {
 	struct event *rd, *wr;
 	int fd;
 	bool in_eof, out_eof;
+	bool watches;           /* sattach */
 	struct queue q;
 	uint32_t sent;
 	struct packet *in;      /* being read */
@@ -260,10 +261,11 @@ static void clients_flush(struct io *io)
 		client_write(c);
 }
 
-static void io_broadcast(struct io *io, struct packet *p)
+/* filed: it has gone to a file, and is only for those who watch. */
+static void io_broadcast(struct io *io, struct packet *p, bool filed)
 {
 	for (struct client *c = io->clients; c; c = c->next)
-		if (!c->out_eof)
+		if (!c->out_eof && (!filed || c->watches))
 			queue_push(&c->q, p);
 }
 
@@ -339,8 +341,7 @@ static void stream_route(struct stream *st)
 		memcpy(p->data + IO_HEADER, st->buf + at, n);
 		if (st->file)
 			file_put(st->file, st->label, st->buf + at, n);
-		else
-			io_broadcast(io, p);
+		io_broadcast(io, p, st->file);
 		cache_add(io, p);
 		packet_unref(io, p, &io->out_count);
 		at += n;
@@ -353,7 +354,7 @@ static void stream_route(struct stream *st)
 		struct packet *p = packet_new(io, &io->out_count);
 
 		header_put(p, st->type, st->gtid, st->ltid, 0);
-		io_broadcast(io, p);
+		io_broadcast(io, p, false);
 		packet_unref(io, p, &io->out_count);
 		st->eof_sent = true;
 	}
@@ -662,6 +663,7 @@ void io_client_add(struct io *io, int fd, bool backlog)
 	c->next = io->clients;
 	c->io = io;
 	c->fd = fd;
+	c->watches = backlog;
 	io->clients = c;
 	io_nonblocking(fd);
 	c->rd = event_new(io->base, fd, EV_READ | EV_PERSIST, client_readable, c);
@@ -718,6 +720,13 @@ void io_sinks_close(struct io *io)
 	for (struct sink *k = io->sinks; k; k = k->next)
 		sink_close(k);
 	clients_resume(io);
+}
+
+void io_forked(const struct io *io)
+{
+	for (const struct sink *k = io->sinks; k; k = k->next)
+		if (k->fd >= 0)
+			close(k->fd);
 }
 
 void io_free(struct io *io)

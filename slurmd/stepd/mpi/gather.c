@@ -183,19 +183,24 @@ void gather_frame(struct gather *g, const struct mpi_frame *f)
 		round_check(g, r);
 }
 
-static bool round_needs(const struct round *r, uint32_t node)
+/* Only its neighbours in the tree: any other node may have had its answer, and ended, while ours is on the way. */
+static bool round_needs(const struct gather *g, const struct round *r, uint32_t node)
 {
-	for (uint32_t i = 0; r->brought && i < r->group->node_count; i++)
-		if (r->group->nodes[i] == node)
+	const struct group *k = r->group;
+
+	if (!r->brought)
+		return false;
+	for (uint32_t i = 0; i < children_count(g, k); i++)
+		if (k->nodes[k->place * g->c.width + 1 + i] == node)
 			return true;
-	return false;
+	return k->place && k->nodes[(k->place - 1) / g->c.width] == node;
 }
 
 void gather_lost(struct gather *g, uint32_t node)
 {
 	for (struct round *r = g->rounds, *next; r; r = next) {
 		next = r->next;
-		if (!round_needs(r, node))
+		if (!round_needs(g, r, node))
 			continue;
 		g->c.done(g->c.arg, r->token, false, NULL, 0);
 		round_free(g, r);

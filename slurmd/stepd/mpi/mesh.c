@@ -188,9 +188,16 @@ static void on_data(struct bufferevent *b, void *arg)
 
 static void on_end(struct bufferevent *b, short what, void *arg)
 {
+	struct link *l = arg;
+
 	(void)b;
-	if (what & (BEV_EVENT_EOF | BEV_EVENT_ERROR))
-		link_lost(arg, "its server has ended");
+	if (!(what & (BEV_EVENT_EOF | BEV_EVENT_ERROR)))
+		return;
+	/* Two nodes that have dialled each other have two links: the last frames may still be on the other. */
+	for (const struct link *o = l->m->links; o && what & BEV_EVENT_EOF; o = o->next)
+		if (o != l && o->node == l->node && o->stream)
+			l->node = NO_VAL;
+	link_lost(l, "its server has ended");
 }
 
 static void link_up(struct link *l, int fd)

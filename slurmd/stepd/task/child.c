@@ -198,6 +198,15 @@ static void sent_libraries_find(const struct step *s, const char *path, struct e
 	free(mark);
 }
 
+/* slurmstepd has raised its limit on open files; one that a plugin has set since stays. */
+static void file_limit_back(const struct step *s)
+{
+	struct rlimit now;
+
+	if (!plugins_any() || (!getrlimit(RLIMIT_NOFILE, &now) && now.rlim_cur == s->nofile.rlim_max && now.rlim_max == now.rlim_cur))
+		(void)setrlimit(RLIMIT_NOFILE, &s->nofile);
+}
+
 void child_exec(struct step *s, struct task *t)
 {
 	struct envv e;
@@ -244,7 +253,7 @@ void child_exec(struct step *s, struct task *t)
 		path = mem_printf("%sslurm_bcast_%u.%u_%s", path, s->id.job_id,
 				  s->id.step_id, s->start.node_name);
 	sent_libraries_find(s, path, &e);
-	(void)setrlimit(RLIMIT_NOFILE, &s->nofile);
+	file_limit_back(s);
 	step_limits(s, &e);
 	if (t->argv[0][0] != '/')
 		t->argv[0] = path;

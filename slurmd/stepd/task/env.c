@@ -184,6 +184,7 @@ void step_env_node(struct step *s)
 	const char *mpi = envv_get(&s->env, "SLURM_MPI_TYPE");
 
 	gres_env_node(s);
+	envv_set(&s->env, "SLURM_JOB_USER", "%s", s->user);
 	envv_set(&s->env, "SLURM_TOPOLOGY_ADDR", "%s",
 		 s->start.topo_addr ? s->start.topo_addr : s->start.node_name);
 	envv_set(&s->env, "SLURM_TOPOLOGY_ADDR_PATTERN", "%s",
@@ -290,7 +291,6 @@ void step_env_task(const struct step *s, const struct task *t, pid_t pid, struct
 	envv_set(e, "SLURM_GTIDS", "%s", gtids.s);
 	envv_set(e, "SLURM_JOB_UID", "%u", s->uid);
 	envv_set(e, "SLURM_JOB_GID", "%u", s->gid);
-	envv_set(e, "SLURM_JOB_USER", "%s", s->user);
 	set_if(e, "SLURM_JOB_GROUP", s->group);
 	envv_set(e, "SLURMD_NODENAME", "%s", s->start.node_name);
 	gres_env_task(s, t, e);

@@ -166,6 +166,8 @@ enum err plugins_begin(struct step *s)
 
 	if (!e && !plugstack_has(HOOK_COUNT))
 		return E_OK;
+	(void)setenv("SLURM_CONF", s->start.conf_path, 1);
+	(void)setenv("SLURMD_NODENAME", s->start.node_name, 1);
 	plugstack_job_ask = job_ask;
 	view_fill(s);
 	if (!e && !plugstack_call(HOOK_INIT, &view.job, NULL))

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
@@ -58,10 +59,26 @@ static void task_stdio(const struct step *s, const struct task *t)
 
 static enum log_level shown = LVL_ERROR;        /* to the user */
 
+/* The word to begin is a text for the task's stderr, with its NUL.  slurmstepd cannot write there: it is the reader. */
+static bool go_wait(int go)
+{
+	struct strbuf text = { 0 };
+	char piece[4096];
+	ssize_t n;
+
+	do {
+		n = read(go, piece, sizeof piece);
+		if (n > 0)
+			strbuf_addn(&text, piece, (size_t)n);
+	} while (n > 0 && piece[n - 1]);
+	if (n > 0 && *text.s)
+		dprintf(STDERR_FILENO, "%s", text.s);
+	strbuf_fini(&text);
+	return n > 0;
+}
+
 static void task_child(struct step *s, struct task *t, int go)
 {
-	char byte;
-
 	signals_reset();
 	task_stdio(s, t);
 	if (!pid_space_see()) {
@@ -80,7 +97,7 @@ static void task_child(struct step *s, struct task *t, int go)
 			_exit(1);
 		}
 	}
-	if (read(go, &byte, 1) != 1)
+	if (!go_wait(go))
 		_exit(1);       /* the step was given up */
 	close(go);
 	child_exec(s, t);
@@ -169,7 +186,7 @@ void step_go(struct step *s)
 
 		if (t->go_fd < 0)
 			continue;
-		(void)!write(t->go_fd, "", 1);
+		dprintf(t->go_fd, "%s%c", !i && s->bound.len ? s->bound.s : "", '\0');
 		close(t->go_fd);
 		t->go_fd = -1;
 	}

@@ -128,7 +128,7 @@ static void test_gather(uint32_t width)
 
 static void test_gather_lost(void)
 {
-	uint32_t pair[] = { 1, 2 }, other[] = { 1, 3 };
+	uint32_t pair[] = { 1, 2 }, other[] = { 1, 3 }, all[] = { 1, 2, 3 };
 
 	nodes_make(4);
 	bring(1, pair, 2, "a", 'a', 0);
@@ -139,6 +139,9 @@ static void test_gather_lost(void)
 	bring(3, other, 2, "b", 'c', 1);
 	deliver_all();
 	ok(nodes[1].ok[1] == 1 && !strcmp(nodes[1].got[1], "bc"), "and ends");
+	bring(3, all, 3, "c", 'c', 2);
+	gather_lost(nodes[3].g, 2);
+	ok(nodes[3].ok[2] == 0, "nor does one that lacks only the answer when a sibling has ended");
 }
 
 /* --- places --- */
