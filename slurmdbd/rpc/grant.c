@@ -53,6 +53,10 @@ enum err grant_change(struct request *r, const struct slurmdb_assoc_rec *a,
 
 enum err grant_person(struct request *r, const struct slurmdb_user_rec *u, bool wckeys)
 {
+	if (u->admin_level >= ADMIN_SUPER && who_level(r) == ADMIN_OPERATOR) {
+		r->comment = "Only Administrators can add an Administrator";
+		return E_ACCESS_DENIED;
+	}
 	if (who_is_operator(r))
 		return E_OK;
 	if (u->admin_level != ADMIN_NOTSET) {

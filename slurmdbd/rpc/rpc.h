@@ -69,6 +69,8 @@ void words_add(struct words *w, const char *fmt, ...) __attribute__((format(prin
 
 /* Root and SlurmUser are administrators. */
 enum admin_level who_level(struct request *r);
+/* Is that user an administrator, and the caller none? */
+bool who_is_below(struct request *r, const char *user);
 bool who_is_slurm(const struct request *r);
 static inline bool who_is_operator(struct request *r) { return who_level(r) >= ADMIN_OPERATOR; }
 /* Does he coordinate the account, or one above it?  any: is he a coordinator at all? */

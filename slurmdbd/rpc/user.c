@@ -515,6 +515,8 @@ enum err user_modify(struct request *r)
 	n = users_found(r, &m->cond, &name);
 	if (m->rec.name && n > 1)
 		return E_ONE_CHANGE;
+	if (m->rec.name && n && who_is_below(r, name[0]))       /* the new name would be an administrator's */
+		return E_ACCESS_DENIED;
 	answer_begin(r, DBD_GOT_LIST);
 	for (uint32_t i = 0; i < n && !e; i++) {
 		answer_name(r, name[i]);
@@ -566,6 +568,9 @@ enum err user_remove(struct request *r)
 	uint32_t n = users_found(r, r->body, &name), rc = 0;
 	enum err e = E_OK;
 
+	for (uint32_t i = 0; i < n; i++)
+		if (who_is_below(r, name[i]))
+			return E_ACCESS_DENIED;
 	answer_begin(r, DBD_GOT_LIST);
 	for (uint32_t i = 0; i < n && !e && !rc; i++) {
 		struct slurmdb_user_rec u;

@@ -13,15 +13,23 @@ bool who_is_slurm(const struct request *r)
 	return session_is_slurm(r->s);
 }
 
-enum admin_level who_level(struct request *r)
+static enum admin_level level_of(struct request *r, const char *user)
 {
 	struct query q;
 
-	if (who_is_slurm(r))
-		return ADMIN_SUPER;
 	query_begin(&q, r->db, "SELECT admin_level FROM user WHERE deleted=0");
-	query_str(&q, " AND name=", r->s->user);
+	query_str(&q, " AND name=", user);
 	return (enum admin_level)query_value(&q, ADMIN_NOTSET);
+}
+
+enum admin_level who_level(struct request *r)
+{
+	return who_is_slurm(r) ? ADMIN_SUPER : level_of(r, r->s->user);
+}
+
+bool who_is_below(struct request *r, const char *user)
+{
+	return who_level(r) < ADMIN_SUPER && level_of(r, user) >= ADMIN_SUPER;
 }
 
 /* A coordinator near the root has thousands of accounts: a list, no chain of ORs. */
