@@ -23,7 +23,7 @@
 
 #define SLICE_WORK    150000    /* nodes looked at */
 #define SLICE_GROUPS  4000      /* requests asked */
-#define PROMISES_MAX  100       /* attempts at a promise in one round */
+#define PROMISES_MAX  100       /* attempts at a promise in one round; as many for the first of each partition */
 #define PREEMPTS_MAX  32        /* jobs for which others may have to go, in one round */
 #define MOVES_MAX     2         /* jobs for which the promises may move, in one round */
 #define ESTIMATE_USEC 5000000   /* between rounds on a full cluster */
@@ -46,7 +46,7 @@ void backfill_free(struct sched *s)
 		return;
 	plan_fini(&b->plan);
 	bitset_free(b->planned);
-	free(b->part_promised);
+	free(b->of_part);
 	free(b->later);
 	free(b);
 	s->bf = NULL;
@@ -126,22 +126,37 @@ static bool gives_place(const struct core *c, const struct part_queue *q, const 
 	return q->part_count == 1 || !part_refuses(c, j, q->part[i]);
 }
 
-/* May it be promised its start?  *must: it is the first of a partition. */
+/* Jobs of a reservation have a line of their own: they are in nobody else's way. */
+static uint32_t promised_in_resv(const struct core *c, const struct backfill *b, const char *name)
+{
+	uint32_t n = 0;
+
+	for (const struct promise *m = b->plan.promises; m; m = m->next) {
+		const struct job *k = job_find(c, m->job_id);
+
+		n += k && !het_is_part(k) && streq(job_str(k, JS_RESERVATION), name);
+	}
+	return n;
+}
+
+/* May it be promised its start?  *must: it is the first of a partition, or of a reservation. */
 static bool may_promise(const struct core *c, const struct backfill *b, const struct part_queue *q,
 			const struct job *j, bool *must)
 {
-	bool more = !b->part_promises;
+	const char *resv = job_str(j, JS_RESERVATION);
+	bool spent = b->attempts >= PROMISES_MAX, more = !b->part_promises && !spent;
 
 	*must = false;
-	if (b->attempts >= PROMISES_MAX)
+	if (resv && spent)
 		return false;
 	for (uint32_t i = 0; i < q->part_count; i++) {
-		uint32_t n = b->part_promised[q->part[i]->index];
+		const struct part_round *own = &b->of_part[q->part[i]->index];
+		uint32_t n = resv ? promised_in_resv(c, b, resv) : own->promised;
 
-		if ((n && n >= b->part_promises) || !gives_place(c, q, j, i))
+		if ((n && (spent || n >= b->part_promises)) || own->attempts >= PROMISES_MAX || !gives_place(c, q, j, i))
 			continue;
 		*must |= !n;
-		more |= n < b->part_promises;
+		more |= !n || n < b->part_promises;
 	}
 	/* Without its licenses, or beyond a limit, no time is known, and nodes held would stand
 	 * idle. */
@@ -172,8 +187,15 @@ static void promise_note(struct core *c, struct backfill *b, const struct sched_
 static void parts_count(const struct core *c, struct backfill *b, const struct part_queue *q,
 			const struct job *j)
 {
-	for (uint32_t i = 0; i < q->part_count; i++)
-		b->part_promised[q->part[i]->index] += gives_place(c, q, j, i);
+	for (uint32_t i = 0; i < q->part_count && !job_str(j, JS_RESERVATION); i++)
+		b->of_part[q->part[i]->index].promised += gives_place(c, q, j, i);
+}
+
+static void attempt_count(struct backfill *b, const struct part_queue *q, const struct job *j)
+{
+	b->attempts++;
+	for (uint32_t i = 0; i < q->part_count && !job_str(j, JS_RESERVATION); i++)
+		b->of_part[q->part[i]->index].attempts++;
 }
 
 enum outcome { BF_STARTED, BF_PROMISED, BF_SKIPPED, BF_WAITS };
@@ -324,7 +346,7 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 		return make_room(c, b, ops, out, e);
 	arena_reset(&p->place);
 	het_gather(c, e->job, &p->place, &h);
-	b->attempts++;
+	attempt_count(b, q, e->job);
 	if (plan_earliest(c, p, &k, &start))
 		return BF_WAITS;
 	for (uint32_t i = 0; i < h.count; i++)
@@ -370,7 +392,8 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		return wait && !job_wait_is_planned(wait) ? BF_SKIPPED : BF_WAITS;
 	}
 	arena_reset(&b->plan.place);
-	b->attempts += promise;
+	if (promise)
+		attempt_count(b, q, j);
 	none = plan_job(c, &b->plan, j, q->part, q->part_count, promise, must, &a) != E_OK;
 	/* The nodes that are free may be more than it may have. */
 	group_note_wait(c, ops, e->group, told ? told : b->plan.refused);
@@ -509,9 +532,7 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->turns = turns_give(c);
 	if (b->turns)
 		b->round_work = c->sched->ready;
-	b->part_promised = mem_realloc(b->part_promised,
-				       (c->part_count + 1) * sizeof(*b->part_promised));
-	memset(b->part_promised, 0, (c->part_count + 1) * sizeof(*b->part_promised));
+	b->parts = 0;
 	plan_clear(&b->plan);
 	rooms_promise(c, &b->plan);
 	c->stats.bf_cycles++;
@@ -624,7 +645,7 @@ static bool outranks_a_first(const struct core *c, const struct backfill *b, con
 			   n->key.tier > own->tier))
 			continue;
 		for (uint32_t k = 0; k < q->part_count; k++)
-			if (!b->part_promised[q->part[k]->index])
+			if (!b->of_part[q->part[k]->index].promised)
 				return true;
 	}
 	return false;
@@ -689,6 +710,24 @@ static struct sched_entry *later_next(struct backfill *b)
 	return b->later_at < b->later_count ? group_head(b->later[b->later_at].group) : NULL;
 }
 
+/* A job of the group whose turn it is has started.  The next one may have a lower priority. */
+static void later_sink(const struct core *c, struct backfill *b)
+{
+	uint32_t at = b->later_at;
+	struct later next;
+
+	if (!b->later[at].group)
+		return;
+	next = later_of(c, b, group_head(b->later[at].group));
+	for (; at + 1 < b->later_count && next.priority < b->later[at + 1].priority && next.key.tier == b->later[at + 1].key.tier; at++) {
+		b->later[at] = b->later[at + 1];
+		if (b->later[at].group)
+			b->later[at].group->later = at + 1;
+	}
+	b->later[at] = next;
+	next.group->later = at + 1;
+}
+
 /* ---- steps of a round -------------------------------------------------- */
 /* One entry of the round. */
 static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -734,6 +773,8 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	case BF_STARTED:
 		b->starts++;
 		plan_started(c, &b->plan);
+		if (!in_order)
+			later_sink(c, b);
 		if (in_order && left > 1) {     /* the array's record is next again */
 			b->walk.last = before;
 			b->walk.last_set = before_set;
@@ -798,6 +839,9 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 			return false;
 		round_begin(c, b);
 	}
+	b->of_part = mem_realloc(b->of_part, (c->part_count + 1) * sizeof(*b->of_part));       /* some may be made between slices */
+	while (b->parts < c->part_count)
+		b->of_part[b->parts++] = (struct part_round){ 0 };
 	c->placer->blocked = NULL;
 	c->placer->usable_valid = false;
 	fit_prepare(c);

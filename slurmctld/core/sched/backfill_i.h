@@ -51,7 +51,11 @@ struct backfill {
 	uint32_t preempts;              /* at making others give way */
 	uint32_t moves;                 /* attempts at moving the promises for a job */
 	uint32_t starts;                /* of this round */
-	uint32_t *part_promised;        /* promises in this round, by partition */
+	struct part_round {
+		uint32_t promised;      /* to jobs without a reservation */
+		uint32_t attempts;
+	} *of_part;                     /* in this round, by partition */
+	uint32_t parts;
 	struct later *later;
 	uint32_t later_count, later_cap, later_at;
 	bool later_sorted;              /* the walk is done: now these */

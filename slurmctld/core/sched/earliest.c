@@ -353,6 +353,23 @@ static int64_t turn_in(const struct plan *p, const struct part *part)
 	return t;
 }
 
+/* The first job of a partition need not wait for the end of those that it may preempt. */
+static enum err plan_earliest_of(struct core *c, struct plan *p, const struct ask *k, int64_t *start)
+{
+	enum err e;
+
+	if (!k->must || !preempt_enabled(c) || !preempt_has_below(c, k->r->job, k->r->part))
+		return plan_earliest(c, p, k, start);
+	p->prof.claimant = k->r->job;
+	p->prof.claimant_in = k->r->part;
+	plan_renew(c, p);
+	e = plan_earliest(c, p, k, start);
+	p->prof.claimant = NULL;
+	plan_renew(c, p);
+	c->placer->work += 2 * c->node_count;
+	return e;
+}
+
 static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 			   struct part *const *part, uint32_t parts, bool later, bool must,
 			   struct plan_answer *out)
@@ -377,7 +394,7 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 			*out = (struct plan_answer){c->now, limit, pl};
 			return E_OK;
 		}
-		if (later && plan_earliest(c, p, &k, &start) == E_OK && start < out->start && within_limits(c, p, &r, &pl))
+		if (later && plan_earliest_of(c, p, &k, &start) == E_OK && start < out->start && within_limits(c, p, &r, &pl))
 			*out = (struct plan_answer){start, limit, pl};
 	}
 	return out->start == INT64_MAX ? E_NODES_BUSY : E_OK;

@@ -41,8 +41,11 @@ static uint64_t kind_of(const struct core *c, struct sched_group *g, const struc
 {
 	if (network_matters(c) || j->rare->het_job_id || j->rare->req_switch || j->rare->segment_size)
 		return 0;
-	if (!g->kind)           /* its jobs are equal in all that counts here */
-		g->kind = request_kind(c, j) ^ (uint64_t)(uintptr_t)g->queue * 31;
+	if (g->kind)            /* its jobs are equal in all that counts here */
+		return g->kind;
+	g->kind = request_kind(c, j) ^ (uint64_t)(uintptr_t)g->queue * 31;
+	if (job_str(j, JS_TRES_PER_JOB))        /* with more tasks its GPUs may lie on more nodes */
+		g->kind ^= ((uint64_t)j->num_tasks << 32 ^ (uint64_t)j->min_nodes << 16 ^ j->min_cpus) * UINT64_C(0x9e3779b97f4a7c15);
 	return g->kind;
 }
 

@@ -67,6 +67,9 @@ bool preempt_ignores(const struct core *c, const struct job *j, const struct par
 enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p,
 				   const struct plan *plan, struct victims *out);
 
+/* From when on j, in p, could have what the running job k has, by having it give way; 0: never. */
+int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k);
+
 /* Would a job that is not in the queue have others give way and so start now? */
 bool preempt_would(struct core *c, struct job *j, struct victims *out);
 

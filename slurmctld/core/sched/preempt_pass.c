@@ -9,6 +9,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/state/tres.h"
 
 #define ROOM_SEC 300            /* beyond the time they were given to leave */
 #define IN_VAIN_SEC 600         /* a job for which others were suspended in vain leaves them alone */
@@ -52,7 +53,8 @@ static bool place_is_clear(struct core *c, const struct job *j, const struct pla
 	fit_prepare(c);
 	for (const struct job *k = j; k; k = k->ties->het_next, pl++)
 		for (uint32_t i = 0; i < pl->node_count; i++)
-			if (!bitset_test(c->placer->usable, pl->share[i].node) || somebody_leaves_node(c, c->node[pl->share[i].node]))
+			if (!bitset_test(c->placer->usable, pl->share[i].node) || somebody_leaves_node(c, c->node[pl->share[i].node]) ||
+			    (c->placer->paused && bitset_test(c->placer->paused, pl->share[i].node)))
 				return false;
 	return true;
 }
@@ -236,7 +238,7 @@ static bool room_is_kept(const struct core *c, const struct room *r)
 {
 	const struct job *j = job_find(c, r->job_id);
 
-	return !r->done && j && job_is_pending(j) && c->now < r->until;
+	return !r->done && j && job_is_pending(j) && group_of_job(j) && c->now < r->until;
 }
 
 bool rooms_kept_for(const struct core *c, const struct job *j)
@@ -386,13 +388,10 @@ static bool meets_other_room(const struct core *c, const struct job *j, const st
 	return false;
 }
 
-/* Without backfill nothing starts a job on nodes that are held back for one ahead of it.  With it, suspended victims
- * would go on before backfill has come to the job. */
+/* Only backfill knows whether a job may start on nodes that are held back for one ahead of it. */
 static bool is_held_back(const struct core *c, const struct victims *v)
 {
-	if (!c->placer->blocked || (sched_has_backfill(c) && preempt_mode_of(c, v->job[0]) != PREEMPT_MODE_SUSPEND))
-		return false;
-	for (uint32_t i = 0; i < v->place->node_count; i++)
+	for (uint32_t i = 0; c->placer->blocked && i < v->place->node_count; i++)
 		if (bitset_test(c->placer->blocked, v->place->share[i].node))
 			return true;
 	return false;
@@ -419,7 +418,12 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
 		case PREEMPT_THESE:
 			break;
 		}
-		if (is_held_back(c, &v) || (room_is_needed(c) && meets_other_room(c, j, &v)))
+		if (is_held_back(c, &v)) {
+			if (j->queued)
+				j->queued->stops_soon = true;
+			return false;
+		}
+		if (room_is_needed(c) && meets_other_room(c, j, &v))
 			return false;
 		r = room_is_needed(c) ? room_new(c, j, &v) : NULL;
 		free_now = victims_go(c, ops, out, &v, j);
@@ -455,6 +459,31 @@ static bool may_ask(const struct core *c, const struct job *j, const struct part
 	return below;
 }
 
+/* may_ask() when the jobs for which room is being made, and the promised tasks of j's own array, count against limits. */
+static bool may_ask_beside(struct core *c, const struct plan *plan, const struct job *j, const struct part *p)
+{
+	struct arena mem = { 0 };
+	struct fellows coming = { .v = c->accounts && plan->count ? arena_alloc(&mem, plan->count * sizeof(*coming.v)) : NULL };
+	bool may;
+
+	for (const struct promise *m = coming.v ? plan->promises : NULL; m; m = m->next) {
+		const struct job *k = (m->job_id == j->id ? j->array != NULL : m->start <= c->now) ? job_find(c, m->job_id) : NULL;
+		uint64_t *tres;
+
+		if (!k || !k->part || !job_is_pending(k) || sched_is_het(k) || het_is_part(k))
+			continue;
+		tres = arena_zalloc(&mem, c->tres_count * sizeof(*tres));
+		tres_parse(c, job_str(k, JS_TRES_REQ), 0, tres);
+		tres[TRES_NODE] = 0;            /* they may share theirs */
+		coming.v[coming.count++] = (struct fellow){ .job = k, .part = k->part, .tres = tres };
+	}
+	assoc_fellows_set(c, &coming);
+	may = may_ask(c, j, p);
+	assoc_fellows_set(c, NULL);
+	arena_fini(&mem);
+	return may;
+}
+
 /* Promises that j passes over are void where it goes. */
 static void promises_void(struct core *c, struct plan *plan, const struct job *j, const struct part *p,
 			  const struct victims *v)
@@ -485,7 +514,7 @@ enum preempt_answer preempt_behind(struct core *c, const struct sched_ops *ops, 
 		enum preempt_answer a;
 		struct victims v;
 
-		if (!may_ask(c, j, p))
+		if (!may_ask(c, j, p) || !may_ask_beside(c, plan, j, p))
 			continue;
 		a = victims_now(c, j, p, plan, &v);
 		if (a == PREEMPT_NONE || (a == PREEMPT_COMING && !v.going && !v.over))

@@ -8,6 +8,7 @@
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/sched/foresee.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/profile.h"
 
 #define FAR INT64_MAX
@@ -213,25 +214,62 @@ static int64_t planned_end(const struct core *c, const struct job *j)
 	return end > c->now ? end : (c->now + j->run->end_time) / 2;
 }
 
+/* A job that is suspended, or will be, gives back its memory and devices when it has gone on and ended. */
+static void memory_ends(const struct core *c, struct profile *p, const struct job *j, int64_t end)
+{
+	for (uint32_t i = 0; i < j->alloc->node_count && end != FAR; i++) {
+		const struct job_share *s = &j->alloc->share[i];
+		bool counted = !job_is_running(j) && node_jobs_there(c->node[s->node]) > c->node[s->node]->comp_jobs;
+
+		event_add(p, s->node, &(struct profile_event){
+			.at = end, .jobs = -counted, .mem = -(int64_t)s->mem_mb, .gres = s->gres, .sign = -1 });
+	}
+	time_note(p, end);
+}
+
+/* A job that was suspended to make room is taken to go on when all that run on its nodes have ended. */
+static void stopped_ends(const struct core *c, struct profile *p, const struct job *j, int64_t step)
+{
+	int64_t from = c->now;
+
+	if (job_base(j) != JOB_SUSPENDED || j->alloc->shares || !j->priority || job_is_completing(j))
+		return;
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		for (uint32_t k = p->head[j->alloc->share[i].node]; k; k = p->ev[k].next)
+			if (p->ev[k].job && p->ev[k].at > from)
+				from = p->ev[k].at;
+	memory_ends(c, p, j, round_up(from + j->run->end_time - j->run->suspend_time, c->now, step));
+}
+
 static void job_ends(struct core *c, struct profile *p, const struct job *j, int64_t step)
 {
 	const struct bitset *alone = profile_alone_nodes(c, j, j->part, j->alloc->nodes);
 	int64_t end = round_up(p->expected ? foresee_end(c, j) : planned_end(c, j), c->now, step);
+	int64_t leaves = p->claimant ? preempt_frees_at(c, p->claimant, p->claimant_in, j) : 0;
 	struct repeat last = { 0 };
+	bool keeps_memory = false;
 	uint64_t sum = 0;
 
 	alone_weigh(c, p, j, true);
 	p->owners |= job_owns(j);
-	if (job_base(j) == JOB_SUSPENDED && j->alloc->shares && j->priority)
+	if (job_base(j) == JOB_SUSPENDED && j->alloc->shares && j->priority) {
 		end = round_up(j->run->end_time + c->now - j->run->suspend_time, c->now, step);
-	else if (job_base(j) == JOB_SUSPENDED)
+	} else if (job_base(j) == JOB_SUSPENDED) {
 		end = FAR;
-	else if (job_is_completing(j))
+	} else if (job_is_completing(j)) {
 		end = c->now + 1;
+	} else if (leaves && leaves < end) {
+		keeps_memory = preempt_mode_of(c, j) == PREEMPT_MODE_SUSPEND;
+		if (keeps_memory)
+			memory_ends(c, p, j, end);
+		end = round_up(leaves, c->now, step);
+	}
 	if (end == FAR)
 		return;
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
 		const struct job_share *s = &j->alloc->share[i];
+		const uint64_t *gres = keeps_memory ? NULL : s->gres;
+		uint64_t mem = keeps_memory ? 0 : s->mem_mb;
 		uint32_t cpus;
 
 		if (job_is_completing(j) && j->alloc->completing &&
@@ -239,10 +277,10 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 			continue;
 		cpus = share_cpus(c, j->alloc, s);
 		sum += cpus;
-		if (!events_repeat(p, &last, s->node, cpus, s->mem_mb, s->gres))
+		if (!events_repeat(p, &last, s->node, cpus, mem, gres))
 			event_add(p, s->node, &(struct profile_event){
 				.at = end, .cpus = -(int32_t)cpus, .jobs = -1,
-				.mem = -(int64_t)s->mem_mb, .gres = s->gres, .job = j, .sign = -1});
+				.mem = -(int64_t)mem, .gres = gres, .job = j, .sign = -1});
 	}
 	for (uint32_t i = alone ? bitset_next(alone, 0) : UINT32_MAX; i != UINT32_MAX;
 	     i = bitset_next(alone, i + 1))
@@ -341,6 +379,9 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 	for (const struct holder *e = c->placer->holders; e; e = e->next)
 		if (e->job->alloc)
 			job_ends(c, p, e->job, resolution_sec);
+	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++)
+		if (c->placer->stopped[i]->job->alloc)
+			stopped_ends(c, p, c->placer->stopped[i]->job, resolution_sec);
 	times_sort(p);
 	p->holder_count = c->placer->holder_count;
 	p->holders_gen = c->placer->holders_gen;

@@ -29,6 +29,8 @@ struct profile_end {
 
 struct profile {
 	bool expected;                  /* jobs end when they probably do, not at their limits */
+	const struct job *claimant;     /* not NULL: jobs that have to give way to it in claimant_in end when they would */
+	const struct part *claimant_in;
 	bool owners;                    /* some job keeps other users from its nodes */
 	struct arena mem;
 	uint32_t node_count;

@@ -581,6 +581,23 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 	return false;
 }
 
+/* Nobody gives way to a job that could start in a partition where its turn is still to come.  Should it not get that
+ * place, backfill makes room for it. */
+static bool fits_in_later_turn(struct core *c, const struct part_queue *q, struct job *j)
+{
+	const struct bitset *blocked = c->placer->blocked;
+	struct placement pl;
+	struct gate_ask t = { .mem = &c->sched->out_mem, .place = &pl };
+	bool fits;
+
+	if (!queue_is_withheld(q) || !preempt_enabled(c) || !sched_has_backfill(c))
+		return false;
+	c->placer->blocked = NULL;
+	fits = place_job(c, j, q->part + q->part_count, q->part_all - q->part_count, &t) == E_OK;
+	c->placer->blocked = blocked;
+	return fits;
+}
+
 /* Try the best job of a group.  True: it has left that, as a rule because it started. */
 static bool main_try(struct core *c, const struct sched_ops *ops, struct effects *out,
 		     struct sched_group *g)
@@ -603,7 +620,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 		return true;
 	}
 	err = place_job(c, j, q->part, q->part_count, &t);
-	if ((err == E_NODES_BUSY || t.busy || t.reason == WAIT_LICENSES) &&
+	if ((err == E_NODES_BUSY || t.busy || t.reason == WAIT_LICENSES) && !fits_in_later_turn(c, q, j) &&
 	    preempt_make_room(c, ops, out, q, j)) {
 		c->placer->usable_valid = false;
 		err = place_job(c, j, q->part, q->part_count, &t);

@@ -83,7 +83,7 @@ struct sched_entry {
 	uint32_t evicted_at, evicted_left;      /* when others were last requeued or cancelled for it, and its tasks then */
 	uint8_t evicted_in_vain;        /* how often in a row that room went to jobs which had to leave in turn */
 	bool fresh;             /* no reason was noted since it came */
-	bool stops_soon;        /* others are suspended for it as soon as its nodes are clean */
+	bool stops_soon;        /* backfill is to have others give way: its nodes are not clean yet, or are held back */
 	bool passed_over;       /* turns.c: not in this round, when it gives turns */
 };
 

@@ -7,6 +7,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/sched/backfill_i.h"
+#include "slurmctld/core/state/records.h"
 
 enum { OF_USER_PART, OF_PART, OF_ASSOC, OF_USER, OF_COUNT };
 
@@ -99,11 +100,15 @@ bool turns_give(struct core *c)
 	qsort(all, n, sizeof(struct sched_entry *), entry_cmp);
 	for (uint32_t i = 0; i < n; i++) {
 		const struct part_queue *q = all[i]->group->queue;
+		const struct job *j = all[i]->job;
+		bool could = false, has = false;
 
-		all[i]->passed_over = true;
-		for (uint32_t k = 0; k < q->part_count; k++)
-			if (has_turn(&t, all[i]->job, q->part[k]->index))
-				all[i]->passed_over = false;
+		for (uint32_t k = 0; k < q->part_count && !array_is_full(c, j); k++)
+			if (!part_refuses(c, j, q->part[k])) {
+				could = true;
+				has |= has_turn(&t, j, q->part[k]->index);
+			}
+		all[i]->passed_over = could && !has;    /* a job that cannot run takes nobody's turn, and is told why */
 	}
 	free(t.seen);
 	free(all);
