@@ -186,11 +186,11 @@ static bool is_gpu(const struct slurmdb_tres_rec *t)
 	return t->type && t->name && streq(t->type, "gres") && streq(t->name, "gpu");
 }
 
-static struct used *used_new(struct http_call *k, struct used_list *l, uint32_t *cap,
+static struct usage_row *used_new(struct http_call *k, struct used_list *l, uint32_t *cap,
 			     const struct slurmdb_assoc_rec *a)
 {
 	if (l->count == *cap) {
-		struct used *more;
+		struct usage_row *more;
 
 		*cap = *cap ? *cap * 2 : 64;
 		more = arena_alloc(&k->mem, *cap * sizeof *more);
@@ -198,7 +198,7 @@ static struct used *used_new(struct http_call *k, struct used_list *l, uint32_t 
 			memcpy(more, l->v, l->count * sizeof *more);
 		l->v = more;
 	}
-	l->v[l->count] = (struct used){ .user = a->user, .account = a->acct };
+	l->v[l->count] = (struct usage_row){ .user = a->user, .account = a->acct };
 	return &l->v[l->count++];
 }
 
@@ -223,7 +223,7 @@ static void usage_add(struct http_call *k, struct dbd_conn *conn, struct used_li
 	list = service_ask(k, conn, DBD_GET_ASSOCS, &c, DBD_GOT_ASSOCS);
 	for (uint32_t i = 0; list && list->count != NO_VAL && i < list->count; i++) {
 		const struct slurmdb_assoc_rec *a = &list->list[i];
-		struct used *u;
+		struct usage_row *u;
 
 		if (!a->user || !*a->user || !a->accounting_list_count ||
 		    a->accounting_list_count == NO_VAL)

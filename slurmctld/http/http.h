@@ -31,6 +31,7 @@ struct http_call {
 	/* who asks: AUTH_NOBODY without a token */
 	uint32_t uid;
 	bool trusted;                   /* root or SlurmUser, by token */
+	bool operator_;                 /* ... or an operator or administrator of the accounts */
 	struct answer *records;         /* for a worker: packed jobs or nodes */
 	char *dir;                      /* for a worker: StateSaveLocation */
 	/* a question to the accounting service (accounts.c) */

@@ -55,7 +55,7 @@ static void job_details(void *arg, const void *msg)
 	}
 }
 
-static struct json_object *job_record(struct ctld *c, const struct job *j)
+static struct json_object *job_record(struct ctld *c, const struct job *j, uint16_t hidden)
 {
 	const struct job_alloc *had = j->alloc ? j->alloc : j->run->past;
 	struct json_object *o = NULL;
@@ -77,13 +77,13 @@ static struct json_object *job_record(struct ctld *c, const struct job *j)
 	if (mb)
 		put_number(o, "mem", mb << 20);
 	if (job_is_pending(j)) {
-		sched_explain(c->core, j);
+		sched_explain(c->core, j, hidden);
 		put_text(o, "explain", sched_why(c->core, j));
 		if (sched_forecast(c->core, j, &f)) {
 			put_number(o, "early", (uint64_t)f.early);
 			put_number(o, "late", (uint64_t)f.late);
 		}
-		sched_explain(c->core, NULL);
+		sched_explain(c->core, NULL, 0);
 	}
 	if (job_base(j) == JOB_CANCELLED)
 		put_user(o, "by", j->run->req_uid);
@@ -225,8 +225,7 @@ static bool past_visible(const struct http_call *k, const struct slurmdb_job_rec
 {
 	const struct part *p = r->partition ? part_find(k->ctld->core, r->partition) : NULL;
 
-	return k->trusted || r->uid == k->uid ||
-	       !(page_hides(k, PRIVATE_JOBS) || (p && !part_visible(p, k->uid, NO_VAL)));
+	return page_shows_job(k, r->uid, r->account, p);
 }
 
 /* ---- the answer -------------------------------------------------------- */
@@ -249,7 +248,7 @@ static void job_answer(struct http_call *k)
 	struct json_object *o = NULL;
 
 	if (j && queue_choose(c, j, k) == VIEW_SHOW)
-		live_put(k, o = job_record(k->ctld, j), j);
+		live_put(k, o = job_record(k->ctld, j, k->operator_ ? 0 : c->conf->privatedata), j);
 	else if (!j && past && past_visible(k, past))
 		o = job_past(past);
 	if (!o) {

@@ -10,6 +10,8 @@
 
 #include "auth/auth.h"
 #include "conf/suboptions.h"
+#include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/state/records.h"
 #include "slurmctld/net/user_names.h"
 #include "slurmctld/net/rpc.h"
 #include "slurmctld/show/fill.h"
@@ -29,7 +31,7 @@ bool page_allowed(const struct http_call *k)
 
 bool page_hides(const struct http_call *k, uint16_t what)
 {
-	return k->ctld->conf->privatedata & what && !k->trusted;
+	return k->ctld->conf->privatedata & what && !k->operator_;
 }
 
 /* ---- the page itself ---------------------------------------------------- */
@@ -204,7 +206,7 @@ void page_cluster(struct http_call *k)
 	put_number(o, "waiting", now.waiting);
 	for (uint32_t i = 0; i < c->part_count; i++)
 		if (c->part[i] && !c->part[i]->deleted && !page_hides(k, PRIVATE_PARTS) &&
-		    (k->trusted || part_visible(c->part[i], k->uid, NO_VAL)))
+		    (k->operator_ || part_visible(c->part[i], k->uid, NO_VAL)))
 			json_object_array_add(parts, part_json(c, c->part[i]));
 	json_object_object_add(o, "partitions", parts);
 	for (unsigned i = 0; i < HISTORY_MINUTES; i++) {
@@ -284,27 +286,40 @@ static void nodes_write(struct work *w)
 	page_json(k, all);
 }
 
+static enum view_choice node_choose(const struct core *c, const void *object, void *arg)
+{
+	const struct http_call *k = arg;
+
+	return node_hidden(c, object, k->uid, NO_VAL) ? VIEW_SKIP : VIEW_SHOW;
+}
+
 void page_nodes(struct http_call *k)
 {
 	k->records = answer_new();
 	if (!page_hides(k, PRIVATE_NODES))
-		view_append(k->ctld, VIEW_NODES, WIRE_VERSION_NEWEST, 0, NULL, NULL, k->records);
+		view_append(k->ctld, VIEW_NODES, WIRE_VERSION_NEWEST, 0, k->operator_ ? NULL : node_choose, k, k->records);
 	worker_start(k, nodes_write);
 }
 
 /* ---- the queue ---------------------------------------------------------- */
 
+bool page_shows_job(const struct http_call *k, uint32_t owner, const char *account, const struct part *p)
+{
+	const struct core *c = k->ctld->core;
+
+	if (k->operator_ || owner == k->uid)
+		return true;
+	if (page_hides(k, PRIVATE_JOBS) && (mcs_is_private(c) || !account_coordinates(c, k->uid, account)))
+		return false;
+	return !p || part_visible(p, k->uid, NO_VAL);
+}
+
 enum view_choice queue_choose(const struct core *c, const void *object, void *arg)
 {
-	const struct http_call *k = arg;
 	const struct job *j = object;
 
 	(void)c;
-	if (k->trusted || j->uid == k->uid)
-		return VIEW_SHOW;
-	if (page_hides(k, PRIVATE_JOBS) || (j->part && !part_visible(j->part, k->uid, NO_VAL)))
-		return VIEW_SKIP;
-	return VIEW_SHOW;
+	return page_shows_job(arg, j->uid, job_str(j, JS_ACCOUNT), j->part) ? VIEW_SHOW : VIEW_SKIP;
 }
 
 /* One request for a piece of the queue, in a worker. */
@@ -449,7 +464,7 @@ static void queue_write(struct work *w)
 
 void page_queue(struct http_call *k)
 {
-	bool all = k->trusted;
+	bool all = k->operator_;
 
 	core_outlook(k->ctld->core, clock_wall_usec());
 	k->records = answer_new();

@@ -29,6 +29,8 @@ void records_read(const struct answer *a, const struct wire_desc *d,
 		  void (*each)(void *arg, const void *msg), void *arg);
 /* May the call (arg) see this job? */
 enum view_choice queue_choose(const struct core *c, const void *object, void *arg);
+/* The same of any job; p may be NULL. */
+bool page_shows_job(const struct http_call *k, uint32_t owner, const char *account, const struct part *p);
 void job_id_text(const struct job_info_members *j, char *id, size_t size);
 struct json_object *job_json(const struct job_info_members *j, const char *id, const char *user);
 
@@ -54,7 +56,7 @@ void accounts_job(struct http_call *k, uint32_t id, uint32_t task, accounts_then
  * two for each of them. */
 void accounts_usage(struct http_call *k, accounts_then *then);
 
-struct used {
+struct usage_row {
 	const char *user, *account;
 	uint64_t today, month;          /* seconds of CPUs */
 	uint64_t gpu_today, gpu_month;
@@ -62,7 +64,7 @@ struct used {
 };
 struct used_list {
 	int64_t until, month_from;      /* what came after until is not counted yet */
-	struct used *v;
+	struct usage_row *v;
 	uint32_t count;
 };
 

@@ -9,8 +9,10 @@
 
 #include "auth/auth.h"
 #include "conf/suboptions.h"
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/http/metrics.h"
 #include "slurmctld/http/pages.h"
+#include "slurmctld/net/roles.h"
 #include "slurmctld/net/user_names.h"
 #include "wire/base/log.h"
 #include "wire/base/words.h"
@@ -281,6 +283,7 @@ static void token_check(struct work *w)
 	}
 	k->uid = id.uid;
 	k->trusted = id.uid == 0 || id.uid == k->ctld->slurm_uid;
+	k->operator_ = k->trusted || roles_of(id.uid) >= ADMIN_OPERATOR;
 }
 
 void http_route(struct http_call *k)

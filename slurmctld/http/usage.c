@@ -50,14 +50,14 @@ static void usage_keep(struct http_call *k)
 
 static int by_name(const void *a, const void *b)
 {
-	const struct used *x = a, *y = b;
+	const struct usage_row *x = a, *y = b;
 
 	return strcmp(x->user ? x->user : "", y->user ? y->user : "");
 }
 
 static int by_amount(const void *a, const void *b)
 {
-	const struct used *x = a, *y = b;
+	const struct usage_row *x = a, *y = b;
 
 	if (x->month != y->month)
 		return x->month > y->month ? -1 : 1;
@@ -67,13 +67,13 @@ static int by_amount(const void *a, const void *b)
 }
 
 /* One row for each name in "user"; how many are left. */
-static uint32_t rows_merge(struct used *v, uint32_t n)
+static uint32_t rows_merge(struct usage_row *v, uint32_t n)
 {
 	uint32_t rows = 0;
 
 	qsort(v, n, sizeof *v, by_name);
 	for (uint32_t i = 0; i < n; i++) {
-		struct used *to = rows ? &v[rows - 1] : NULL;
+		struct usage_row *to = rows ? &v[rows - 1] : NULL;
 
 		if (!to || by_name(to, &v[i])) {
 			v[rows++] = v[i];
@@ -90,7 +90,7 @@ static uint32_t rows_merge(struct used *v, uint32_t n)
 	return rows;
 }
 
-static struct json_object *rows_json(struct used *v, uint32_t n)
+static struct json_object *rows_json(struct usage_row *v, uint32_t n)
 {
 	struct json_object *list = json_object_new_array();
 
@@ -112,9 +112,9 @@ static struct json_object *rows_json(struct used *v, uint32_t n)
 
 /* ---- the answer -------------------------------------------------------- */
 
-static struct used used_now(const struct core *c, const struct job *j)
+static struct usage_row used_now(const struct core *c, const struct job *j)
 {
-	struct used u = { .now = j->alloc->total_cpus };
+	struct usage_row u = { .now = j->alloc->total_cpus };
 
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		for (uint32_t t = 0; j->alloc->share[i].gres && t < c->gres_type_count; t++)
@@ -124,7 +124,7 @@ static struct used used_now(const struct core *c, const struct job *j)
 }
 
 /* Jobs that run now, those of others only where they may be seen. */
-static uint32_t jobs_add(struct http_call *k, struct arena *mem, struct used **v, uint32_t count)
+static uint32_t jobs_add(struct http_call *k, struct arena *mem, struct usage_row **v, uint32_t count)
 {
 	const struct core *c = k->ctld->core;
 	uint32_t cap = count, uid = NO_VAL;
@@ -151,7 +151,7 @@ static uint32_t jobs_add(struct http_call *k, struct arena *mem, struct used **v
 }
 
 /* The accounts' numbers, as PrivateData lets them be seen. */
-static uint32_t accounts_add(struct http_call *k, struct used **v)
+static uint32_t accounts_add(struct http_call *k, struct usage_row **v)
 {
 	bool own = page_hides(k, PRIVATE_USAGE | PRIVATE_USERS);
 	uint32_t count = 0;
@@ -170,7 +170,7 @@ static void usage_answer(struct http_call *k)
 {
 	struct json_object *o = json_object_new_object();
 	struct arena mem = { 0 };
-	struct used *v;
+	struct usage_row *v;
 	uint32_t count = accounts_add(k, &v);
 
 	count = jobs_add(k, &mem, &v, count);

@@ -166,10 +166,15 @@ static void request_host(struct request *r)
 			    r->caller.host, sizeof r->caller.host);
 }
 
-/* scontrol --uid: an administrator changes a job with the rights of that user, if these are less than his own. */
+/* scontrol --uid: an administrator changes a job with the rights of that user, if these are less than his own.
+ * Anybody else who names another user has no rights. */
 static void request_in_name(struct request *r, uint32_t uid)
 {
-	if (r->caller.super && uid != NO_VAL && uid != AUTH_NOBODY && uid != 0 && uid != r->ctld->slurm_uid)
+	if (uid == NO_VAL || uid == AUTH_NOBODY || uid == r->caller.uid)
+		return;
+	if (!r->caller.super)
+		caller_is(r, NO_VAL, NO_VAL);
+	else if (uid != 0 && uid != r->ctld->slurm_uid)
 		caller_is(r, uid, NO_VAL);
 }
 

@@ -28,5 +28,7 @@ void fill_resv(struct ctld *c, struct request *r, const struct resv *v,
 /* Arrays borrow from c->stats. */
 void fill_stats(struct ctld *c, struct stats_response_msg *m, struct arena *mem);
 bool part_visible(const struct part *p, uint32_t uid, uint32_t gid);
+/* Is the node in partitions, and in none that the user sees? */
+bool node_hidden(const struct core *c, const struct node *n, uint32_t uid, uint32_t gid);
 
 #endif

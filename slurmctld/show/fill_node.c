@@ -2,6 +2,7 @@
  *
  * Nodes and partitions as sinfo and scontrol show them. */
 #include <stdio.h>
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "conf/spec_cores.h"
@@ -182,15 +183,37 @@ static const char *socket_text(const struct node *n, uint32_t g, struct arena *m
 	return text;
 }
 
+/* Each item with its count, and that in the largest unit that divides it. */
+static const char *gres_counted(const char *list, struct arena *mem)
+{
+	const char *text = NULL;
+
+	for (const char *p = list; p && *p && !strchr(list, '('); p += strcspn(p, ","), p += *p == ',') {
+		size_t len = strcspn(p, ",");
+		const char *colon = memrchr(p, ':', len), *unit = " KMGTP";
+		bool has = colon && isdigit((unsigned char)colon[1]), plain = has && colon + 1 + strspn(colon + 1, "0123456789") == p + len;
+		unsigned long long count = plain ? strtoull(colon + 1, NULL, 10) : 1;
+
+		for (; count && !(count % 1024) && unit[1]; unit++)
+			count /= 1024;
+		if (!text && !p[len] && has && *unit == ' ')    /* as nearly always */
+			return list;
+		text = arena_printf(mem, "%s%s%.*s", text ? text : "", text ? "," : "", (int)(plain ? (size_t)(colon - p) : len), p);
+		if (plain || !has)
+			text = arena_printf(mem, "%s:%llu%.*s", text, count, *unit != ' ', unit);
+	}
+	return text ? text : list;
+}
+
 /* As configured, or as an administrator changed it; with the sockets, and with the type that
  * parts have from their GPUs. */
 static const char *gres_text(const struct core *c, const struct node *n, struct arena *mem)
 {
-	const char *text = NULL;
+	const char *list = gres_counted(n->gres_text, mem), *text = NULL;
 
-	if (!n->gres_text || !n->devices || strchr(n->gres_text, '('))
-		return n->gres_text;
-	for (const char *p = n->gres_text; *p; p += strcspn(p, ","), p += *p == ',') {
+	if (!list || !n->devices || strchr(list, '('))
+		return list;
+	for (const char *p = list; *p; p += strcspn(p, ","), p += *p == ',') {
 		size_t len = strcspn(p, ","), named = 0;
 		const char *sockets = "", *type = "", *colon = memchr(p, ':', len);
 		bool bare = !colon || !memchr(colon + 1, ':', (size_t)(p + len - colon - 1));
@@ -208,7 +231,7 @@ static const char *gres_text(const struct core *c, const struct node *n, struct 
 		text = arena_printf(mem, "%s%s%s%.*s%s", text ? text : "", text ? "," : "", type,
 				    (int)(len - named), p + named, sockets);
 	}
-	return text ? text : n->gres_text;
+	return text ? text : list;
 }
 
 /* Cores kept for the system, both as a number and as CPUs, whichever of the two
@@ -435,4 +458,20 @@ void fill_part(const struct core *c, const struct part *p,
 	m->billing_weights_str = p->billing_weights;
 	m->topology_name = p->topology;
 	m->tres_fmt_str = part_tres(c, p, mem);
+}
+
+bool node_hidden(const struct core *c, const struct node *n, uint32_t uid, uint32_t gid)
+{
+	bool any = false;
+
+	for (uint32_t i = 0; i < c->part_count; i++) {
+		const struct part *p = c->part[i];
+
+		if (!p || p->deleted || !p->nodes || !bitset_test(p->nodes, n->index))
+			continue;
+		any = true;
+		if (part_visible(p, uid, gid))
+			return false;
+	}
+	return any;
 }

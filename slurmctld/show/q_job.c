@@ -135,10 +135,10 @@ static void answer_few(struct ctld *c, struct request *r, uint16_t flags, struct
 	o.len = o.cap = a->head_len;
 	for (uint32_t i = 0; i < n; i++) {
 		if (flags & SHOW_DETAIL && n <= EXPLAINED_MAX && job_is_pending(v[i]))
-			sched_explain(c->core, v[i]);
+			sched_explain(c->core, v[i], r->caller.operator_ ? 0 : c->conf->privatedata);
 		view_pack_one(c, VIEW_JOBS, r->version, flags, v[i], &o);
 	}
-	sched_explain(c->core, NULL);   /* it is true now, and nothing for a view that is kept */
+	sched_explain(c->core, NULL, 0); /* it is true now, and nothing for a view that is kept */
 	a->head = o.base;
 	a->head_len = o.len;
 	conn_reply_packed(c, r->conn, RESPONSE_JOB_INFO, a);
@@ -418,9 +418,11 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 		if (pass)
 			m.job_steps = arena_zalloc(&r->mem, (n + 1) * sizeof *m.job_steps);
 		for (const struct job *j = c->core->job_first; j; j = j->next) {
-			if (!job_matches(j, &q->step_id) || choose(c->core, j, &w) != VIEW_SHOW)
+			if (!job_matches(j, &q->step_id))
 				continue;
 			known = true;
+			if (choose(c->core, j, &w) != VIEW_SHOW)
+				continue;
 			managers += manager_show(c->core, j, q, pass ? &m : NULL);
 			for (uint32_t id = STEP_EXTERN; id >= STEP_BATCH; id--) {
 				if (!own_step(c->core, j, id) ||

@@ -99,7 +99,9 @@ void rpc_q_licenses(struct ctld *c, struct request *r)
 {
 	const struct license_info_request_msg *q = r->body;
 	struct license_info_msg m;
-	char *text, *save = NULL, *p;
+	const char *text = c->conf->licenses ? c->conf->licenses : "", *name;
+	uint64_t total;
+	size_t len;
 
 	if (q->last_update - 1 >= c->core->last_conf_update &&
 	    q->last_update - 1 >= c->core->last_resv_update &&
@@ -109,18 +111,14 @@ void rpc_q_licenses(struct ctld *c, struct request *r)
 	}
 	wire_init(&license_info_msg_desc, &m);
 	m.last_update = clock_wall_usec() / 1000000;
-	text = arena_strdup(&r->mem, c->conf->licenses ? c->conf->licenses : "");
 	m.items = arena_zalloc(&r->mem, (strlen(text) / 2 + 1 + c->core->license_part_count +
 					 c->core->layer_count) * sizeof *m.items);
-	for (p = strtok_r(text, ",;", &save); p; p = strtok_r(NULL, ",;", &save)) {
+	for (const char *p = text; license_sum(&p, text, &name, &len, &total);) {
 		struct license_item *it = &m.items[m.num_lic++];
-		char *colon = strpbrk(p, ":*");
 
 		wire_init(&license_item_desc, it);
-		it->total = colon ? (uint32_t)strtoul(colon + 1, NULL, 10) : 1;
-		if (colon)
-			*colon = '\0';
-		license_use(c->core, it, p);
+		it->total = (uint32_t)total;
+		license_use(c->core, it, arena_strndup(&r->mem, name, len));
 	}
 	for (uint32_t i = 0; i < c->core->layer_count; i++) {
 		const struct layer *l = &c->core->layer[i];

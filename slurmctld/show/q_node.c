@@ -17,22 +17,6 @@ struct hiding {
 	bool blank;                     /* the release wants a place holder */
 };
 
-static bool node_hidden(const struct core *c, const struct node *n, const struct caller *who)
-{
-	bool any = false;
-
-	for (uint32_t i = 0; i < c->part_count; i++) {
-		const struct part *p = c->part[i];
-
-		if (!p || p->deleted || !p->nodes || !bitset_test(p->nodes, n->index))
-			continue;
-		any = true;
-		if (part_visible(p, who->uid, who->gid))
-			return false;
-	}
-	return any;
-}
-
 static struct bitset *hidden_nodes(struct ctld *c, struct request *r, uint16_t flags)
 {
 	const struct core *k = c->core;
@@ -48,7 +32,7 @@ static struct bitset *hidden_nodes(struct ctld *c, struct request *r, uint16_t f
 			 !(flags & SHOW_FUTURE))
 			bitset_set(b, i);
 		else if (!(flags & SHOW_ALL) && !r->caller.operator_ &&
-			 node_hidden(k, n, &r->caller))
+			 node_hidden(k, n, r->caller.uid, r->caller.gid))
 			bitset_set(b, i);
 	}
 	return b;
@@ -146,7 +130,7 @@ void rpc_q_node(struct ctld *c, struct request *r)
 	n = q->node_name ? node_find(c->core, q->node_name) : NULL;
 	m.last_update = clock_wall_usec() / 1000000;
 	if (n && !(q->show_flags & SHOW_ALL) && !r->caller.operator_ &&
-	    node_hidden(c->core, n, &r->caller))
+	    node_hidden(c->core, n, r->caller.uid, r->caller.gid))
 		n = NULL;
 	m.node_array = arena_zalloc(&r->mem, sizeof *m.node_array);
 	m.hidden_nodes = arena_zalloc(&r->mem, bitset_sizeof(1));

@@ -70,8 +70,8 @@ static void asks(struct vcluster *v, const struct job *j)
 		{ REQUEST_JOB_SBCAST_CRED, &bcast }, { REQUEST_JOB_NOTIFY, &words }, { REQUEST_UPDATE_JOB_STEP, &limit },
 	};
 
-	sched_explain(v->w.c, j);
-	sched_explain(v->w.c, NULL);
+	sched_explain(v->w.c, j, 0);
+	sched_explain(v->w.c, NULL, 0);
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
 		vcluster_send(v, 0, all[i].type, all[i].body);
 }

@@ -391,13 +391,14 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 
 bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid)
 {
-	uint32_t count;
+	uint32_t count, open = 0;
 	struct assoc *const *own = assoc_all_of_user(c, uid, &count);
 
 	if (!r->accounts || !enforces(c, ENFORCE_ASSOCS))
 		return resv_allows_user(c, r, uid);
 	for (uint32_t i = 0; i < count; i++)
-		if (resv_allows(c, r, uid, own[i]->rec->acct))
-			return true;
+		open += resv_allows(c, r, uid, own[i]->rec->acct);
+	if (open && (!r->account_not || open == count))         /* one account that is denied closes it */
+		return true;
 	return uid == 0 || uid == c->conf->slurm_uid;
 }

@@ -5,6 +5,7 @@
  * rules it out, in the order in which a placement looks at them. */
 #include <stdarg.h>
 
+#include "conf/names.h"
 #include "slurmctld/core/place/offer.h"
 #include "slurmctld/core/place/shortage.h"
 #include "slurmctld/core/sched/backfill_i.h"
@@ -63,12 +64,12 @@ static void explain_say(struct sched *s, const char *fmt, ...)
 
 /* Which reservations begin before the job would have to end.  One without a time limit never
  * gets in before a window that comes again. */
-static void say_reserved(const struct core *c, struct sched *s, const struct requirements *r)
+static void say_reserved(const struct core *c, struct sched *s, const struct requirements *r, uint16_t hidden)
 {
 	int64_t length = window_length_sec(c, r);
 	const char *sep = " (";
 
-	for (const struct resv *v = c->resv_first; v; v = v->next) {
+	for (const struct resv *v = hidden & PRIVATE_RESV ? NULL : c->resv_first; v; v = v->next) {
 		if (v == r->own || !v->nodes || !bitset_overlap(v->nodes, r->cand) ||
 		    resv_start(c, v) >= c->now + length || resv_end(c, v) <= c->now)
 			continue;
@@ -154,11 +155,12 @@ static bool waits_for_nodes(const struct core *c, const struct job *j)
 	return !wait || job_wait_is_planned(wait);
 }
 
-void sched_explain(struct core *c, const struct job *j)
+void sched_explain(struct core *c, const struct job *j, uint16_t hidden)
 {
 	uint32_t count[OB_COUNT] = {0}, total = 0;
 	struct sched *s = c->sched;
 	const struct part *p = j ? j->part : NULL;
+	bool counts = !(hidden & (PRIVATE_NODES | PRIVATE_PARTS));
 	const struct offers *of;
 	struct bitset *open;
 	struct requirements r;
@@ -185,20 +187,20 @@ void sched_explain(struct core *c, const struct job *j)
 		if (o == OB_NONE)
 			bitset_set(open, i);
 	}
-	explain_say(s, "needs %u node%s with %u CPU%s: of %u in %s %u could take part now", r.min_nodes,
-	    r.min_nodes == 1 ? "" : "s", r.min_cpus, r.min_cpus == 1 ? "" : "s", total, p->name,
-	    count[OB_NONE]);
-	for (int o = 1; o < OB_COUNT; o++)
+	explain_say(s, "needs %u node%s with %u CPU%s", r.min_nodes, r.min_nodes == 1 ? "" : "s", r.min_cpus, r.min_cpus == 1 ? "" : "s");
+	if (counts)
+		explain_say(s, ": of %u in %s %u could take part now", total, p->name, count[OB_NONE]);
+	for (int o = 1; o < OB_COUNT && counts; o++)
 		if (count[o]) {
 			explain_say(s, ", %u %s", count[o], obstacle_text[o]);
 			if (o == OB_RESERVED)
-				say_reserved(c, s, &r);
+				say_reserved(c, s, &r, hidden);
 		}
 	if (!licenses_free(c, j))
 		explain_say(s, "; its licenses are in use");
 	else if (job_licenses_are_kept(c, j, p))
 		explain_say(s, "; its licenses are kept for a job that is ahead");
-	else if (count[OB_NONE] >= r.min_nodes)
+	else if (counts && count[OB_NONE] >= r.min_nodes)
 		say_why_not(c, s, &r, of, open);
 	bitset_free(open);
 	say_when(c, s, j);

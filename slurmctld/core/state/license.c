@@ -82,8 +82,7 @@ static bool license_named(const char *list, const char *name, size_t len)
 	return false;
 }
 
-/* One item after the other, each name once and with all that the list has of it. */
-static bool license_sum(const char **p, const char *list, const char **name, size_t *len, uint64_t *count)
+bool license_sum(const char **p, const char *list, const char **name, size_t *len, uint64_t *count)
 {
 	while (license_do_item(p, name, len, count))
 		if (!license_named(list, *name, *len)) {

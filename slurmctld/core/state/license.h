@@ -56,6 +56,8 @@ struct license_text {
 };
 /* *p goes to the next; false at the end. */
 bool license_next(const char **p, struct license_text *out);
+/* One item of `list` after the other, from *p on: each name once, and with all that the list has of it. */
+bool license_sum(const char **p, const char *list, const char **name, size_t *len, uint64_t *count);
 bool license_is(const struct license_text *t, const char *name);
 /* A list as it is kept: with the servers that RemoteFuzzyMatch lets users leave out, and with numbers
  * for the names of amounts.  To be freed; NULL for NULL. */

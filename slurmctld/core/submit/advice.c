@@ -31,8 +31,14 @@ struct advice {
 	const struct job_desc_msg *d;
 	const struct part *part;        /* the first that was asked for; NULL: none there */
 	uint32_t uid;
+	bool sees_all;                  /* an operator */
 	struct strbuf *to;
 };
+
+static bool hides(const struct advice *a, uint16_t what)
+{
+	return a->c->conf->privatedata & what && !a->sees_all;
+}
 
 static bool asked(uint64_t n, uint64_t unset)
 {
@@ -76,7 +82,7 @@ static bool part_is_open(const struct advice *a, const struct part *p)
 	struct part_user u = { .uid = a->uid, .gid = NO_VAL, .admin = a->uid == 0, .account = a->d->account,
 			       .alloc_node = a->d->alloc_node, .reservation = a->d->reservation };
 
-	return !p->deleted && p->state_up & PARTITION_SUBMIT &&
+	return !p->deleted && p->state_up & PARTITION_SUBMIT && (a->sees_all || !(p->flags & PART_FLAG_HIDDEN)) &&
 	       part_may_use(a->c, p, &u) == E_OK;
 }
 
@@ -279,7 +285,7 @@ static void tell_nodes(const struct advice *a, struct arena *mem)
 	struct node_need need;
 	uint64_t cpus = 0, mb = 0, disk = 0;
 
-	if (!a->part)
+	if (!a->part || hides(a, PRIVATE_NODES))
 		return;
 	need = need_of(a, mem);
 	bitset_foreach(i, a->part->nodes) {
@@ -329,7 +335,8 @@ static void tell_about(const struct advice *a, enum err rc, struct arena *mem)
 	case E_DEFAULT_PARTITION_NOT_SET:
 	case E_PARTITION_NOT_AVAIL:
 	case E_JOB_MISSING_REQUIRED_PARTITION_GROUP:
-		tell_partitions(a);
+		if (!hides(a, PRIVATE_PARTS))
+			tell_partitions(a);
 		break;
 	case E_INVALID_ACCOUNT:
 		tell_accounts(a);
@@ -339,7 +346,8 @@ static void tell_about(const struct advice *a, enum err rc, struct arena *mem)
 		break;
 	case E_INVALID_FEATURE:
 	case E_INVALID_PREFER:
-		tell_features(a, mem);
+		if (!hides(a, PRIVATE_NODES))
+			tell_features(a, mem);
 		break;
 	case E_INVALID_LICENSES:
 		tell_licenses(a, mem);
@@ -373,7 +381,7 @@ void advice_add(const struct core *c, const struct core_event *ev, const struct 
 {
 	struct arena mem = { 0 };
 	struct strbuf text = { 0 };
-	struct advice a = { .c = c, .d = d, .to = &text, .part = c->default_part,
+	struct advice a = { .c = c, .d = d, .to = &text, .part = c->default_part, .sees_all = ev->caller.operator_,
 			    .uid = ev->caller.root_or_slurm && d->user_id != NO_VAL ? d->user_id
 										    : ev->caller.uid };
 	size_t n = strlen(why->text);
@@ -387,6 +395,8 @@ void advice_add(const struct core *c, const struct core_event *ev, const struct 
 			       d->partition);
 		a.part = part_find(c, first);
 	}
+	if (hides(&a, PRIVATE_PARTS))
+		a.part = NULL;
 	tell_about(&a, rc, &mem);
 	if (text.len)
 		(void)snprintf(why->text + n, sizeof(why->text) - n, "%shint: %s", n ? "\n" : "",

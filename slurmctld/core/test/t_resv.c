@@ -118,7 +118,7 @@ static void repeats(void)
 	ok(r && r->start == 1000060 + 86400 && r->id != id, "comes again the next day");
 	ok(!(node_find(w.c, "c1")->state & NODE_STATE_RES), "the node is free meanwhile");
 	sched(&w);
-	sched_explain(w.c, job_find(w.c, unlimited));
+	sched_explain(w.c, job_find(w.c, unlimited), 0);
 	why = sched_why(w.c, job_find(w.c, unlimited));
 	ok(why && strstr(why, "1 are reserved (day), and the job has no time limit"),
 	   "a job without a time limit is told what it never gets past: %s", why ? why : "-");

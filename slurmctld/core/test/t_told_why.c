@@ -92,7 +92,7 @@ static uint32_t asked_on(const struct request *q, uint32_t node, uint32_t *told)
 	if (!j)
 		return 0;
 	sched(&W);
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	why = sched_why(W.c, j);
 	wrong = why && !is_true(why, &d, W.c->node[node]);
 	*told += why != NULL;
@@ -140,7 +140,7 @@ static const char *why_of(const struct job_desc_msg *d)
 	const struct job *j = job_find(W.c, submit(&W, d));
 
 	sched(&W);
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	return sched_why(W.c, j) ? sched_why(W.c, j) : "(it does not wait)";
 }
 

@@ -15,7 +15,7 @@ static bool said(const struct job *j, const char *part)
 {
 	const char *why;
 
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	why = sched_why(W.c, j);
 	if (!why || !strstr(why, part))
 		printf("# %s\n", why ? why : "(nothing)");
@@ -181,7 +181,7 @@ static void not_nodes(const char *what, void (*change)(struct job *j))
 	change(j);
 	sched_job_added(W.c, j);
 	world_pass();
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	ok(!j->alloc && !sched_why(W.c, j), "%s: nothing is said of nodes", what);
 	world_free();
 }

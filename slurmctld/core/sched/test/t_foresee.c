@@ -48,7 +48,7 @@ static void shorter_than_limits(void)
 	   "ten hours asked, one used: the next one starts in an hour: %lld",
 	   (long long)(f.start - W.c->now));
 	ok(f.early <= f.start && f.start <= f.late, "with a range around it");
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	ok(strstr(sched_why(W.c, j), "starts probably in 1:0"), "in words: %s", sched_why(W.c, j));
 	world_free();
 }
@@ -135,7 +135,7 @@ static void shorter_limit(void)
 	world_submit("-N4 -n16 -t 600");
 	j = world_submit("-N1 -n4 -t 720");
 	world_pass();
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	ok(!j->alloc && strstr(sched_why(W.c, j), "it would start now with a time limit of 2:00 h"),
 	   "twelve hours are too long, two are not: %s", sched_why(W.c, j));
 	same = world_submit("-N1 -n4 -t 120");

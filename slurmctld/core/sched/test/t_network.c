@@ -156,7 +156,7 @@ static void switches(void)
 	ok(!got, "two switches are too many");
 	free(got);
 	world_pass();
-	sched_explain(W.c, j);
+	sched_explain(W.c, j, 0);
 	why = sched_why(W.c, j);
 	ok(why && strstr(why, "; these are too far apart in the network"), "it is told: %s",
 	   why ? why : "nothing");
