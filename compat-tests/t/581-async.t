@@ -124,6 +124,19 @@ def unreachable():
     over(j)
 
 
+def not_waited_for():
+    j = allocation("-N1 -n1")
+    run(f"scontrol suspend {j}", c=c)
+    submit(j, "-n1", "true")
+    run(f"scontrol resume {j}", c=c)
+    soon_is(booked, j, {"0": "COMPLETED"}, "a step that was submitted to a suspended job runs when that goes on")
+    shell = popen(f"srun -u --jobid={j} --interactive sh -c 'echo up; exec sleep 200'", c=c)
+    shell.stdout.readline()
+    same(run(f"swait --timeout=20 {j}", c=c).rc, 0, "swait does not wait for the interactive step")
+    over(j)
+    shell.communicate(timeout=60)
+
+
 def stock_nodes():
     """Our controller passes the records of Slurm's step manager on to the accounts."""
     if DAEMONS != "ours":
@@ -136,4 +149,4 @@ def stock_nodes():
 if VER < (26, 5) or re.search(r"2[2-5]\.\d\d", DAEMONS):
     skip("all", "srun --async is of 26.05")
     done()
-main(up, in_a_script, queue, bad_exit, many, unreachable, stock_nodes)
+main(up, in_a_script, queue, bad_exit, many, unreachable, not_waited_for, stock_nodes)

@@ -150,7 +150,6 @@ def all_absolute():
     dbd.conf = "AllResourcesAbsolute=yes\nTrackWCKey=yes\n"
     c.kill("slurmdbd", wait=20)
     dbd.start_dbd()
-    dbd.wait()
     ok(sldbd.registered(c, REL), "the service is back")
     order("add resource counted count=500 cluster=linux allowed=200")
     ok(wait_for(lambda: "Total=200 " in run("scontrol show lic counted@slurmdb", c=c).out, 60), "AllResourcesAbsolute: a cluster's part is a number",

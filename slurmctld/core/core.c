@@ -163,6 +163,10 @@ static void job_settle(struct core *c, struct job *j)
 {
 	struct job *head;
 
+	if (!j->alloc && job_is_completing(j)) {        /* its nodes are gone: none will report */
+		j->state &= ~(uint32_t)JOB_COMPLETING;
+		job_dirty(c, j);
+	}
 	job_drop_gone_parts(c, j);
 	part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL);
 	if (j->alloc && (job_is_running(j) || job_base(j) == JOB_SUSPENDED ||
@@ -204,6 +208,26 @@ static void node_line_settle(struct core *c, struct node *n, struct effects *out
 	node_settle(c, n);
 }
 
+/* Its nodes are not configured as they were. */
+static bool lost_its_nodes(const struct job *j)
+{
+	return (job_is_running(j) || job_base(j) == JOB_SUSPENDED) && (!j->alloc || j->alloc->hollow);
+}
+
+static void job_fail_for_edit(struct core *c, struct job *j, struct effects *out)
+{
+	effect_log(out, 2, "JobId=%u lost its nodes: configuration changed", j->id);
+	job_run(j)->exit_code = 1;
+	if (j->batch && het_may_requeue(c, j)) {
+		job_run(j)->state_back = JOB_NODE_FAIL;
+		het_requeue(c, j, 0, job_requeue_delay(c), out);
+		job_run(j)->state_back = 0;
+	} else {
+		job_reason(c, j, FAIL_DOWN_NODE, NULL);
+		het_end(c, j, JOB_NODE_FAIL, out);
+	}
+}
+
 void core_start(struct core *c, int64_t now, struct effects *out)
 {
 	struct bitset *all;
@@ -237,6 +261,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		assoc_recount(c);
 		assoc_catch_up(c);
 	}
+	resv_records_settle(c);
 	if (c->cleared)
 		record_jobs_forgotten(c);
 	depend_table_renew(c);
@@ -254,25 +279,19 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 			sched_job_added(c, j);
 		} else if (j->alloc) {
 			sched_job_changed(c, j);
-		} else if ((job_is_running(j) || job_base(j) == JOB_SUSPENDED)) {
-			/* Its nodes are not configured as they were. */
-			effect_log(out, 2, "JobId=%u lost its nodes: configuration changed", j->id);
-			if (j->batch && het_may_requeue(c, j)) {
-				het_requeue(c, j, 0, job_requeue_delay(c), out);
-			} else {
-				job_reason(c, j, FAIL_DOWN_NODE, NULL);
-				job_end(c, j, JOB_NODE_FAIL, out);
-			}
-		} else if (job_is_completing(j)) {
-			job_move(c, j, j->state & ~JOB_COMPLETING);
 		}
-		if (j->alloc)
+		if (j->alloc && !lost_its_nodes(j))
 			prep_restart(c, j, out);
+		if (j->alloc && j->alloc->hollow)
+			job_clean_check(c, j, out);
 		if (c->records && !c->accounts && !j->assoc_id) {       /* accounting was switched on since the job came */
 			j->updated = true;
 			record_job_follow(c, j);
 		}
 	}
+	for (struct job *j = c->job_first; j; j = j->next)
+		if (lost_its_nodes(j))
+			job_fail_for_edit(c, j, out);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_line_settle(c, c->node[i], out);
 	jobs_hold_unlicensed(c, out);
@@ -631,8 +650,10 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	if (c->job_reboots)
 		reboot_for_jobs(c, out);
 	/* an update or a registration may have set a node's state anew */
-	if (c->resv_first && c->resv_look)
+	if (c->resv_first && c->resv_look) {
+		sched_follow(c);
 		resv_replace_all(c, out);
+	}
 	if (c->resv_first && c->dirty_nodes)
 		resv_mark_nodes(c);
 	c->resv_look = false;

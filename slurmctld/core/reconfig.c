@@ -329,7 +329,7 @@ static void jobs_follow(struct core *c, struct effects *out)
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;
 		job_drop_gone_parts(c, j);
-		if (!job_is_pending(j) || !j->part || !j->part->deleted)
+		if (!job_is_pending(j) || (j->part && !j->part->deleted))
 			continue;
 		if (part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL) == E_OK)
 			continue;
@@ -409,6 +409,9 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	gres_types_grown(c, types);
 	first_new = c->node_count;
 	nodes_add(c);
+	placer_nodes_changed(c->placer);        /* its sets are too narrow now, and so are those of reservations */
+	for (struct resv *r = c->resv_first; r; r = r->next)
+		bits_widen(&r->nodes, c->node_count);
 	accounts_follow_tres(c);        /* has a number for each node */
 	if (!ev->quiet) {               /* not for each dynamic node */
 		c->dampening = 0;

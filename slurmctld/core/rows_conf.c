@@ -206,8 +206,11 @@ enum err image_load_node(struct core *c, struct wire_in *in, uint64_t key, struc
 	    (r.state & NODE_STATE_BASE) >= NODE_STATE_END)
 		return err_set(why, E_FAIL, "node row %llu is damaged", (unsigned long long)key);
 	n = node_find(c, r.name);
-	if (!n)
-		return E_OK;    /* no longer configured */
+	if (!n) {               /* no longer configured: a later node of that name is another */
+		if (!r.made)
+			core_row_gone(c, TAB_NODE, key);
+		return E_OK;
+	}
 #define FIELD(codec, name, ...) node_set_str(&n->name, r.name);
 #define STATE_NODE_STRINGS
 #include "wire/proto/state_node.def"
@@ -218,6 +221,7 @@ enum err image_load_node(struct core *c, struct wire_in *in, uint64_t key, struc
 #include "wire/proto/state_node.def"
 #undef STATE_NODE_SCALARS
 #undef FIELD
+	node_set_str(&n->mcs_label, NULL);      /* its jobs give it theirs */
 	n->version_known = wire_version_find(r.version, &n->version);
 	n->state = node_state_of(&r, n->conf);
 	node_follow_lines(n, &r);

@@ -147,6 +147,36 @@ static struct job_alloc *alloc_from_row(struct core *c, const struct job_state_a
 	return a;
 }
 
+/* For a job that alloc_from_row() has failed: nothing on each of its nodes that is left, so that it is ended there as
+ * any other.  NULL: none is left. */
+static struct job_alloc *alloc_hollow(struct core *c, const struct job_state_alloc *r)
+{
+	struct job_alloc *a = mem_zalloc(sizeof(*a));
+	uint32_t off = 0;
+
+	a->share = mem_zalloc((r->nodes_count + 1) * sizeof(*a->share));
+	a->nodes = bitset_new(c->node_count);
+	a->completing = r->completing ? bitset_new(c->node_count) : NULL;
+	for (uint32_t i = 0; i < r->nodes_count; i++) {
+		const struct node *n = node_find(c, r->nodes[i]);
+
+		if (!n || bitset_test(a->nodes, n->index))
+			continue;
+		a->share[a->node_count++] = (struct job_share){ .node = n->index, .cores = (uint16_t)n->cores, .core_off = off };
+		off += n->cores;
+		bitset_set(a->nodes, n->index);
+		if (r->completing && i < r->completing->bits && bitset_test(r->completing, i))
+			bitset_set(a->completing, n->index);
+	}
+	a->cores = bitset_new(off);
+	a->cores_step = bitset_new(off);
+	a->charged = a->hollow = true;
+	if (a->node_count)
+		return a;
+	alloc_free(a);
+	return NULL;
+}
+
 /* ---- steps ------------------------------------------------------------- */
 
 static void step_to_row(struct core *c, const struct job *j, const struct step *s,
@@ -357,6 +387,8 @@ enum err image_load_job(struct core *c, struct wire_in *in, uint64_t key, struct
 		j->alloc = alloc_from_row(c, &r.alloc);
 	for (uint32_t i = 0; j->alloc && i < r.steps_count; i++)
 		step_from_row(c, j, &r, &r.steps[i]);
+	if (r.has_alloc && !j->alloc && (job_is_running(j) || job_base(j) == JOB_SUSPENDED || job_is_completing(j)))
+		j->alloc = alloc_hollow(c, &r.alloc);
 	j->last_sched_eval = j->start_time ? j->start_time : j->submit_time;
 	job_add(c, j);
 	return E_OK;

@@ -198,7 +198,7 @@ static enum err rows_check(const struct import *im, struct store *st, struct err
 		e = err_set(why, E_FAIL, "only %u of %u jobs could be read again", c->job_count,
 			    im->core->job_count);
 	for (const struct job *j = e ? NULL : im->core->job_first; j && !e; j = j->next)
-		if (j->alloc && !job_find(c, j->id)->alloc)
+		if (j->alloc && (!job_find(c, j->id)->alloc || job_find(c, j->id)->alloc->hollow))
 			e = err_set(why, E_FAIL, "JobId=%u lost its nodes on the way", j->id);
 	core_free(c);
 	return e;

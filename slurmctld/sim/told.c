@@ -111,7 +111,7 @@ void told_forget_steps(struct vcluster *v)
 	for (uint32_t i = v->opens; i--;) {
 		const struct job *j = job_find(v->w.c, v->open[i].job_id);
 
-		if (v->open[i].step_id != NO_VAL && j && !j->alloc)
+		if (v->open[i].step_id != NO_VAL && j && (!j->alloc || j->alloc->hollow))
 			v->open[i] = v->open[--v->opens];
 	}
 }

@@ -535,9 +535,9 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	if (finished) {
 		record_back(c, j);
 		job_past(j, NULL);
-		if (!j->alloc)
-			job_forget_nodes(j);
 	}
+	if (!j->alloc)
+		job_forget_nodes(j);
 	job_run(j)->launched = false;
 	if (!finished)
 		job_run(j)->exit_code = job_run(j)->derived_ec = 0;

@@ -200,10 +200,7 @@ static enum err sbcast_job(struct core *c, const struct step_alloc_info_msg *m,
 	if (m->step.het_job_offset != NO_VAL) {
 		j = het_find(c, id, m->step.het_job_offset);
 		id = j ? j->id : id;
-	} else if (task != NO_VAL && task) {
-		rc = job_rpc_allocated(c, id, &j);
-		if (rc != E_OK)
-			return rc;
+	} else if (task != NO_VAL) {
 		j = job_find_task(c, id, task);
 		id = j ? j->id : id;
 	} else {
@@ -239,7 +236,8 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 	rc = named && !job_may_act(c, ev, named) ? E_USER_ID_MISSING : sbcast_job(c, m, nodes, &j);
 	if (rc == E_OK && ev->caller.uid != j->uid && !ev->caller.operator_ && !ev->caller.root_or_slurm)
 		rc = E_USER_ID_MISSING;
-	if (rc == E_OK && manager_reroute(c, ev, j, out))
+	/* a node would look for the manager under the id of the array */
+	if (rc == E_OK && (j == named || m->step.array_task_id == NO_VAL) && manager_reroute(c, ev, j, out))
 		return;
 	if (rc == E_OK && id->step_id < STEP_MAX_NORMAL) {
 		s = step_find(j, id);
@@ -351,7 +349,7 @@ void rpc_resource_layout(struct core *c, const struct core_event *ev, struct eff
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 		return;
 	}
-	if (!job_may_act(c, ev, j)) {
+	if (ev->caller.uid != j->uid && !ev->caller.operator_) {
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 		return;
 	}

@@ -166,6 +166,8 @@ void manager_choose(struct core *c, struct job *j, struct effects *out);
 enum wire_version manager_release(const struct core *c, const struct job *j);
 /* It is not there yet: its node's prolog runs. */
 bool manager_starts(const struct core *c, const struct job *j);
+/* Of a managed job: the manager's node is no longer one of its own. */
+bool manager_is_lost(const struct core *c, const struct job *j);
 /* Tell the client where to ask; false: here. */
 bool manager_reroute(struct core *c, const struct core_event *ev, const struct job *j,
 		     struct effects *out);

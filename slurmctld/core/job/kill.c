@@ -231,7 +231,7 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 	if (job_is_finished(j))
 		return E_ALREADY_DONE;
 	if (!job_is_running(j) || !j->alloc)
-		return job_is_pending(j) ? E_TRANSITION_STATE_NO_UPDATE : E_ALREADY_DONE;
+		return E_TRANSITION_STATE_NO_UPDATE;    /* scancel asks again */
 	if (m->step_id.step_id == STEP_BATCH || m->step_id.step_id == STEP_EXTERN) {
 		set = effects_bitset(out, c->node_count);
 		if (m->step_id.step_id == STEP_BATCH)

@@ -99,6 +99,13 @@ bool manager_starts(const struct core *c, const struct job *j)
 	return k != UINT32_MAX && j->alloc->prolog && bitset_test(j->alloc->prolog, k);
 }
 
+bool manager_is_lost(const struct core *c, const struct job *j)
+{
+	const struct node *n = manager_node(c, j);
+
+	return !n || alloc_find(j->alloc, n->index) == UINT32_MAX;
+}
+
 bool manager_reroute(struct core *c, const struct core_event *ev, const struct job *j,
 		     struct effects *out)
 {

@@ -291,6 +291,14 @@ static bool part_rpc_admin(const struct core_event *ev, struct effects *out)
 	return false;
 }
 
+/* Jobs whose partition was not there when slurmctld started wait for it. */
+static void orphans_adopt(struct core *c)
+{
+	for (struct job *j = c->job_first; j; j = j->next)
+		if (!j->part && part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL) == E_OK && job_is_pending(j) && !job_is_completing(j))
+			sched_job_changed(c, j);
+}
+
 void rpc_create_part(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct update_partition_msg *m = ev->body;
@@ -314,6 +322,7 @@ void rpc_create_part(struct core *c, const struct core_event *ev, struct effects
 		part_free(p);
 	} else {
 		part_nodes_index(c);
+		orphans_adopt(c);
 	}
 	effect_reply_rc_msg(out, ev, rc, why.text);
 }

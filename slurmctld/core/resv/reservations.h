@@ -32,6 +32,8 @@ void resv_follow_nodes(struct core *c);
 void resv_ask_groups(const struct core *c, struct effects *out);
 /* Tell the accounting service that the reservation is new or was changed. */
 void resv_record(struct core *c, struct resv *r);
+/* At a start: the service is taken to know them as they are. */
+void resv_records_settle(struct core *c);
 /* Tell the service that the reservation, or this time of a repeating one, is over. */
 void resv_record_end(struct core *c, struct resv *r);
 

@@ -266,7 +266,7 @@ enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bi
 		return E_INVALID_CORE_CNT;
 	if ((k->node_cnt != NO_VAL && k->node_cnt > k->core_cnt) || (named && !k->core_cnt))
 		return E_INVALID_CORE_CNT;
-	if (!k->core_cnt)
+	if (!k->core_cnt || (!named && !k->node_cnt))
 		return E_NODES_BUSY;
 	from = bitset_dup(named ? named : p->nodes);
 	if (but)

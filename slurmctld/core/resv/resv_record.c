@@ -98,6 +98,17 @@ void resv_record(struct core *c, struct resv *r)
 	arena_reset(&c->record_mem);
 }
 
+void resv_records_settle(struct core *c)
+{
+	struct dbd_resv m;
+
+	for (struct resv *r = c->resv_first; r; r = r->next)
+		if (r->recorded && !r->recorded_hash && describe(c, r, &m)) {
+			r->recorded_hash = held_hash(&m.rec);
+			arena_reset(&c->record_mem);
+		}
+}
+
 void resv_record_end(struct core *c, struct resv *r)
 {
 	struct dbd_resv m;

@@ -83,6 +83,7 @@ struct job_alloc {
 	bool whole_node;
 	bool yields_cores;              /* it was suspended: others may have its cores */
 	bool shares_cores;              /* it runs again, on cores that others took meanwhile */
+	bool hollow;                    /* its nodes were edited while slurmctld was away: it has nothing on them, and must end */
 	bool charged;                   /* alloc_charge ran */
 	bool shares;                    /* was charged as sharing: as job_shares() said then */
 	bool apart;                     /* was charged as one that keeps away from sharers */

@@ -179,17 +179,17 @@ void job_ids_settle(struct core *c)
 
 uint32_t job_next_id(struct core *c)
 {
-	uint32_t id = c->next_job_id;
+	uint32_t id = c->next_job_id, first = c->conf->firstjobid, end = c->conf->maxjobid;
 
-	do {
-		if (id < c->conf->firstjobid || id >= c->conf->maxjobid) {
-			id = c->conf->firstjobid;
+	/* Tasks of arrays that were taken need their ids: when all are in use, they get some beyond MaxJobId. */
+	for (uint32_t left = end > first ? end - first : 0;; id++, left -= left > 0) {
+		if (left && (id < first || id >= end)) {
+			id = first;
 			c->dirty_meta = true;
 		}
-		if (!job_find(c, id) && !job_array_first(c, id))
+		if (id && !job_find(c, id) && !job_array_first(c, id))
 			break;
-		id++;
-	} while (id != c->next_job_id);
+	}
 	c->next_job_id = id + 1;        /* the job's row says so: see job_remove */
 	return id;
 }

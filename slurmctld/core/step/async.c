@@ -238,6 +238,10 @@ void async_create(struct core *c, const struct core_event *ev, struct job *j, st
 
 	if (rc == E_OK)
 		rc = async_place(c, ev, j, &s, &why);
+	if (rc == E_OK && job_base(j) == JOB_SUSPENDED) {
+		step_free(s);
+		rc = E_NODES_BUSY;
+	}
 	waits = step_lacks_room(rc);
 	if (waits)
 		rc = async_may_wait(j, &why);

@@ -58,14 +58,11 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 	*out = j;
 	if (gres_too_long(m))
 		return E_PATHNAME_TOO_LONG;
-	if (job_base(j) == JOB_SUSPENDED)
+	if (job_base(j) == JOB_SUSPENDED && !(m->flags & SSF_ASYNC))    /* that one waits in the step manager */
 		return E_DISABLED;
 	if (job_is_pending(j))
 		return E_JOB_PENDING;
 	if (job_is_finished(j) || job_is_completing(j))
-		return E_ALREADY_DONE;
-	/* a step manager does not hear of a longer time limit */
-	if (!c->stepmgr && c->now > j->run->end_time + 60 * 60 * 24)
 		return E_ALREADY_DONE;
 	if (j->run->prolog_ctld)
 		return E_PROLOG_RUNNING;
@@ -78,6 +75,8 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 			return E_DUPLICATE_STEP_ID;
 	if (j->run->next_step_id >= c->conf->maxstepcount || j->run->next_step_id >= STEP_MAX_NORMAL)
 		return E_STEP_LIMIT;
+	if (c->conf->enforcepartlimits && !c->stepmgr && j->part && m->time_limit < NO_VAL && m->time_limit > j->part->max_time_min)
+		return E_INVALID_TIME_LIMIT;
 	return E_OK;
 }
 
@@ -454,6 +453,10 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 		effect_reply_rc(out, ev, rc);
 		return;
 	}
+	if (job_is_managed(c, j) && manager_is_lost(c, j)) {
+		effect_reply_rc_msg(out, ev, E_INVALID_JOB_ID, "The job has lost the node that managed its steps (--stepmgr)");
+		return;
+	}
 	if (manager_reroute(c, ev, j, out))
 		return;
 	/* srun has gone by then: only a step manager could run it */
@@ -509,6 +512,7 @@ static void complete_pass_on(struct core *c, const struct job *j, const struct s
 	struct step_complete_msg *told = effects_body(out, REQUEST_STEP_COMPLETE);
 
 	step_id_fill(j, m->step_id.step_id, &told->step_id);
+	told->step_id.step_het_comp = m->step_id.step_het_comp;
 	told->range_first = m->range_first;
 	told->range_last = m->range_last;
 	told->step_rc = m->step_rc;
@@ -577,8 +581,8 @@ void rpc_step_layout(struct core *c, const struct core_event *ev, struct effects
 	if (!s)
 		effect_reply_rc(out, ev, !j ? E_INVALID_JOB_ID : job_is_pending(j) ? E_JOB_PENDING :
 				job_is_finished(j) ? E_ALREADY_DONE : E_INVALID_JOB_ID);
-	else if (!job_may_act(c, ev, j))
-		effect_reply_rc(out, ev, E_USER_ID_MISSING);
+	else if (job_is_hidden(c, ev, j))
+		effect_reply_rc(out, ev, E_ACCESS_DENIED);
 	else if (s->order)
 		effect_reply_rc(out, ev, E_JOB_PENDING);
 	else if (may_meet(c, ev, s, &why) != E_OK)
@@ -608,10 +612,12 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 		return;
 	}
+	if (m->time_limit == NO_VAL || !m->time_limit) {
+		effect_reply_rc(out, ev, E_OK);
+		return;
+	}
 	for (struct step *s = j->steps; s; s = s->next) {
-		if (m->step_id.step_id != NO_VAL && s->id != m->step_id.step_id)
-			continue;
-		if (m->time_limit == NO_VAL)
+		if (s->id == STEP_PENDING || (m->step_id.step_id != NO_VAL && s->id != m->step_id.step_id))
 			continue;
 		s->time_limit_min = m->time_limit;
 		if (!s->order)
@@ -624,5 +630,5 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 		any = true;
 	else if (any)
 		job_dirty(c, j);
-	effect_reply_rc(out, ev, any || m->time_limit == NO_VAL ? E_OK : E_INVALID_JOB_ID);
+	effect_reply_rc(out, ev, any || m->step_id.step_id == NO_VAL ? E_OK : E_INVALID_JOB_ID);
 }

@@ -302,9 +302,13 @@ void stepmgr_memory(struct core *c, uint64_t mb)
 	stepmgr_forget(c);
 }
 
+/* An interactive step does not count, nor an srun that waits, which may be gone. */
 static bool stepmgr_busy(const struct core *c)
 {
-	return the_job(c)->steps != NULL;
+	for (const struct step *s = the_job(c)->steps; s; s = s->next)
+		if (s->id < STEP_MAX_NORMAL)
+			return true;
+	return false;
 }
 
 /* swait of 26.05: tell me when no step is left. */

@@ -369,7 +369,8 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 		job_reason(c, j, FAIL_BAD_CONSTRAINTS, NULL);
 		j->alloc_resp_port = j->other_port = 0;
 		job_run(j)->exit_code = 1;
-		job_end(c, j, JOB_FAILED, out);
+		if (!job_is_finished(j))
+			job_end(c, j, JOB_FAILED, out);
 		effect_reply_rc(out, ev, rc);
 		return;
 	}
