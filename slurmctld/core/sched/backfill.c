@@ -529,7 +529,7 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->round_work = 0;
 	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
 	b->later_sorted = false;
-	b->turns = turns_give(c);
+	b->turns = turns_give(c, part_refuses);
 	if (b->turns)
 		b->round_work = c->sched->ready;
 	b->parts = 0;

@@ -75,8 +75,9 @@ struct backfill {
 };
 
 /* Marks the jobs that this round does not look at (bf_max_job_user and the like).  False: it
- * looks at all, and no job was marked. */
-bool turns_give(struct core *c);
+ * looks at all, and no job was marked.  A job has no turn in a partition that `refuses` it. */
+typedef uint32_t turn_refusal(const struct core *c, const struct job *j, const struct part *p);
+bool turns_give(struct core *c, turn_refusal *refuses);
 
 /* How far and how exactly to look ahead. */
 void plan_options(const struct core *c, struct plan *p);

@@ -84,51 +84,14 @@ static bool strict_order(const struct core *c)
 		conf_sub_set(c->conf, CONF_SUB(schedulerparameters, preempt_strict_order));
 }
 
-bool preempt_is_going(const struct job *j)
-{
-	return job_is_completing(j) || (j->run->preempt_time && job_is_running(j));
-}
-
-/* From when on k has to give way to j; 0: never.  Every component of a heterogeneous job must be one that does. */
-static int64_t gives_way_from(const struct core *c, const struct preempt_rank *mine, const struct job *j, const struct job *k)
-{
-	const enum conf_sub least = CONF_SUB(preemptparameters, min_exempt_priority);
-	int64_t from = c->now;
-
-	for (; k; k = k->ties->het_next) {
-		struct preempt_rank r;
-
-		preempt_rank_of(c, k, NULL, &r);
-		if (!r.mode || !(preempt_allowed(c, mine, j->priority, &r, k->priority) || preempt_borrows(c, k, j)) ||
-		    (conf_sub_set(c->conf, least) && conf_sub_number(c->conf, least) < k->priority))
-			return 0;
-		if (r.exempt_sec && k->start_time + r.exempt_sec > from)
-			from = k->start_time + r.exempt_sec;
-	}
-	return from;
-}
-
 static bool may_take(const struct core *c, const struct preempt_rank *mine, const struct job *j,
 		     const struct job *k)
 {
-	int64_t from = gives_way_from(c, mine, j, k);
+	int64_t from = preempt_gives_way_from(c, mine, j, k);
 
 	if (from > c->now && from < c->sched->preempt_at)       /* whoever waits for it is looked at again then */
 		c->sched->preempt_at = from;
 	return from == c->now;
-}
-
-int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k)
-{
-	const struct job *leader = het_is_part(k) ? het_leader(c, k) : k;
-	struct preempt_rank mine;
-	int64_t from;
-
-	if (!leader || !job_is_running(k) || preempt_is_going(k))
-		return 0;
-	preempt_rank_of(c, j, p, &mine);
-	from = gives_way_from(c, &mine, j, leader);
-	return from && preempt_mode_of(c, leader) != PREEMPT_MODE_SUSPEND ? from + preempt_grace(c, leader, j) : from;
 }
 
 static bool holds_in(const struct job *k, const struct part *p)

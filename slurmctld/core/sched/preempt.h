@@ -40,6 +40,11 @@ bool preempt_is_going(const struct job *j);
 bool preempt_borrows(const struct core *c, const struct job *k, const struct job *from);
 /* Seconds between the warning and the end: the longest that a component has. */
 uint32_t preempt_grace(const struct core *c, const struct job *k, const struct job *by);
+/* From when on k has to give way to j, whose standing is `mine`; 0: never.
+ * Every component of a heterogeneous job must be one that does. */
+int64_t preempt_gives_way_from(const struct core *c, const struct preempt_rank *mine, const struct job *j, const struct job *k);
+/* From when on j, in p, could have what the running job k has, by having it give way; 0: never. */
+int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k);
 /* Is there anybody whom such a job in p might have give way? */
 bool preempt_has_below(const struct core *c, const struct job *j, const struct part *p);
 
@@ -66,9 +71,6 @@ bool preempt_ignores(const struct core *c, const struct job *j, const struct par
  * it also must be in the way of none of its promises. */
 enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p,
 				   const struct plan *plan, struct victims *out);
-
-/* From when on j, in p, could have what the running job k has, by having it give way; 0: never. */
-int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k);
 
 /* Would a job that is not in the queue have others give way and so start now? */
 bool preempt_would(struct core *c, struct job *j, struct victims *out);

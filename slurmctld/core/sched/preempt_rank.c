@@ -164,3 +164,39 @@ int64_t preempt_from(const struct core *c, const struct job *j)
 	preempt_rank_of(c, j, NULL, &r);
 	return r.mode && !r.protected_ ? j->start_time + r.exempt_sec : 0;
 }
+
+bool preempt_is_going(const struct job *j)
+{
+	return job_is_completing(j) || (j->run->preempt_time && job_is_running(j));
+}
+
+int64_t preempt_gives_way_from(const struct core *c, const struct preempt_rank *mine, const struct job *j, const struct job *k)
+{
+	const enum conf_sub least = CONF_SUB(preemptparameters, min_exempt_priority);
+	int64_t from = c->now;
+
+	for (; k; k = k->ties->het_next) {
+		struct preempt_rank r;
+
+		preempt_rank_of(c, k, NULL, &r);
+		if (!r.mode || !(preempt_allowed(c, mine, j->priority, &r, k->priority) || preempt_borrows(c, k, j)) ||
+		    (conf_sub_set(c->conf, least) && conf_sub_number(c->conf, least) < k->priority))
+			return 0;
+		if (r.exempt_sec && k->start_time + r.exempt_sec > from)
+			from = k->start_time + r.exempt_sec;
+	}
+	return from;
+}
+
+int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k)
+{
+	const struct job *leader = het_is_part(k) ? het_leader(c, k) : k;
+	struct preempt_rank mine;
+	int64_t from;
+
+	if (!leader || !job_is_running(k) || preempt_is_going(k))
+		return 0;
+	preempt_rank_of(c, j, p, &mine);
+	from = preempt_gives_way_from(c, &mine, j, leader);
+	return from && preempt_mode_of(c, leader) != PREEMPT_MODE_SUSPEND ? from + preempt_grace(c, leader, j) : from;
+}

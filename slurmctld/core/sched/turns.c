@@ -68,7 +68,7 @@ static int entry_cmp(const void *a, const void *b)
 	return sched_key_compare(&(*x)->tree.key, &(*y)->tree.key);
 }
 
-bool turns_give(struct core *c)
+bool turns_give(struct core *c, turn_refusal *refuses)
 {
 	const struct conf *f = c->conf;
 	struct sched *s = c->sched;
@@ -104,7 +104,7 @@ bool turns_give(struct core *c)
 		bool could = false, has = false;
 
 		for (uint32_t k = 0; k < q->part_count && !array_is_full(c, j); k++)
-			if (!part_refuses(c, j, q->part[k])) {
+			if (!refuses(c, j, q->part[k])) {
 				could = true;
 				has |= has_turn(&t, j, q->part[k]->index);
 			}
