@@ -122,6 +122,7 @@ struct ctld {
 	struct programs *programs;
 	struct pool *lua;               /* the one thread of job_submit.lua; NULL: there never was a script */
 	struct filter *filter;          /* JobSubmitPlugins; NULL: none */
+	uint32_t filter_calls;          /* requests with the site's script, which waits for its own children */
 	struct scripts *scripts;        /* those just submitted */
 
 	struct commit_queue *commits;            /* core steps on their way to durability */

@@ -40,7 +40,8 @@ static void reply_rc(struct ctld *c, const struct effect *e, const struct commit
 		if (rc_forms[i].request != request)
 			continue;
 		if (rc_forms[i].always_text >> v & 1) {
-			conn_reply_rc_msg(c, e->conn, rc, text ? with->err_msg : NULL);
+			conn_reply_rc_msg(c, e->conn, rc, filter_message_before(o->req, text ? with->err_msg : NULL, &mem));
+			arena_fini(&mem);
 			return;
 		}
 		if (rc_forms[i].no_text >> v & 1)

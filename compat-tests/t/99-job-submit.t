@@ -30,6 +30,19 @@ function slurm_job_submit(job_desc, part_list, submit_uid)
 	if job_desc.name == "slow" then
 		os.execute("sleep 6")
 	end
+	if job_desc.name == "older" then
+		job_desc.cpus_per_task, job_desc.pn_min_memory = slurm.NO_VAL, slurm.NO_VAL64
+		job_desc.comment = string.format("%d%% %d %d", 90 / 60, unpack({ 7, slurm.get_qos_priority(job_desc.qos) }))
+	end
+	if job_desc.name == "commands" then
+		local good = 0
+		for i = 1, 40 do
+			local p = io.popen("grep SigBlk /proc/self/status")
+			local said, a, b = p:read("*a"), os.execute("true"), p:close()
+			good = good + ((a == true or a == 0) and b and said:match("%s0+%s") and 1 or 0)
+		end
+		job_desc.comment = tostring(good)
+	end
 	if job_desc.name == "parts" then
 		local names = {}
 		for name, part in pairs(part_list) do
@@ -140,6 +153,13 @@ def lua(c):
         r = run("sbatch -p normal -t1 -o /dev/null -J slow : -p normal -t1 -J slow : "
                 "-p normal -t1 -J slow --wrap true", c=c)
         ok(r.rc == 1 and "ran for more than 10 seconds" in r.err, "many jobs in one request", r)
+    made = job(sbatch("-p normal -H -t1 -J older", wrap="true", c=c), c)
+    same([made.get(k) for k in ("Comment", "CPUs/Task")], ["1% 7 0", "1"], "a script for Lua 5.1, which resets fields", made)
+    same(job(sbatch("-p normal -H -t1 -J commands", wrap="true", c=c), c).get("Comment"), "40", "commands tell how they ended, and have their signals")
+    like(run("scrontab -", c=c, input="#SCRON -p normal -J refuse\n0 3 * * * /bin/true\n").out, r"lines \d-\d", "scrontab is told which lines were refused")
+    run(["sh", "-c", "for i in $(seq 140); do sbatch -Q -H -p normal -t1 --wrap true; done; scontrol reconfigure"], c=c, timeout=300)
+    r = run("sbatch -p normal -o /dev/null -J refuse --wrap true", c=c)
+    ok(r.rc == 1 and "no jobs called refuse" in r.err, "the script is asked also when slurm.jobs takes its time", r)
     time.sleep(1.1)
     put(c, SCRIPT.replace("no jobs called", "never again"))
     r = run("sbatch -p normal -o /dev/null -J refuse --wrap true", c=c)
@@ -150,7 +170,7 @@ def lua(c):
     ok("never again refuse" in r.err, "while it cannot be read the old one goes on", r)
 
 
-c = new_cluster(conf={"JobSubmitPlugins": "lua", "MessageTimeout": "60"}, start=False)
+c = new_cluster(conf={"JobSubmitPlugins": "lua", "MessageTimeout": "60", "ScronParameters": "enable"}, start=False)
 put(c, SCRIPT)
 c.start(nodes=["c1", "c2"], wait=0)
 wait_nodes({"c1": "idle", "c2": "idle"}, 40, c)

@@ -143,6 +143,7 @@ struct passage {
 	const char **highest;           /* job_submit/partition: for each of them; NULL none */
 	struct answer *others;          /* slurm.jobs; NULL: not read */
 	enum err rc;
+	uint32_t last;                  /* the job that was looked at last */
 };
 
 static void all_partitions(struct passage *p, struct job_desc_msg *j)
@@ -263,6 +264,7 @@ static void passage_run(struct work *w)
 		for (unsigned k = 0; k < p->filter->plugins && !p->rc; k++)
 			p->rc = plugin_run(p, p->filter->plugin[k], i);
 		p->said[i] = p->call->user_msg;
+		p->last = i;
 	}
 }
 
@@ -292,12 +294,26 @@ static const char *said_together(const struct passage *p)
 	return all;
 }
 
+/* scrontab marks the lines of the entry that was refused. */
+static void crontab_refuse(struct ctld *c, const struct passage *p)
+{
+	const struct cron_entry *e = &p->job[p->last].crontab_entry;
+	struct crontab_update_response_msg m;
+
+	wire_init(&crontab_update_response_msg_desc, &m);
+	m.return_code = p->rc;
+	m.err_msg = p->req->user_msg;
+	m.failed_lines = arena_printf(&p->req->mem, "%u-%u", e->line_start, e->line_end);
+	conn_reply(c, p->req->conn, RESPONSE_UPDATE_CRONTAB, &m);
+}
+
 static void passage_done(struct work *w)
 {
 	struct passage *p = (struct passage *)w;
 	struct request *r = p->req;
 	struct ctld *c = r->ctld;
 
+	c->filter_calls -= p->filter->thread != NULL;
 	r->user_msg = said_together(p);
 	r->user_msgs = p->said;
 	if (p->others)
@@ -309,7 +325,9 @@ static void passage_done(struct work *w)
 		return;
 	}
 	rpc_count(c, r);
-	if (r->user_msg)
+	if (r->frame.header.type == REQUEST_UPDATE_CRONTAB)
+		crontab_refuse(c, p);
+	else if (r->user_msg)
 		conn_reply_rc_msg(c, r->conn, p->rc, r->user_msg);
 	else
 		conn_reply_rc(c, r->conn, p->rc);
@@ -343,6 +361,7 @@ static uint32_t jobs_of(struct request *r, struct job_desc_msg **job)
 static void passage_begin(struct passage *p)
 {
 	if (p->filter->thread) {
+		p->req->ctld->filter_calls++;
 		pool_submit(p->filter->thread, &p->work);
 		return;
 	}
@@ -422,6 +441,7 @@ bool filter_take(struct ctld *c, struct request *r)
 		job[i].site_factor = NO_VAL;    /* that is for plugins to say */
 		p->rc = submit_rights(&r->caller, &job[i], &why);
 		p->said[i] = why.text[0] ? arena_strdup(&r->mem, why.text) : NULL;
+		p->last = i;
 	}
 	p->highest = arena_zalloc(&r->mem, jobs * sizeof *p->highest);
 	for (uint32_t i = 0; !call->record && filter_has(p->filter, PLUGIN_PARTITION) && i < jobs; i++)

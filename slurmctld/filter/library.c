@@ -40,13 +40,13 @@ static int slurm_log(lua_State *l)
 						 LVL_DEBUG3, LVL_DEBUG4 };
 	lua_Integer n = luaL_checkinteger(l, 1);
 
-	log_line(levels[n < 0 ? 0 : n > 5 ? 5 : n], "job_submit.lua: %s", luaL_checkstring(l, 2));
+	log_line(levels[n < 0 ? 0 : n > 5 ? 5 : n], "job_submit.lua: %s", luaL_optstring(l, 2, ""));
 	return 0;
 }
 
 static int slurm_error(lua_State *l)
 {
-	log_error("job_submit.lua: %s", luaL_checkstring(l, 1));
+	log_error("job_submit.lua: %s", luaL_optstring(l, 1, ""));
 	return 0;
 }
 
@@ -66,16 +66,20 @@ static int slurm_log_user(lua_State *l)
 
 static int slurm_user_msg(lua_State *l)
 {
-	user_tell(lua_touserdata(l, lua_upvalueindex(1)), luaL_checkstring(l, 1));
+	user_tell(lua_touserdata(l, lua_upvalueindex(1)), luaL_optstring(l, 1, ""));
 	return 0;
 }
 
-/* Nothing for a name that no QOS has. */
+/* Nothing for a name that no QOS has; 0 for no name. */
 static int slurm_qos_priority(lua_State *l)
 {
 	const struct script *s = lua_touserdata(l, lua_upvalueindex(1));
-	const char *name = luaL_checkstring(l, 1);
+	const char *name = luaL_optstring(l, 1, NULL);
 
+	if (!name) {
+		lua_pushinteger(l, 0);
+		return 1;
+	}
 	for (uint32_t i = 0; s->call && i < s->call->qoses; i++)
 		if (s->call->qos[i].name && strcasecmp(s->call->qos[i].name, name) == 0) {
 			whole_push(l, s->call->qos[i].priority);
@@ -90,7 +94,7 @@ static int slurm_time_minutes(lua_State *l)
 {
 	uint32_t minutes;
 
-	if (!value_minutes(luaL_checkstring(l, 1), &minutes))
+	if (!value_minutes(luaL_optstring(l, 1, ""), &minutes))
 		minutes = NO_VAL;
 	lua_pushinteger(l, (int32_t)minutes);   /* -1 without a limit, -2 for what is no time */
 	return 1;
@@ -222,8 +226,22 @@ static const struct {
 	{ "from_yaml", convert_from_yaml },
 };
 
+/* What scripts use that were written for Lua 5.1, with which Debian builds Slurm: there "%d" takes any number. */
+static const char as_lua_51[] =
+	"unpack, loadstring, table.getn, math.pow = table.unpack, load, rawlen, function(a, b) return a ^ b end\n"
+	"local format = string.format\n"
+	"function string.format(form, ...)\n"
+	"  local v, i = table.pack(...), 0\n"
+	"  for kind in tostring(form):gmatch('%%[-+ #%d.]*(.)') do\n"
+	"    i = kind == '%' and i or i + 1\n"
+	"    if ('cdiouxX'):find(kind, 1, true) and math.type(v[i]) == 'float' then v[i] = math.modf(v[i]) end\n"
+	"  end\n"
+	"  return format(form, table.unpack(v, 1, v.n))\n"
+	"end\n";
+
 void library_open(struct script *s, lua_State *l, const char *cluster)
 {
+	(void)luaL_dostring(l, as_lua_51);
 	lua_newtable(l);
 	for (size_t i = 0; i < sizeof constants / sizeof *constants; i++) {
 		if (constants[i].value < 9e18)

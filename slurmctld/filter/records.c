@@ -327,7 +327,9 @@ static uint64_t number_take(lua_State *l, unsigned size, const struct alias *how
 	if (how->kind == OFFSET && n != NO_VAL)
 		n += NICE_OFFSET;
 	v = n < 0 ? (uint64_t)(int64_t)n & most :
-		     n >= 18446744073709551615.0 ? UINT64_MAX : (uint64_t)n;
+		     n >= 18446744073709551615.0 ? NO_VAL64 : (uint64_t)n;
+	if (v == NO_VAL && size < 4)
+		return most - 1;
 
 	if (how->kind == PER_CPU)
 		v |= MEM_PER_CPU;

@@ -36,6 +36,12 @@ static void time_look(lua_State *l)
 
 /* ---- loading ------------------------------------------------------------ */
 
+/* A line with "]]" may end a long comment or string, and go on. */
+static bool is_comment(const char *line)
+{
+	return !strncmp(line + strspn(line, " \t"), "--", 2) && !strchr(line, ']');
+}
+
 /* What the file speaks of, by its words.  Other files that it reads may speak of anything. */
 static unsigned spoken_of(const char *path)
 {
@@ -54,7 +60,7 @@ static unsigned spoken_of(const char *path)
 
 	while (f && getline(&line, &cap, f) > 0)
 		for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-			if (strstr(line, words[i].word))
+			if (strstr(line, words[i].word) && !is_comment(line))
 				found |= words[i].reads;
 	free(line);
 	if (f)
@@ -74,6 +80,7 @@ static enum err script_load(struct script *s, const char *cluster, struct err_te
 	luaL_openlibs(l);
 	pattern_open(l, time_look);
 	records_open(l);
+	commands_open(l);
 	library_open(s, l, cluster);
 	s->changed = st.st_mtim;        /* one with errors is not tried again and again */
 	if (luaL_dofile(l, s->path)) {

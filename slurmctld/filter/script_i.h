@@ -24,6 +24,8 @@ struct script {
 /* ---- records.c --------------------------------------------------------- */
 /* Once for each state of Lua, before the others. */
 void records_open(lua_State *l);
+/* commands.c: puts os.execute() and io.popen() in the place of Lua's. */
+void commands_open(lua_State *l);
 /* A record as a value of Lua.  more: what its message does not say; may be NULL. */
 void record_push(struct script *s, const struct wire_desc *d, void *msg,
 		 const struct script_words *more);

@@ -105,10 +105,9 @@ static const char *text_or_null(struct arena *mem, const char *s)
 
 static void assocs_copy(const struct core *c, uint32_t uid, struct script_call *k)
 {
-	const struct assoc *usual = assoc_of_user(c, uid, NULL, NULL);
 	struct assoc *const *a = assoc_all_of_user(c, uid, &k->assocs);
 
-	k->default_account = usual ? arena_strdup(k->mem, usual->rec->acct) : NULL;
+	k->default_account = arena_strdup(k->mem, assoc_default_account(c, uid, a, k->assocs));
 	k->assoc = arena_zalloc(k->mem, k->assocs * sizeof *k->assoc + 1);
 	for (uint32_t i = 0; i < k->assocs; i++) {
 		const struct slurmdb_assoc_rec *r = a[i]->rec;

@@ -234,8 +234,8 @@ static void waiting_serve(struct ctld *ctld, struct view *v)
 
 	v->waiting = NULL;
 	v->waiting_count = 0;
-	for (uint32_t i = 0; i < n; i++)
-		r[i]->rpc->handle(ctld, r[i]);
+	for (uint32_t i = 0; i < n; i++)        /* from the beginning: a submission has not met the site's plugins yet */
+		ctld->above->serve(ctld, r[i]);
 	free(r);
 }
 

@@ -316,7 +316,7 @@ static void programs_done(struct work *w)
 		return;
 	}
 	log_debug("started %s pid=%d job_id=%u", k->argv[0], (int)k->pid, k->job_id);
-	if (ended_early(p, k->pid, &status)) {
+	if (ended_early(p, k->pid, &status) || waitpid(k->pid, &status, WNOHANG) > 0) {
 		programs_ended(k, status);
 		return;
 	}
@@ -406,12 +406,23 @@ void programs_kill(struct programs *p, uint32_t job_id)
 		}
 }
 
+/* A child that has ended, or 0.  While job_submit.lua runs only one of the list: the others may be the script's. */
+static pid_t child_ended(const struct programs *p, int *status)
+{
+	if (!p->ctld->filter_calls)
+		return waitpid(-1, status, WNOHANG);
+	for (const struct program *k = p->first; k; k = k->next)
+		if (waitpid(k->pid, status, WNOHANG) > 0)
+			return k->pid;
+	return 0;
+}
+
 void programs_reap(struct programs *p)
 {
 	int status;
 	pid_t pid;
 
-	while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
+	while ((pid = child_ended(p, &status)) > 0) {
 		struct program **at = &p->first, *k;
 
 		while (*at && (*at)->pid != pid)

@@ -163,6 +163,8 @@ static void handle_all(struct ctld *c, struct request *r)
 	request_free(r);
 }
 
+static const struct ctld_above above = { .serve = handle_all };
+
 /* Nobody has asked for a while, and there are many jobs: others have their turn
  * while the records are packed, also one that removes jobs. */
 static void in_slices(struct core *c)
@@ -175,6 +177,7 @@ static void in_slices(struct core *c)
 	for (uint32_t id = last + 1; id <= last + 5000; id += 2)
 		add_job(c, id);
 	r->rpc = &rpc;
+	ctld.above = &above;
 	handle_all(&ctld, r);
 	ok(!answered, "2500 jobs are not packed at once");
 	for (uint32_t id = last + 1; id < last + 900; id += 4)
