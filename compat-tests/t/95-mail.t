@@ -96,6 +96,8 @@ def words():
     for to in ("--exec=/bin/sh", "|sh", "/tmp/file"):
         check(["sbatch", "-p", "normal", "--mail-type=ALL", f"--mail-user={to}", "--wrap", "true"],
               f"no mail to {to}", user="alice", c=C, rc=1, err=rx("Batch job submission failed: "))
+    check(["sbatch", "-Q", "-W", "-p", "normal", "-o", "none", "--mail-user=$USER@example.org", "--wrap", "true"],
+          "what is only no address does not cost the job", user="alice", c=C)
     j = sbatch("-p normal -o none --begin=now+1hour", wrap="true", c=C, user="alice")
     check(["scontrol", "update", f"jobid={j}", "mailuser=--exec=/bin/sh"], "nor by an update", user="alice",
           c=C, rc=1, out=None, err=rx("."))

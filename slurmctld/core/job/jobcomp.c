@@ -75,7 +75,7 @@ static void completed_line(struct core *c, struct job *j, uint32_t state, struct
 		limit_text(out, j), (long long)size_since(j), (long long)size_until(c, j, state),
 		nodes ? nodes : "(null)", j->run->total_nodes, j->run->total_cpus,
 		completed_word(out, job_str(j, JS_WORK_DIR)), or_empty(job_str(j, JS_RESERVATION)),
-		or_empty(job_str(j, JS_TRES_ALLOC)), completed_word(out, job_str(j, JS_ACCOUNT)),
+		or_empty(job_str(j, JS_TRES_REQ)), completed_word(out, job_str(j, JS_ACCOUNT)),
 		or_empty(job_str(j, JS_QOS)), completed_word(out, job_str(j, JS_WCKEY)),
 		or_empty(c->conf->clustername), (long long)j->submit_time,
 		(long long)j->eligible_time, completed_whole(j, out), j->run->derived_ec >> 8 & 0xff, j->run->derived_ec & 0x7f,

@@ -321,6 +321,8 @@ enum mail_type {
 };
 /* Can these recipients be given to a mail program?  A list, separated by commas. */
 bool mail_address_valid(const char *list);
+/* Is none of them an option, a command, a file or another header?  Only such a list costs a job its submission. */
+bool mail_address_harmless(const char *list);
 /* Send a letter of that type, if the user wants it. */
 void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out);
 /* The job started. */

@@ -12,7 +12,7 @@
 
 #include "slurmctld/core/job/jobs.h"
 
-#define MAIL_TIMEOUT_SEC 15
+#define MAIL_TIMEOUT_SEC 120
 
 static const struct { uint16_t type; const char *text; } words[] = {
 	{ MAIL_BEGIN, "Began" }, { MAIL_END, "Ended" }, { MAIL_FAIL, "Failed" },
@@ -29,6 +29,14 @@ static bool address_char(unsigned char c, bool first)
 	    c == '_' || c == '<' || c >= 0x80)
 		return true;
 	return !first && c > ' ' && c != 0x7f && strchr(".%+=@->'", c);
+}
+
+bool mail_address_harmless(const char *list)
+{
+	for (const char *p = list; *p; p++)
+		if ((unsigned char)*p < ' ' || *p == 0x7f || (strchr("-|/", *p) && (p == list || p[-1] == ',' || p[-1] == ' ')))
+			return false;
+	return true;
 }
 
 bool mail_address_valid(const char *list)
@@ -209,7 +217,7 @@ static void mail_send(struct core *c, const struct job *j, uint16_t type, struct
 	struct letter l = { .mem = &out->mem };
 	struct effect *e;
 
-	if (user && !mail_address_valid(user)) {        /* of a job from before that was checked */
+	if (user && !mail_address_valid(user)) {        /* such as $USER@example.org in a script's template */
 		effect_log(out, 1, "JobId=%u: no mail, '%s' is not an address", j->id, user);
 		return;
 	}

@@ -194,7 +194,7 @@ static enum err check_request(struct core *c, struct draft *t)
 		return E_NOT_SUPPORTED;
 	if (d->wckey && *d->wckey == '*')       /* that marks a default */
 		return E_INVALID_WCKEY;
-	if (d->mail_user && !mail_address_valid(d->mail_user))
+	if (d->mail_user && !mail_address_harmless(d->mail_user))
 		return err_set(t->why, (enum err)EINVAL, "--mail-user: not a mail address");
 	rc = wishes_read(c, d, &t->wishes, t->why);
 	if (rc == E_OK && t->wishes)

@@ -300,7 +300,7 @@ static void age(void)
 static void words(void)
 {
 	static const char *const bad[] = { "--exec=/bin/sh", "-F", "|sh", "/tmp/x", "a,-b",
-					   "a\nBcc: b", "a@b;x", " -x" };
+					   "a\nBcc: b", " -x" };
 	struct job_desc_msg *d;
 	const struct effect *e;
 	struct world w;
@@ -314,6 +314,7 @@ static void words(void)
 		ok(!submit(&w, d) && reply_rc(&w) == EINVAL, "no mail to case %zu", i);
 	}
 	ok(mail_address_valid("alice") && mail_address_valid("a.b+c@x-y.org,o'brien@z"), "to people");
+	ok(mail_address_harmless("a@b;x") && !mail_address_valid("a@b;x"), "what is no address gets no mail, and costs no job");
 	d = desc(&w, true);
 	d->mail_user = "a@b";
 	d->mail_type = MAIL_BEGIN;
