@@ -81,19 +81,22 @@ struct factors_list {
 	uint32_t count, cap;
 };
 
-/* A job has a priority in each of its partitions.  Those of wanted alone, unless that is NULL:
+/* A job has a priority in each of its partitions and QOS.  Those of wanted alone, unless that is NULL:
  * clients of 22.05 leave it to us to leave out the others. */
 static void factors_add(const struct core *c, const struct job *j, const char *wanted,
 			struct factors_list *l, struct arena *mem)
 {
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
+	const struct qos *named[JOB_QOS_MAX];
+	uint32_t qoses = job_str(j, JS_QOS_LIST) && job_is_pending(j) ? qos_ranked(c, job_str(j, JS_QOS_LIST), named) : 0;
+	uint32_t each = qoses ? qoses : 1;
 	struct job there = *j;
 
-	if (l->count + parts > l->cap) {
+	if (l->count + parts * each > l->cap) {
 		struct priority_factors_object *more;
 
-		l->cap = (l->cap + parts) * 2;
+		l->cap = (l->cap + parts * each) * 2;
 		more = arena_alloc(mem, l->cap * sizeof *more);
 		if (l->count)
 			memcpy(more, l->v, l->count * sizeof *more);
@@ -103,7 +106,12 @@ static void factors_add(const struct core *c, const struct job *j, const char *w
 		if (wanted && !words_have(wanted, part[i]->name))
 			continue;
 		there.part = part[i];
-		factors_fill(c, &there, &l->v[l->count++], mem);
+		for (uint32_t k = 0; k < each; k++, l->count++) {
+			there.qos_id = qoses ? named[k]->rec->id : j->qos_id;
+			factors_fill(c, &there, &l->v[l->count], mem);
+			if (qoses)
+				l->v[l->count].qos = named[k]->rec->name;
+		}
 	}
 }
 

@@ -33,7 +33,7 @@ struct slurmdb_user_rec;
 /* Flags of a condition, from a release that has members for them as well. */
 uint32_t assoc_cond_flags(const struct slurmdb_assoc_cond *c);
 /* Append the condition's " AND ..." about association a. */
-void assoc_cond_add(struct query *q, struct request *r, const struct slurmdb_assoc_cond *c);
+void assoc_cond_add(struct query *q, const struct slurmdb_assoc_cond *c);
 
 struct assoc_list {
 	struct slurmdb_assoc_rec *v;

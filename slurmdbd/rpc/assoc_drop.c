@@ -298,7 +298,7 @@ static void removal_cond(struct query *q, void *arg)
 	const struct removal *m = arg;
 
 	query_in(q, "a.cluster", LIST_OF(m->c, cluster));
-	assoc_cond_add(q, m->r, m->c);
+	assoc_cond_add(q, m->c);
 	if (!m->c->qos_list_count)
 		return;
 	query_add(q, " AND a.id || ' ' || a.cluster IN (''");

@@ -26,7 +26,7 @@ uint32_t assoc_cond_flags(const struct slurmdb_assoc_cond *c)
 	return f;
 }
 
-void assoc_cond_add(struct query *q, struct request *r, const struct slurmdb_assoc_cond *c)
+void assoc_cond_add(struct query *q, const struct slurmdb_assoc_cond *c)
 {
 	uint32_t flags = assoc_cond_flags(c);
 
@@ -34,16 +34,10 @@ void assoc_cond_add(struct query *q, struct request *r, const struct slurmdb_ass
 		query_add(q, " AND a.deleted=0");
 	if (flags & ASSOCCOND_ONLY_DEFS)
 		query_add(q, " AND a.is_def=1");
-	if (flags & ASSOCCOND_SUB_ACCTS) {
-		for (uint32_t i = 0; i < c->acct_list_count; i++)
-			query_str(
-			    q, i ? " OR instr(a.lineage, " : " AND (instr(a.lineage, ",
-			    arena_printf(r->mem, "/%s/", c->acct_list[i] ? c->acct_list[i] : "")),
-			    query_add(q, ")");
-		query_add(q, c->acct_list_count ? ")" : "");
-	} else {
+	if (flags & ASSOCCOND_SUB_ACCTS)
+		query_any(q, "instr(a.lineage, '/' || column1 || '/')", LIST_OF(c, acct));
+	else
 		query_in(q, "a.acct", LIST_OF(c, acct));
-	}
 	query_in(q, "a.def_qos_id", LIST_OF(c, def_qos_id));
 	query_in(q, "a.user", LIST_OF(c, user));
 	if (c->user_list && !c->user_list_count) /* every user, but no account */
@@ -320,7 +314,7 @@ enum err assoc_load(struct request *r, const struct slurmdb_assoc_cond *c, struc
 		query_begin(&q, r->db,
 			    "SELECT qos, delta_qos, deleted, a.* FROM assoc a WHERE a.cluster=");
 		query_str(&q, "", cluster[i]);
-		assoc_cond_add(&q, r, c);
+		assoc_cond_add(&q, c);
 		if (own)
 			who_sees_add(&q, r);
 		query_add(&q, " ORDER BY a.lineage");

@@ -127,10 +127,10 @@ static void qos_change(struct target *t, const struct slurmdb_assoc_rec *m, stru
 static bool parent_change(struct request *r, struct target *t, const char *parent, enum err *e)
 {
 	struct slurmdb_assoc_rec above;
-	const char *old = t->rec.lineage, *own;
+	const char *old = account_lineage(r, t->rec.cluster, t->rec.acct), *own;        /* one above it may just have moved */
 	struct query q;
 
-	if (!t->rec.parent_acct || !strcasecmp(t->rec.parent_acct, parent))
+	if (!old || !t->rec.parent_acct || !strcasecmp(t->rec.parent_acct, parent))
 		return false;
 	if (!assoc_row(r, t->rec.cluster, parent, NULL, NULL, &above)) {
 		answer_name(r, arena_printf(r->mem, "Parent account %s doesn't exist on cluster %s",
@@ -172,7 +172,7 @@ static bool parent_change(struct request *r, struct target *t, const char *paren
 /* Clients show whom a change of an account reaches: those below it that have no value of their
  * own, and those below them. */
 static void heirs_name(struct request *r, const struct slurmdb_assoc_rec *a,
-		       const struct slurmdb_assoc_rec *m, bool moved)
+		       const struct slurmdb_assoc_rec *m, bool moved, uint32_t top)
 {
 	struct slurmdb_assoc_rec *heir = NULL;
 	const char * or = "";
@@ -218,8 +218,8 @@ static void heirs_name(struct request *r, const struct slurmdb_assoc_rec *a,
 		answer_name(r, heir[i].user ? target_text(&heir[i], r->mem)
 					    : arena_printf(r->mem, "C = %-10s A = %-20s",
 							   heir[i].cluster, heir[i].acct));
-		if (!heir[i].user)
-			heirs_name(r, &heir[i], m, moved);
+		if (!heir[i].user && heir[i].id != top)         /* earlier versions could store a circle */
+			heirs_name(r, &heir[i], m, moved, top);
 	}
 }
 
@@ -331,7 +331,7 @@ static enum err target_change(struct request *r, struct target *t,
 	}
 	answer_name(r, target_text(&t->rec, r->mem));
 	if (!t->rec.user)
-		heirs_name(r, &t->rec, m, moved);
+		heirs_name(r, &t->rec, m, moved, t->rec.id);
 	e = target_store(r, t, m, &info);
 	if (!e && m->is_def == 1 && t->rec.user) {
 		e = assoc_default(r, t->rec.cluster, t->rec.user, t->rec.acct);

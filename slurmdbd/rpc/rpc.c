@@ -350,6 +350,7 @@ enum rpc_after rpc_serve(struct session *k, const uint8_t *bytes, size_t len, st
 	} else {
 		after = rpc_dispatch(&r, rpc, again);
 	}
+	arena_fini(&r.coordinated.mem);
 	clock_gettime(CLOCK_MONOTONIC, &b);
 	if (!again || rpc)
 		service_count(

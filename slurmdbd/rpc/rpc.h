@@ -31,6 +31,11 @@ struct request {
 	const char *comment;            /* goes with an error */
 	uint32_t count;
 	struct changes *changes;
+	struct {
+		struct arena mem;
+		const char **name;
+		uint32_t count;
+	} coordinated;                  /* the caller's accounts, as who_coordinates() has last read them */
 	bool undo;                      /* the answer stands, what was changed does not */
 };
 

@@ -60,13 +60,7 @@ static void event_cond_add(struct query *q, struct request *r, const struct slur
 		query_int(q, " AND (period_end=0 OR period_end>=", c->period_start);
 		query_add(q, ")");
 	}
-	for (uint32_t i = 0; i < c->reason_list_count; i++) {
-		query_str(
-		    q, i ? " OR instr(lower(reason), lower(" : " AND (instr(lower(reason), lower(",
-		    c->reason_list[i]);
-		query_add(q, "))");
-	}
-	query_add(q, c->reason_list_count ? ")" : "");
+	query_any(q, "instr(lower(reason), lower(column1))", LIST_OF(c, reason));
 	query_in(q, "reason_uid", LIST_OF(c, reason_uid));
 	for (uint32_t i = 0; i < c->state_list_count; i++) {
 		uint32_t state = (uint32_t)strtoul(c->state_list[i] ? c->state_list[i] : "", NULL,
@@ -226,35 +220,16 @@ enum err tres_add(struct request *r)
 
 /* ---- transactions ------------------------------------------------------ */
 
-static void txn_text_add(struct query *q, const char *where, const char *const *list, uint32_t n)
-{
-	for (uint32_t i = 0; i < n; i++) {
-		query_add(q, i ? " OR " : " AND (");
-		query_str(q, where, list[i]);
-		query_add(q, ")");
-	}
-	query_add(q, n ? ")" : "");
-}
-
-/* It names one of them: by itself, quoted, or as the member of what was made. */
-static void txn_names_add(struct query *q, const char *member, const char *const *list, uint32_t n)
-{
-	for (uint32_t i = 0; i < n; i++) {
-		query_str(q, i ? " OR name=" : " AND (name=", list[i]);
-		query_str(q, " OR instr(name, '''' || ", list[i]);
-		query_str(q, " || '''') OR instr(info, ", member);
-		query_str(q, " || '=''' || ", list[i]);
-		query_add(q, " || '''')");
-	}
-	query_add(q, n ? ")" : "");
-}
+/* A transaction names something: by itself, quoted, or as the member of what was made. */
+#define TXN_NAMES "txn.name=column1 OR instr(txn.name, '''' || column1 || '''')"
+#define TXN_HAS(member) TXN_NAMES " OR instr(txn.info, '" member "=''' || column1 || '''')"
 
 /* Of accounts, users and clusters: those that name them, and changes of their associations. */
 static void txn_about_add(struct query *q, const struct slurmdb_txn_cond *c)
 {
 	query_add(q, " AND ((1");
-	txn_names_add(q, "acct", LIST_OF(c, acct));
-	txn_names_add(q, "user", LIST_OF(c, user));
+	query_any(q, TXN_HAS("acct"), LIST_OF(c, acct));
+	query_any(q, TXN_HAS("user"), LIST_OF(c, user));
 	query_add(q, ")");
 	if (c->acct_list_count || c->user_list_count) {
 		query_add(q, " OR EXISTS (SELECT 1 FROM assoc a WHERE a.cluster=txn.cluster AND"
@@ -265,13 +240,7 @@ static void txn_about_add(struct query *q, const struct slurmdb_txn_cond *c)
 		query_add(q, ")");
 	}
 	query_add(q, ")");
-	for (uint32_t i = 0; i < c->cluster_list_count; i++) {
-		query_str(q, i ? " OR cluster=" : " AND (cluster=", c->cluster_list[i]);
-		query_str(q, " OR name=", c->cluster_list[i]);
-		query_str(q, " OR instr(name, '''' || ", c->cluster_list[i]);
-		query_add(q, " || '''')");
-	}
-	query_add(q, c->cluster_list_count ? ")" : "");
+	query_any(q, "txn.cluster=column1 OR " TXN_NAMES, LIST_OF(c, cluster));
 }
 
 /* Users or accounts of the associations that a transaction is about. */
@@ -305,8 +274,8 @@ enum err txn_get(struct request *r)
 	query_in(&q, "action", LIST_OF(c, action));
 	query_in(&q, "actor", LIST_OF(c, actor));
 	query_in(&q, "id", LIST_OF(c, id));
-	txn_text_add(&q, "instr(info, ", LIST_OF(c, info));
-	txn_text_add(&q, "instr(name, ", LIST_OF(c, name));
+	query_any(&q, "instr(txn.info, column1)", LIST_OF(c, info));
+	query_any(&q, "instr(txn.name, column1)", LIST_OF(c, name));
 	txn_about_add(&q, c);
 	if (c->time_start)
 		query_int(&q, " AND timestamp>=", c->time_start);

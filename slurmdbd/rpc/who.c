@@ -51,15 +51,27 @@ bool who_coordinates_any(struct request *r)
 	return coords_of(r, r->s->user, &list) > 0;
 }
 
+static bool was_coordinated(const struct request *r, const char *account)
+{
+	for (uint32_t i = 0; account && i < r->coordinated.count; i++)
+		if (!strcasecmp(r->coordinated.name[i], account))
+			return true;
+	return false;
+}
+
+/* One request may ask for thousands.  The list is read again for an account that it lacks, which the request may have added. */
 bool who_coordinates(struct request *r, const char *account)
 {
 	struct slurmdb_coord_rec *list;
-	uint32_t n = coords_of(r, r->s->user, &list);
 
-	for (uint32_t i = 0; i < n; i++)
-		if (account && !strcasecmp(list[i].name, account))
-			return true;
-	return false;
+	if (was_coordinated(r, account))
+		return true;
+	arena_reset(&r->coordinated.mem);
+	r->coordinated.count = coords_of(r, r->s->user, &list);
+	r->coordinated.name = arena_alloc(&r->coordinated.mem, (r->coordinated.count + 1) * sizeof(*r->coordinated.name));
+	for (uint32_t i = 0; i < r->coordinated.count; i++)
+		r->coordinated.name[i] = arena_strdup(&r->coordinated.mem, list[i].name);
+	return was_coordinated(r, account);
 }
 
 uint32_t clusters_asked(struct request *r, const char *const *list, uint32_t count,

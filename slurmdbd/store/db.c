@@ -390,6 +390,17 @@ void query_in_words(struct query *q, const char *column, const char *const *list
 	list_bind(q, column, " COLLATE NOCASE IN (", list, count);
 }
 
+void query_any(struct query *q, const char *test, const char *const *list, uint32_t count)
+{
+	if (!list || !count)
+		return;
+	for (uint32_t i = 0; i < count; i++)
+		query_str(q, i ? "),(" : " AND EXISTS (SELECT 1 FROM (VALUES (", list[i] ? list[i] : "");
+	query_add(q, ")) WHERE ");
+	query_add(q, test);
+	query_add(q, ")");
+}
+
 void query_from(struct query *q, const struct wire_desc *d, const void *rec)
 {
 	q->from_desc = d;

@@ -96,6 +96,8 @@ void query_in(struct query *q, const char *column, const char *const *list, uint
 /* The same for texts that people choose and clients may send in small letters: they are compared
  * without case, as MariaDB does.  No index helps. */
 void query_in_words(struct query *q, const char *column, const char *const *list, uint32_t count);
+/* The test holds for one of the list, which it calls column1.  SQLite takes no chain of a thousand ORs. */
+void query_any(struct query *q, const char *test, const char *const *list, uint32_t count);
 /* Parameters written ":member" take that member of rec. */
 void query_from(struct query *q, const struct wire_desc *d, const void *rec);
 

@@ -132,8 +132,8 @@ struct assoc *const *assoc_all_of_user(const struct core *c, uint32_t uid, uint3
 	return *count ? &a->by_user[first] : NULL;
 }
 
-/* The user's default account, or NULL.  The database may mark only one of its associations as the default. */
-static const char *default_account(const struct core *c, uint32_t uid, struct assoc *const *own, uint32_t count)
+/* The database may mark only one of its associations as the default. */
+const char *assoc_default_account(const struct core *c, uint32_t uid, struct assoc *const *own, uint32_t count)
 {
 	const struct slurmdb_user_rec *u = account_user(c, uid);
 
@@ -153,7 +153,7 @@ struct assoc *assoc_of_user(const struct core *c, uint32_t uid, const char *acct
 	struct assoc *any = NULL;
 
 	if (!acct)
-		acct = default_account(c, uid, own, count);
+		acct = assoc_default_account(c, uid, own, count);
 	for (uint32_t i = 0; acct && i < count; i++) {
 		if (!assoc_same_name(own[i]->rec->acct, acct))
 			continue;
@@ -264,6 +264,36 @@ static void links_build(struct core *c, struct accounts *a)
 	account_links_set(c, v, n);
 }
 
+static int text_cmp(const char *a, const char *b)
+{
+	return strcmp(a ? a : "", b ? b : "");
+}
+
+static int by_names(const void *x, const void *y)
+{
+	const struct slurmdb_assoc_rec *a = (*(struct assoc *const *)x)->rec, *b = (*(struct assoc *const *)y)->rec;
+	int order = text_cmp(a->acct, b->acct);
+
+	order = order ? order : text_cmp(a->user, b->user);
+	return order ? order : text_cmp(a->partition, b->partition);
+}
+
+/* In the order in which sshare shows them. */
+static void children_link(struct accounts *a)
+{
+	struct assoc **all = mem_alloc((a->assoc_count + 1) * sizeof(struct assoc *));
+
+	for (uint32_t i = 0; i < a->assoc_count; i++)
+		all[i] = &a->assoc[i];
+	qsort(all, a->assoc_count, sizeof(struct assoc *), by_names);
+	for (uint32_t i = a->assoc_count; i-- > 0;)
+		if (all[i]->parent) {
+			all[i]->sibling = all[i]->parent->child;
+			all[i]->parent->child = all[i];
+		}
+	free(all);
+}
+
 static void assocs_build(struct core *c, struct accounts *a, const struct slurmdb_assoc_rec *list,
 			 uint32_t count)
 {
@@ -293,14 +323,7 @@ static void assocs_build(struct core *c, struct accounts *a, const struct slurmd
 		else if (!s->parent && assoc_same_name(s->rec->acct, "root"))
 			a->root = s;
 	}
-	for (uint32_t i = count; i-- > 0;) {
-		struct assoc *s = &a->assoc[i];
-
-		if (!s->parent)
-			continue;
-		s->sibling = s->parent->child;
-		s->parent->child = s;
-	}
+	children_link(a);
 	qsort(a->by_user, a->by_user_count, sizeof(*a->by_user), by_uid);
 	links_build(c, a);
 }
@@ -449,23 +472,43 @@ void accounts_free(struct core *c)
 	c->license_part_count = 0;
 }
 
+static bool has_moved(const struct core *c, const struct assoc *old)
+{
+	const struct assoc *s = assoc_find(c, old->rec->id);
+
+	return s && s->parent && old->parent && s->parent->rec->id != old->parent->rec->id;
+}
+
+/* Takes from the ancestors that an account had all that was used below it, the deepest first: an account and one below it
+ * may both have moved.  taken: by the index in the old set, a copy of what that was. */
+static void sums_lift(const struct core *c, const struct accounts *old, const struct assoc *o, struct usage_sum *taken)
+{
+	for (const struct assoc *k = o->child; k; k = k->sibling)
+		sums_lift(c, old, k, taken);
+	if (!has_moved(c, o))
+		return;
+	sum_shift(c, &taken[o - old->assoc], &assoc_find(c, o->rec->id)->sum, 1);
+	for (const struct assoc *p = o->parent; p; p = p->parent) {
+		struct assoc *was = assoc_find(c, p->rec->id);
+
+		if (was)
+			sum_shift(c, &was->sum, &taken[o - old->assoc], -1);
+	}
+}
+
 /* An account that has another parent takes along what it used. */
 static void sums_move(const struct core *c, const struct accounts *old)
 {
+	struct usage_sum *taken = mem_zalloc((old->assoc_count + 1) * sizeof(*taken));
+
+	if (old->root)
+		sums_lift(c, old, old->root, taken);
 	for (uint32_t i = 0; i < old->assoc_count; i++) {
-		const struct assoc *o = &old->assoc[i], *s = assoc_find(c, o->rec->id);
-
-		if (!s || !s->parent || !o->parent || s->parent->rec->id == o->parent->rec->id)
-			continue;
-		for (const struct assoc *p = o->parent; p; p = p->parent) {
-			struct assoc *was = assoc_find(c, p->rec->id);
-
-			if (was)
-				sum_shift(c, &was->sum, &s->sum, -1);
-		}
-		for (struct assoc *p = s->parent; p; p = p->parent)
-			sum_shift(c, &p->sum, &s->sum, 1);
+		for (struct assoc *p = taken[i].dirty ? assoc_find(c, old->assoc[i].rec->id)->parent : NULL; p; p = p->parent)
+			sum_shift(c, &p->sum, &taken[i], 1);
+		free(taken[i].tres);
 	}
+	free(taken);
 }
 
 /* What was used stays with those that are still there. */
@@ -746,8 +789,8 @@ static void sum_take(const struct core *c, struct usage_sum *s, const struct slu
 {
 	uint32_t n = u->usage_tres_raw_count;
 
-	s->raw = u->usage_raw;
-	s->wall = u->grp_used_wall;
+	s->raw = u->usage_raw > 0 ? u->usage_raw : 0;   /* earlier versions could store less than nothing */
+	s->wall = u->grp_used_wall > 0 ? u->grp_used_wall : 0;
 	/* with another AccountingStorageTRES only the fixed ones are where they were; older rows name none */
 	if (n != c->tres_count || u->grp_used_tres_count)
 		n = n < TRES_FIXED ? n : TRES_FIXED;
@@ -762,6 +805,8 @@ static void sum_take(const struct core *c, struct usage_sum *s, const struct slu
 			if (u->grp_used_tres[i] == name)
 				s->tres[t] = u->usage_tres_raw[TRES_FIXED + i];
 	}
+	for (uint32_t t = 0; t < c->tres_count; t++)
+		s->tres[t] = s->tres[t] > 0 ? s->tres[t] : 0;
 }
 
 void accounts_settle(struct core *c)

@@ -41,6 +41,8 @@ static double log_2(double x)
 {
 	double whole = 0, part, term, sum = 0;
 
+	if (!(x > 0 && x < __builtin_inf()))
+		return 0;
 	for (; x >= 2; x /= 2)
 		whole++;
 	for (; x < 1; x *= 2)
@@ -62,16 +64,22 @@ static void sum_decay(const struct core *c, struct usage_sum *s, double factor)
 	s->dirty = true;
 }
 
+/* What rounding leaves of a difference is nothing. */
+static long double shifted(long double sum, long double by)
+{
+	return by < 0 && sum + by <= sum * 1e-12L ? 0 : sum + by;
+}
+
 void sum_shift(const struct core *c, struct usage_sum *to, const struct usage_sum *from, int sign)
 {
 	if (from->raw == 0 && from->wall == 0 && !from->tres)
 		return;
 	if (!to->tres)
 		to->tres = mem_zalloc(c->tres_count * sizeof(*to->tres));
-	to->raw += sign * from->raw;
-	to->wall += sign * from->wall;
+	to->raw = shifted(to->raw, sign * from->raw);
+	to->wall = (double)shifted(to->wall, sign * from->wall);
 	for (uint32_t i = 0; from->tres && i < c->tres_count; i++)
-		to->tres[i] += sign * from->tres[i];
+		to->tres[i] = shifted(to->tres[i], sign * from->tres[i]);
 	to->dirty = true;
 }
 
@@ -212,7 +220,7 @@ static double oblivious_use(const struct assoc *a, const struct level *l, long d
 {
 	double over = ratio(l->of->usage_efctv, l->of->shares_norm), here, weight = 1, far;
 
-	if (a->shares_norm <= 0 || over <= 0 || a->usage_norm <= 0)
+	if (a->shares_norm <= 0 || over <= 0 || a->usage_norm <= 0 || l->used <= 0)
 		return a->usage_norm;
 	here = a->usage_norm / a->shares_norm / ((double)(l->used / all) / l->of->shares_norm);
 	far = log_2(over) * LN2;

@@ -77,7 +77,10 @@ static void aging_job(struct core *c, struct job *j, struct slice *s)
 	if (p == j->priority || (p < j->priority && c->conf->priorityflags & INCR_ONLY))
 		return;
 	j->priority = p;
-	job_touch(c, j);
+	if (c->conf->priorityflags & INCR_ONLY)         /* the highest that it has had cannot be worked out again */
+		job_dirty(c, j);
+	else
+		job_touch(c, j);
 	if (!j->listed)
 		return;
 	sched_job_changed(c, j);

@@ -154,10 +154,13 @@ static uint32_t cluster_cpus(const struct core *c)
 	struct sched *s = c->sched;
 
 	if (!s->cpus || s->cpus_gen != c->node_gen) {
-		s->cpus = 0;
+		s->cpus = s->nodes = 0;
 		s->cpus_gen = c->node_gen;
 		for (uint32_t i = 0; i < c->node_count; i++)
-			s->cpus += c->node[i]->cpus;
+			if (!c->node[i]->keep) {        /* not deleted */
+				s->cpus += c->node[i]->cpus;
+				s->nodes++;
+			}
 	}
 	return s->cpus ? s->cpus : 1;
 }
@@ -197,8 +200,8 @@ static uint32_t cpus_weighed(const struct core *c, const struct job *j)
 
 static double factor_size(const struct core *c, const struct job *j)
 {
-	double nodes = (double)(c->node_count ? c->node_count : 1);
 	double cpus = (double)cluster_cpus(c), f;
+	double nodes = (double)(c->sched->nodes ? c->sched->nodes : 1);
 	uint32_t min_nodes = j->min_nodes ? j->min_nodes : 1;
 	uint32_t min_cpus = cpus_weighed(c, j);
 
@@ -390,11 +393,12 @@ uint32_t sched_priority_there(const struct core *c, const struct job *j)
 		priority_multifactor(c, j) : j->priority;
 }
 
-void sched_priority_seen(struct sched *s, uint32_t priority)
+void sched_priority_seen(struct sched *s, const struct job *j)
 {
-	if (priority && priority <= PRIORITY_TOP &&
-	    (!s->basic_last || priority < s->basic_last))
-		s->basic_last = priority;
+	int64_t plain = (int64_t)j->priority + job_nice(j);
+
+	if (j->priority > 1 && plain > 0 && plain <= PRIORITY_TOP && (!s->basic_last || plain < s->basic_last))
+		s->basic_last = (uint32_t)plain;
 }
 
 #define CALCULATE_RUNNING BIT(4)

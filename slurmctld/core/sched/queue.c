@@ -483,7 +483,7 @@ static struct sched_entry *entry_get(struct job *j)
 void sched_job_added(struct core *c, struct job *j)
 {
 	if (!j->direct_prio)
-		sched_priority_seen(c->sched, j->priority);
+		sched_priority_seen(c->sched, j);
 	sched_job_changed(c, j);
 }
 
