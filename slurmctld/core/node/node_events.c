@@ -104,6 +104,22 @@ static void job_lost_node(struct core *c, struct job *j, struct node *n, struct 
 		job_node_clean(c, j, n, out);
 }
 
+void node_end_jobs(struct core *c, struct node *n, struct effects *out)
+{
+	uint32_t *id, count = share_jobs(c, n, &out->mem, &id);
+
+	if (base(n) == NODE_STATE_DOWN || n->state & (NODE_STATE_NO_RESPOND | NODE_POWER_AWAY)) {
+		node_kill_jobs(c, n, out);
+		return;
+	}
+	for (uint32_t i = 0; i < count; i++) {
+		struct job *j = share_job(c, id[i], n);
+
+		if (j && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
+			node_job_lost(c, j, n, out);
+	}
+}
+
 void node_kill_jobs(struct core *c, struct node *n, struct effects *out)
 {
 	uint32_t *id, count = share_jobs(c, n, &out->mem, &id);
@@ -288,7 +304,8 @@ static void ping_node(struct core *c, struct node *n, struct bitset *ask, struct
 			bitset_set(ask, n->index);
 		return;
 	}
-	if (base(n) != NODE_STATE_DOWN && n->state & NODE_STATE_NO_RESPOND &&
+	/* one that was never heard has not failed */
+	if (base(n) != NODE_STATE_DOWN && n->state & NODE_STATE_NO_RESPOND && (base(n) != NODE_STATE_UNKNOWN || n->slurmd_start_time) &&
 	    (n->last_response > c->mute_at ? n->last_response : c->mute_at) +
 	    c->conf->slurmdtimeout <= c->now) {
 		bitset_set(lost, n->index);

@@ -401,8 +401,12 @@ static void node_reg_invalid(struct core *c, struct node *n, const char *why, st
 	node_move(c, n, base | (n->state & ~(uint32_t)(NODE_STATE_BASE | NODE_STATE_NO_RESPOND |
 						       NODE_POWER_AWAY)) |
 		  NODE_STATE_INVALID_REG | (base == NODE_STATE_DOWN || n->state & NODE_STATE_FAIL ? 0 : NODE_STATE_DRAIN));
-	if (booted)
+	if (booted) {
+		n->last_busy = c->now;
+		n->power_time = 0;
+		node_dirty(c, n);
 		node_kill_jobs(c, n, out);
+	}
 	if (!streq(n->reason, why))
 		node_reason(c, n, why, c->conf->slurm_uid, c->now);
 }
@@ -568,7 +572,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	struct node *n = node_find(c, m->node_name);
 	const struct gres_conf_info *told;
 	char why[512];
-	bool anew, rebooted, away, drained, ordered, in_mode;
+	bool anew, known, rebooted, away, drained, ordered, in_mode;
 
 	if (!ev->caller.root_or_slurm) {
 		effect_log(out, 2, "Security violation, NODE_REGISTER RPC from uid=%u",
@@ -594,6 +598,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	node_reg_answer(c, ev, n, m, out);
 	/* The time of a boot moves when our clock is set.  Under one and the same daemon there was none. */
 	anew = !m->slurmd_start_time || n->slurmd_start_time != m->slurmd_start_time;
+	known = n->slurmd_start_time || n->boot_time || n->run_jobs;
 	note_facts(c, n, ev, m);
 	told = devices_told(c, n, m);
 	if (told)
@@ -604,7 +609,9 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	/* The node is on its way down, whatever it says; or only its daemon was restarted, and it is not yet up. */
 	if (n->state & NODE_STATE_POWERING_DOWN || (n->state & NODE_STATE_POWERING_UP && n->boot_time < n->power_time))
 		return;
-	rebooted = anew && n->boot_time > n->last_response + 2 &&
+	if (n->state & NODE_STATE_REBOOT_ISSUED && !node_boots_for_job(n))      /* in time, whatever is wrong with it */
+		n->reboot_time = 0;
+	rebooted = known && anew && n->boot_time > n->last_response + 2 &&
 		   (n->state & NODE_STATE_BASE) != NODE_STATE_UNKNOWN &&
 		   !(n->state & NODE_STATE_POWERING_UP);
 	away = n->state & NODE_POWER_AWAY;
@@ -633,7 +640,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	}
 	if (ordered)
 		health_after_reboot(c, n, out);
-	if (away)
+	if (away || (anew && n->run_jobs))      /* power saving may have been switched off while it booted */
 		start_waiting(c, n, out);
 	c->wants_sched = true;
 }

@@ -65,9 +65,14 @@ static enum err change_refusal(const struct core *c, uint32_t want, enum wire_ve
 
 static void make_available(struct core *c, struct node *n, uint32_t base, uint32_t clear)
 {
+	bool was_out = base != base_of(n) || n->state & clear & NODE_STATE_DRAIN;
+
 	node_move(c, n, base | (n->state & ~NODE_STATE_BASE & ~clear));
 	if (base == NODE_STATE_DOWN)
 		return;
+	/* Its daemon may not be back yet.  The caller asks it, and jobs wait for the answer. */
+	if (was_out && !n->run_jobs && node_worth_asking(n))
+		node_move(c, n, n->state | NODE_STATE_NO_RESPOND);
 	/* It has SlurmdTimeout again to show that it lives. */
 	n->last_response = c->now;
 	n->last_busy = n->state & NODE_STATE_POWERED_DOWN ? 0 : c->now;
@@ -90,6 +95,9 @@ void node_resume(struct core *c, struct node *n)
 static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 			 struct bitset *ask, struct effects *out)
 {
+	if ((want == NODE_STATE_DOWN || want == NODE_STATE_DRAIN || want == NODE_STATE_FAIL) &&
+	    !(n->state & (NODE_STATE_REBOOT_REQUESTED | NODE_STATE_REBOOT_ISSUED)))
+		n->next_state = NO_VAL;         /* of a reboot that has timed out */
 	switch (want) {
 	case NODE_STATE_DOWN:
 		node_down(c, n, NULL, out);

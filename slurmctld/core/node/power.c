@@ -64,9 +64,9 @@ int64_t power_timeout(const struct core *c, const struct node *n, bool resume)
 		    (t == NO_VAL16 || own > t))
 			t = own;
 	}
-	if (t != NO_VAL16)
-		return t;
-	return resume ? c->conf->resumetimeout : c->conf->suspendtimeout;
+	if (t == NO_VAL16)
+		t = resume ? c->conf->resumetimeout : c->conf->suspendtimeout;
+	return resume && t == UINT16_MAX ? INT32_MAX : t;       /* INFINITE */
 }
 
 static uint32_t program_timeout(const struct core *c)
@@ -717,7 +717,7 @@ void power_change(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 	/* Before its jobs go: they may not come back to it. */
 	node_move(c, n, n->state | NODE_STATE_POWER_DOWN);
 	if (want & NODE_STATE_POWERED_DOWN) {
-		node_kill_jobs(c, n, out);
+		node_end_jobs(c, n, out);
 		node_move(c, n, n->state & ~(uint32_t)(NODE_STATE_POWER_UP | NODE_STATE_POWERING_UP));
 	} else if (want & NODE_STATE_POWER_DRAIN) {
 		node_drain(c, n, n->reason ? arena_strdup(&out->mem, n->reason) : "POWER_DOWN_ASAP", uid);

@@ -121,7 +121,6 @@ void reboot_overdue(struct core *c, struct effects *out)
 		if (node_boots_for_job(n) && n->can_resume && n->power_time)    /* power saving gives such a node up */
 			continue;
 		n->reboot_time = 0;
-		n->next_state = NO_VAL;
 		node_move(c, n, n->state & ~(uint32_t)NODE_BOOTS_FOR_JOB);
 		node_down(c, n, "reboot timed out", out);
 	}

@@ -351,6 +351,7 @@ static void nodes(void)
 	   streq(node_find(w.c, "c2")->reason, "disk"), "a restart keeps it");
 	register_all(&w);
 	ok(node_update(&w, "c2", NODE_RESUME, NULL) == 0 && !node_find(w.c, "c2")->reason, "resumed");
+	register_all(&w);
 	sched(&w);
 	ok(job_is_running(job_find(w.c, other)), "the other runs");
 	ok(node_update(&w, "c2", NODE_STATE_DOWN, "broken") == 0 && base(&w, "c2") == NODE_STATE_DOWN,

@@ -135,10 +135,13 @@ static void asked(void)
 	id = submit(&w, desc(&w, true));
 	sched(&w);
 	ask(&w, "c1", NODE_STATE_POWER_DOWN | NODE_STATE_POWERED_DOWN);
-	ok(state_of(&w, id) == JOB_PENDING && job_find(w.c, id)->run->restart_cnt == 1,
+	ok(job_is_pending(job_find(w.c, id)) && job_find(w.c, id)->run->restart_cnt == 1,
 	   "power_down_force requeues the job");
 	tick(&w, 0);
-	ok(streq(given(&w, "/s"), "c1"), "and does not wait");
+	ok(!(node_find(w.c, "c1")->state & NODE_STATE_POWERING_DOWN), "the node stays on for its Epilog");
+	clean(&w, id);
+	tick(&w, 0);
+	ok(node_find(w.c, "c1")->state & NODE_STATE_POWERING_DOWN, "and no longer");
 	ask(&w, "c1", NODE_RESUME);
 	ok(is(&w, "c1", NODE_STATE_IDLE, NODE_STATE_POWERED_DOWN), "resume: it is down already");
 	world_end(&w);
@@ -307,8 +310,76 @@ static void component_boots(void)
 	world_end(&w);
 }
 
+static void first_registration(void)
+{
+	struct world w;
+
+	world_begin(&w, NULL);
+	node_move(w.c, node_find(w.c, "c1"), NODE_STATE_UNKNOWN | NODE_STATE_NO_RESPOND);
+	for (int i = 0; i < 10; i++)
+		tick(&w, 100);
+	boot(&w, "c1");
+	ok(is(&w, "c1", NODE_STATE_IDLE, 0), "a node that comes late for the first time has not failed");
+	node_move(w.c, node_find(w.c, "c1"), NODE_STATE_IDLE | NODE_STATE_DRAIN);
+	ask(&w, "c1", NODE_RESUME);
+	ok(is(&w, "c1", NODE_STATE_IDLE, NODE_STATE_NO_RESPOND), "one that is resumed gets no job before it has answered");
+	world_end(&w);
+}
+
+static void late_from_reboot(void)
+{
+	const struct reboot_msg m = { .node_list = "c1", .next_state = NO_VAL, .flags = 1 };      /* ASAP */
+	struct world w;
+
+	begin(&w, "RebootProgram=/b\nReturnToService=2\nSuspendExcNodes=c1\n");
+	rpc_as(&w, 0, REQUEST_REBOOT_NODES, &m);
+	for (int i = 0; i < 4; i++)
+		tick(&w, 100);
+	boot(&w, "c1");
+	ok(is(&w, "c1", NODE_STATE_IDLE, 0), "a node that is late from reboot ASAP is not left drained");
+	world_end(&w);
+}
+
+/* c1 is woken for a job; then slurm.conf is this. */
+static uint32_t woken(struct world *w, const char *lines, bool with_power)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin(w, lines);
+	ask(w, "c1", NODE_STATE_POWER_DOWN);
+	tick(w, 1);
+	tick(w, 12);
+	d = desc(w, true);
+	d->req_nodes = "c1";
+	id = submit(w, d);
+	sched(w);
+	tick(w, 1);
+	if (!with_power)
+		world_edit(w, mem_printf("%sReturnToService=2\n", world_conf), false);
+	return id;
+}
+
+static void long_boots(void)
+{
+	struct world w;
+	uint32_t id = woken(&w, "ResumeTimeout=INFINITE\n", true);
+
+	tick(&w, 70000);
+	ok(state_of(&w, id) & JOB_CONFIGURING, "ResumeTimeout=INFINITE has no end");
+	world_end(&w);
+	id = woken(&w, "", false);
+	w.slurmd_start_time = w.now;
+	boot(&w, "c1");
+	ok(state_of(&w, id) == JOB_RUNNING, "a job starts whose node was booting when power saving was switched off");
+	world_end(&w);
+}
+
 int main(void)
 {
+	first_registration();
+	late_from_reboot();
+	long_boots();
 	life();
 	failing();
 	asked();

@@ -126,6 +126,7 @@ static void take_away(enum obstacle o, uint32_t id, uint32_t left)
 		break;
 	case DRAINED:
 		node(NODE_RESUME);
+		register_all(&W);
 		break;
 	default:
 		batch_complete(&W, helper[o], 0);
