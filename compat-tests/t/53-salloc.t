@@ -56,6 +56,10 @@ def waiting():
     wait_for(lambda: run("squeue -h").out == "", 15)
     a = sbatch("-p quantum -N2 -o none", wrap="sleep 3000")
     wait_state(a, "RUNNING")
+    ahead = sbatch("-p quantum -w q1 -o none", wrap="true")
+    said = run("timeout 3 salloc -p quantum -w q1 true").err
+    ok("queued and waiting" in said and "not available" not in said, "a node that is only busy is not called down", said)
+    run(["scancel", ahead])
     check("salloc -p quantum -I1 true", "--immediate gives up", rc=1, err=rx("Unable to allocate resources|submit/allocate failed"))
     for o, why in (("-p quantum -N2", "Requested nodes are busy"),
                    ("-p normal --begin=now+1hour", "Job dependency problem"),

@@ -374,6 +374,8 @@ static void circle_add(struct circle *k, struct job *o, bool all)
 	o->seen = k->c->looks;
 	k->found |= o == k->j || (all && k->j->array_job_id &&
 				  o->array_job_id == k->j->array_job_id);
+	if (job_is_finished(o))         /* it waits for nobody any more */
+		return;
 	if (k->count == k->cap) {
 		k->cap = k->cap ? k->cap * 2 : 16;
 		k->todo = mem_realloc(k->todo, k->cap * sizeof(*k->todo));
@@ -384,13 +386,14 @@ static void circle_add(struct circle *k, struct job *o, bool all)
 static void visit_circle(void *arg, const struct cond *d, const char *from, const char *to)
 {
 	struct circle *k = arg;
+	struct job *named = job_find(k->c, d->job_id);
 
 	(void)from;
 	(void)to;
 	if (d->kind == SINGLETON)
 		return;
 	if (d->task == NO_VAL || d->task == INFINITE)
-		circle_add(k, job_find(k->c, d->job_id), true);
+		circle_add(k, named, named && named->array_job_id == named->id);
 	else
 		circle_add(k, job_find_task(k->c, d->job_id, d->task), false);
 }

@@ -328,8 +328,9 @@ bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct ef
 		flags = JOB_REQUEUE_HOLD | JOB_SPECIAL_EXIT;
 	}
 	het_requeue(c, j, flags, job_requeue_delay(c), out);
-	if (flags)
-		job_reason(c, j, WAIT_HELD_USER, NULL);
+	for (struct job *k = flags ? j : NULL; k; k = k->ties->het_next)
+		if (job_is_pending(k))
+			job_reason(c, k, WAIT_HELD_USER, NULL);
 	return true;
 }
 

@@ -285,9 +285,15 @@ void rpc_submit_batch(struct core *c, const struct core_event *ev, struct effect
 
 /* ---- allocations ------------------------------------------------------- */
 
+/* Nodes that it names are only kept for a job ahead of it. */
+static bool waits_for_turn(const struct core *c, const struct job *j)
+{
+	return !c->resv_first && streq(job_str(j, JS_STATE_DESC), NODES_KEPT_TEXT);
+}
+
 /* What srun and salloc print before "queued and waiting for resources": nothing
  * where the job only waits for its turn. */
-static enum err waiting_code(const struct job *j, enum wire_version client, enum err later)
+static enum err waiting_code(const struct core *c, const struct job *j, enum wire_version client, enum err later)
 {
 	if (j->alloc)
 		return E_OK;
@@ -295,7 +301,7 @@ static enum err waiting_code(const struct job *j, enum wire_version client, enum
 		return E_JOB_HELD;
 	switch (j->reason) {
 	case WAIT_NODE_NOT_AVAIL:
-		return E_NODE_NOT_AVAIL;
+		return waits_for_turn(c, j) ? later : E_NODE_NOT_AVAIL;
 	case WAIT_PART_DOWN:
 	case WAIT_PART_INACTIVE:
 		return E_PARTITION_DOWN;
@@ -331,7 +337,7 @@ static enum err not_now_code(const struct core *c, const struct job *j, enum err
 	case WAIT_PART_TIME_LIMIT:
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_NODE_NOT_AVAIL:
-		return waits_for_reserved(c, j) ? E_RESERVATION_BUSY : E_NODE_NOT_AVAIL;
+		return waits_for_reserved(c, j) ? E_RESERVATION_BUSY : waits_for_turn(c, j) ? E_NOT_TOP_PRIORITY : E_NODE_NOT_AVAIL;
 	case WAIT_CONSTRAINTS:
 		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 	case WAIT_LICENSES:
@@ -380,7 +386,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 	alloc_response_fill(c, out, j, true, m);
 	if (j->bitflags & JOB_REMOTE)
 		remote_fill(c, out, j, m);
-	m->error_code = (uint32_t)waiting_code(j, ev->caller.version, later);
+	m->error_code = (uint32_t)waiting_code(c, j, ev->caller.version, later);
 	effect_log(out, 3, "sched: JobId=%u %s NodeList=%s", j->id,
 		   j->alloc ? "allocated" : "queued", m->node_list ? m->node_list : "(null)");
 	depend_refresh(c, j, out);

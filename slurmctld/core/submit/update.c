@@ -86,6 +86,8 @@ static enum err change_reservation(struct job *j, const struct change *k, bool *
 
 static enum err reservation_allowed(struct core *c, const struct job *j, const char *names)
 {
+	if (!*names && j->part && j->part->flags & PART_FLAG_REQ_RESV)
+		return E_ACCESS_DENIED;
 	return !*names && assoc_lifts(c, j, QOS_REQ_RESV) ? E_INVALID_QOS :
 		resv_job_valid(c, j, names, job_str(j, JS_QOS));
 }
@@ -103,7 +105,7 @@ static enum err trial_begin(struct core *c, const struct job *j, const struct ch
 	job_texts_copied(then);
 	if (!job_is_pending(j))
 		return update_gres(c, then, k);
-	(void)update_size(c, then, k, NULL);
+	(void)update_size(c, then, k);
 	rc = update_gres(c, then, k);
 	update_licenses(c, then, k->licenses);
 	if (k->d->time_limit != NO_VAL && k->d->time_limit != j->time_limit_min) {
@@ -317,22 +319,25 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 		job_rare(j)->deadline = d->deadline;
 		update_note_who(j, k, JOB_LIFT_TIME);
 	}
-	if (d->begin_time && d->begin_time != NO_VAL) {
-		if (!job_is_pending(j))
-			return E_JOB_NOT_PENDING;
-		job_rare(j)->begin_time = d->begin_time;
-		if (j->rare->begin_time > c->now) {
-			j->eligible_time = j->rare->begin_time;
-			if (j->priority && !(j->bitflags & JOB_DEPENDENT))
-				job_reason(c, j, WAIT_TIME, NULL);
-		} else {
-			if (j->eligible_time > c->now)
-				j->eligible_time = c->now;
-			if (j->reason == WAIT_TIME)
-				job_reason(c, j, WAIT_NO_REASON, NULL);
-		}
+	return d->begin_time && d->begin_time != NO_VAL && !job_is_pending(j) ? E_JOB_NOT_PENDING : E_OK;
+}
+
+/* After the dependency, without which the job must not be let go. */
+static void change_begin(struct core *c, struct job *j, int64_t begin)
+{
+	if (!begin || begin == NO_VAL)
+		return;
+	job_rare(j)->begin_time = begin;
+	if (begin > c->now) {
+		j->eligible_time = begin;
+		if (j->priority && !(j->bitflags & JOB_DEPENDENT))
+			job_reason(c, j, WAIT_TIME, NULL);
+	} else {
+		if (j->eligible_time > c->now)
+			j->eligible_time = c->now;
+		if (j->reason == WAIT_TIME)
+			job_reason(c, j, WAIT_NO_REASON, NULL);
 	}
-	return E_OK;
 }
 
 /* ---- the rest ---------------------------------------------------------- */
@@ -558,7 +563,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (k.d->burst_buffer || k.d->bitflags & EXPEDITED_REQUEUE || (j->state & JOB_EXPEDITING && !k.admin))
 		return E_NOT_SUPPORTED;
 	rc = submit_lengths(c, k.d);
-	if (rc == E_OK && k.d->mail_user && !mail_address_valid(k.d->mail_user))
+	if (rc == E_OK && k.d->mail_user && !mail_address_harmless(k.d->mail_user))
 		rc = (enum err)EINVAL;
 	if (rc != E_OK)
 		return rc;
@@ -595,7 +600,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (rc == E_OK)
 		follow_name(c, j, k.d->name);
 	if (rc == E_OK)
-		rc = update_size(c, j, &k, out);
+		rc = update_size(c, j, &k);
 	if (rc == E_OK)
 		rc = change_times(c, j, &k);
 	if (rc == E_OK)
@@ -610,12 +615,16 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		rc = nice != E_OK ? nice : rc;
 	}
 	if (rc == E_OK)
+		rc = update_give_back(c, j, &k, out);
+	if (rc == E_OK)
 		rc = update_gres(c, j, &k);
 	if (rc == E_OK)
 		update_licenses(c, j, k.licenses);
 	free(k.licenses);
 	if (rc == E_OK)
 		rc = change_depend(c, j, &k);
+	if (rc == E_OK)
+		change_begin(c, j, d.begin_time);
 	job_memory_follow(c, j);
 	if (rc == E_OK)
 		update_rescue(c, j, &k);

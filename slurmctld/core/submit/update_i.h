@@ -28,7 +28,9 @@ void update_note_who(struct job *j, const struct change *k, uint64_t what);
 
 /* Does the update say anything of nodes, CPUs, tasks or memory? */
 bool update_names_size(const struct job_desc_msg *d);
-enum err update_size(struct core *c, struct job *j, const struct change *k, struct effects *out);
+enum err update_size(struct core *c, struct job *j, const struct change *k);
+/* Nodes or memory of a running job, which update_size() has allowed.  That cannot be undone: it comes after what may be refused. */
+enum err update_give_back(struct core *c, struct job *j, const struct change *k, struct effects *out);
 /* Fills in what k says of the job as it was. */
 void update_note_before(const struct job *j, struct change *k);
 /* An update leaves NumCPUs and MinCPUsNode as the old size made them, as in Slurm.  Where the job could never start with

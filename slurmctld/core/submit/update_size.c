@@ -137,7 +137,26 @@ void update_cpus_in_text(struct job *j)
 	free(now);
 }
 
-enum err update_size(struct core *c, struct job *j, const struct change *k, struct effects *out)
+static bool gives_nodes_back(const struct job *j, const struct change *k)
+{
+	return update_holds_nodes(j) && k->d->min_nodes != NO_VAL;
+}
+
+static bool gives_memory_back(const struct job *j, const struct change *k)
+{
+	return job_is_running(j) && k->d->pn_min_memory != NO_VAL64 && !wire_version_in(k->ev->caller.version, UNTIL(25_11));
+}
+
+enum err update_give_back(struct core *c, struct job *j, const struct change *k, struct effects *out)
+{
+	if (names_own_tasks(j, k->d))
+		return E_OK;
+	if (gives_nodes_back(j, k))
+		return job_resize_count(c, j, k->d->min_nodes, out);
+	return gives_memory_back(j, k) ? job_memory_lower(c, j, k->d->pn_min_memory, out) : E_OK;
+}
+
+enum err update_size(struct core *c, struct job *j, const struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
 	struct job want = *j;
@@ -149,17 +168,15 @@ enum err update_size(struct core *c, struct job *j, const struct change *k, stru
 		return E_ACCESS_DENIED;
 	if (d->min_nodes != NO_VAL && update_nodes_are_fixed(j))
 		return E_NOT_SUPPORTED;
-	if (update_holds_nodes(j) && d->min_nodes != NO_VAL) {
-		bool range = d->max_nodes != NO_VAL && d->max_nodes > d->min_nodes;
+	if (gives_nodes_back(j, k) || gives_memory_back(j, k)) {        /* one of them, and no more */
 		struct job_desc_msg rest = *d;
 
-		rest.min_nodes = rest.max_nodes = NO_VAL;
-		return range || update_names_size(&rest) ? E_JOB_NOT_PENDING :
-			job_resize_count(c, j, d->min_nodes, out);
+		if (!gives_nodes_back(j, k))
+			rest.pn_min_memory = NO_VAL64;
+		else if (d->max_nodes == NO_VAL || d->max_nodes <= d->min_nodes)
+			rest.min_nodes = rest.max_nodes = NO_VAL;
+		return update_names_size(&rest) ? E_JOB_NOT_PENDING : E_OK;
 	}
-	if (job_is_running(j) && d->pn_min_memory != NO_VAL64 &&
-	    !wire_version_in(k->ev->caller.version, UNTIL(25_11)))  /* they may give some back */
-		return job_memory_lower(c, j, d->pn_min_memory, out);
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;
 	if (d->min_cpus != NO_VAL && !d->min_cpus)
