@@ -209,15 +209,15 @@ static void topology_move(struct conf *c, const char *word)
 		c->communicationparameters ? "," : "", word);
 }
 
-/* A list of plugins in which each has this prefix, and no other. */
+/* A list of plugins in which those without a prefix have this one. */
 static char *with_prefix(struct conf *c, char *list, const char *prefix)
 {
 	char *full = NULL;
 
 	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',') {
-		const char *slash = memchr(p, '/', strcspn(p, ",")), *name = slash ? slash + 1 : p;
+		int len = (int)strcspn(p, ",");
 
-		full = arena_printf(&c->mem, "%s%s%s/%.*s", full ? full : "", full ? "," : "", prefix, (int)strcspn(name, ","), name);
+		full = arena_printf(&c->mem, "%s%s%s%.*s", full ? full : "", full ? "," : "", memchr(p, '/', (size_t)len) ? "" : prefix, len, p);
 	}
 	return full ? full : list;
 }
@@ -226,10 +226,10 @@ static void spellings_move(struct parse *p)
 {
 	struct conf *c = p->c;
 
-	c->authtype = with_prefix(c, c->authtype, "auth");
-	c->authalttypes = with_prefix(c, c->authalttypes, "auth");
-	c->credtype = with_prefix(c, c->credtype, "cred");
-	c->hashplugin = with_prefix(c, c->hashplugin, "hash");
+	c->authtype = with_prefix(c, c->authtype, "auth/");
+	c->authalttypes = with_prefix(c, c->authalttypes, "auth/");
+	c->credtype = with_prefix(c, validate_replaced(&c->mem, c->credtype, "auth/", "cred/"), "cred/");
+	c->hashplugin = with_prefix(c, c->hashplugin, "hash/");
 	if (!c->bcastparameters && c->sbcastparameters) {
 		c->bcastparameters = c->sbcastparameters;
 		PROBLEM(p, sbcastparameters, false,

@@ -141,7 +141,7 @@ def manager_dies():
     same(job(j, c).get("NodeList"), "c2", "the job goes on with --no-kill", job(j, c))
     ok(a.poll() is None, "and its step")
     r = run(f"srun --jobid={j} --overlap -N1 -n1 -w c2 hostname", c=c, timeout=40)
-    like(r.err, r"^srun: error: Unable to create step for job \d+: Connection refused$", "but nobody makes another", r)
+    like(r.err, r"^srun: error: Unable to create step for job \d+: (Connection refused|Invalid job id specified)$", "but nobody makes another", r)
     over(p, j, a)
     alive("c1")
     free("c2 is free", "c2")

@@ -405,6 +405,9 @@ static void test_spellings(void)
 	ok(c->nodes[0].gres_count == 1 && c->nodes[0].gres_list[0].no_consume && !c->nodes[1].gres_count, "an odd Gres= concerns its node alone");
 	ok(c->parts[0].max_share == (2 | CONF_SHARED_FORCE), "a comma behind a count");
 	conf_unref(c);
+	c = test_conf("AuthType=tls/none\n");
+	ok(c && !streq(c->authtype, "auth/none"), "a wrong prefix does not switch authentication off");
+	conf_unref(c);
 }
 
 int main(void)

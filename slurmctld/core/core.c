@@ -230,8 +230,9 @@ static void job_fail_for_edit(struct core *c, struct job *j, struct effects *out
 
 void core_start(struct core *c, int64_t now, struct effects *out)
 {
+	struct job *next, **again;      /* entries of crontabs whose last run no node will report */
+	uint32_t agains = 0;
 	struct bitset *all;
-	struct job *next;
 
 	c->now = now;
 	c->now_usec = now * 1000000;
@@ -243,8 +244,12 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	het_link_all(c);
 	progress_settle(c);
 	job_ids_settle(c);
-	for (struct job *j = c->job_first; j; j = j->next)
+	again = arena_alloc(&out->mem, (c->job_count + 1) * sizeof(struct job *));
+	for (struct job *j = c->job_first; j; j = j->next) {
+		if (j->bitflags & CRON_JOB && job_is_finished(j) && job_is_completing(j) && !j->alloc)
+			again[agains++] = j;
 		job_settle(c, j);
+	}
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		c->node[i]->last_response = now;
 		node_settle(c, c->node[i]);
@@ -292,6 +297,8 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	for (struct job *j = c->job_first; j; j = j->next)
 		if (lost_its_nodes(j))
 			job_fail_for_edit(c, j, out);
+	while (agains)
+		job_requeue(c, again[--agains], 0, 0, out);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_line_settle(c, c->node[i], out);
 	jobs_hold_unlicensed(c, out);

@@ -269,6 +269,10 @@ static void step_from_row(struct core *c, struct job *j, const struct job_state_
 #undef FIELD
 	s->node = mem_alloc(r->nodes_count * sizeof(*s->node) + 1);
 	s->node_count = n = step_nodes_from_row(c, j, r, s->node);
+	if (r->nodes_count && !n) {     /* a node that it had lost is not in slurm.conf any more: its end could not be counted */
+		step_free(s);
+		return;
+	}
 	if (n && r->tasks_count == n) {
 		s->tasks = mem_dup(r->tasks, n * sizeof(*s->tasks));
 		s->tids = mem_zalloc(n * sizeof(*s->tids));

@@ -341,13 +341,14 @@ static void requeue_done(struct ctld_call *c)
 }
 
 /* As stock: the controller drains the node and lets the job try another one. */
-static void script_failed(struct daemon *d, uint32_t job_id, uint32_t code)
+static void script_failed(struct daemon *d, uint32_t job_id, uint64_t sluid, uint32_t code)
 {
 	struct ctld_call *c = ctld_call_new(d, REQUEST_COMPLETE_BATCH_SCRIPT);
 	struct complete_batch_script_msg *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&complete_batch_script_msg_desc, m);
 	m->step_id.job_id = job_id;
+	m->step_id.sluid = sluid;
 	m->step_id.step_id = STEP_BATCH;
 	m->job_rc = UINT32_MAX;
 	m->slurm_rc = code;
@@ -359,7 +360,9 @@ static void script_failed(struct daemon *d, uint32_t job_id, uint32_t code)
 
 static void spool_told(struct ctld_call *c)
 {
-	script_failed(c->d, (uint32_t)(uintptr_t)c->arg, E_D_CREATE_BATCH_SCRIPT_ERROR);
+	const struct step_id_members *run = c->arg;
+
+	script_failed(c->d, run->job_id, run->sluid, E_D_CREATE_BATCH_SCRIPT_ERROR);
 }
 
 struct ctld_call *ctld_update_new(struct daemon *d, struct update_node_msg **m)
@@ -390,12 +393,14 @@ void ctld_drain(struct daemon *d, const char *reason)
 }
 
 /* First the reason, for the node keeps the first one that it is given. */
-static void spool_failed(struct daemon *d, uint32_t job_id, const char *reason)
+static void spool_failed(struct daemon *d, uint32_t job_id, uint64_t sluid, const char *reason)
 {
 	struct ctld_call *c = drain_call(d, reason);
+	struct step_id_members *run = arena_alloc(&c->mem, sizeof *run);
 
+	*run = (struct step_id_members){ .job_id = job_id, .sluid = sluid };
 	c->done = spool_told;
-	c->arg = (void *)(uintptr_t)job_id;
+	c->arg = run;
 	ctld_call_start(c);
 }
 
@@ -407,12 +412,12 @@ void ctld_launch_failed(struct daemon *d, const struct step_id_members *run, uin
 		return;
 	}
 	if (spool_fault(code)) {
-		spool_failed(d, job_id, spool_fault(code));
+		spool_failed(d, job_id, run->sluid, spool_fault(code));
 		return;
 	}
 	if (code == E_D_CREATE_BATCH_DIR_ERROR || code == E_D_CREATE_BATCH_SCRIPT_ERROR ||
 	    code == E_D_MODIFY_BATCH_SCRIPT_ERROR) {
-		script_failed(d, job_id, code);
+		script_failed(d, job_id, run->sluid, code);
 		return;
 	}
 	requeue_start(d, job_id, run->sluid, code);

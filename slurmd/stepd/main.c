@@ -70,6 +70,7 @@ static void file_limit_raise(struct step *s)
 	s->nofile = r;
 	r.rlim_cur = r.rlim_max;
 	(void)setrlimit(RLIMIT_NOFILE, &r);
+	(void)getrlimit(RLIMIT_NOFILE, &s->nofile_own);
 }
 
 /* Standard descriptors that belong to nobody. */

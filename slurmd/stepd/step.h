@@ -133,6 +133,7 @@ struct step {
 	mode_t umask;
 	bool have_umask;
 	struct rlimit nofile;           /* slurmd's; we raised ours */
+	struct rlimit nofile_own;       /* ours, as long as no plugin has changed it */
 	struct envv env;
 	struct task *tasks;
 	uint32_t task_count, task_alive;

@@ -95,7 +95,7 @@ static enum bf_order bf_order(const struct core *c)
 static void bf_options(const struct core *c, struct backfill *b)
 {
 	plan_options(c, &b->plan);
-	b->plan.busy_first = true;
+	b->plan.busy_first = b->plan.preempts = true;
 	b->interval_sec = sched_backfill_interval(c);
 	/* as in stock: 0, when it is written, is every job that is looked at */
 	b->part_promises = (uint32_t)NUMBER(bf_job_part_count_reserve);
@@ -159,9 +159,9 @@ static bool may_promise(const struct core *c, const struct backfill *b, const st
 		more |= !n || n < b->part_promises;
 	}
 	/* Without its licenses, or beyond a limit, no time is known, and nodes held would stand
-	 * idle. */
+	 * idle.  assoc_limit_stop wants that. */
 	return more && sched_holds_place(c, j) &&
-		!job_may_start_in_any(c, j, q->part, q->part_count, true);
+		!job_may_start_in_any(c, j, q->part, q->part_count, !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop)));
 }
 
 static void promise_note(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -347,7 +347,7 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	arena_reset(&p->place);
 	het_gather(c, e->job, &p->place, &h);
 	attempt_count(b, q, e->job);
-	if (plan_earliest(c, p, &k, &start))
+	if (plan_earliest_of(c, p, &k, &start))
 		return BF_WAITS;
 	for (uint32_t i = 0; i < h.count; i++)
 		promise_note(c, b, ops, h.job[i], &key, &h.pl[i], start,

@@ -13,6 +13,7 @@
 #include "wire/proto/assoc.h"
 
 #define TRIES_MAX 50            /* times tried one by one */
+#define EVENT_WORK 8            /* an event of a profile costs as much as a look at so many nodes */
 #define FAR_SEC   (10LL * 365 * 86400)
 
 void plan_clear(struct plan *p)
@@ -353,20 +354,33 @@ static int64_t turn_in(const struct plan *p, const struct part *part)
 	return t;
 }
 
-/* The first job of a partition need not wait for the end of those that it may preempt. */
-static enum err plan_earliest_of(struct core *c, struct plan *p, const struct ask *k, int64_t *start)
+static bool may_preempt_any(struct core *c, const struct job *j, const struct part *part)
 {
+	if (!preempt_enabled(c) || (part && !preempt_has_below(c, j, part)))
+		return false;
+	for (const struct holder *h = c->placer->holders; h; h = h->next) {
+		c->placer->work++;
+		if (preempt_frees_at(c, j, part, h->job))
+			return true;
+	}
+	return false;
+}
+
+enum err plan_earliest_of(struct core *c, struct plan *p, const struct ask *k, int64_t *start)
+{
+	const struct job *j = k->het ? k->het->job[0] : k->r->job;
+	const struct part *part = k->het ? NULL : k->r->part;
 	enum err e;
 
-	if (!k->must || !preempt_enabled(c) || !preempt_has_below(c, k->r->job, k->r->part))
+	if (!k->must || !p->preempts || !may_preempt_any(c, j, part))
 		return plan_earliest(c, p, k, start);
-	p->prof.claimant = k->r->job;
-	p->prof.claimant_in = k->r->part;
+	p->prof.claimant = j;
+	p->prof.claimant_in = part;
 	plan_renew(c, p);
 	e = plan_earliest(c, p, k, start);
 	p->prof.claimant = NULL;
 	plan_renew(c, p);
-	c->placer->work += 2 * c->node_count;
+	c->placer->work += 2 * (c->node_count + (uint64_t)p->prof.ev_count * EVENT_WORK);
 	return e;
 }
 
@@ -556,7 +570,8 @@ static bool promise_again(struct core *c, const struct plan *from, struct plan *
 bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
 {
 	const struct part_queue *q = e->group->queue;
-	struct plan other = { .window_sec = p->window_sec, .resolution_sec = p->resolution_sec, .busy_first = p->busy_first };
+	struct plan other = { .window_sec = p->window_sec, .resolution_sec = p->resolution_sec, .busy_first = p->busy_first,
+			      .preempts = p->preempts };
 	struct promise *own = NULL;
 
 	plan_clear(&other);

@@ -16,6 +16,7 @@ struct plan {
 	int64_t window_sec;             /* nothing is promised beyond, unless it must be */
 	int64_t resolution_sec;         /* ends are rounded up to it */
 	bool busy_first;                /* promise nodes that are in use now before idle ones */
+	bool preempts;                  /* a job that must be planned counts on those that it may preempt: that takes time */
 	bool in_order;                  /* no job starts before one that is promised nodes of its partition */
 	int64_t not_before;             /* of the job that is asked about */
 	uint32_t refused;               /* the limit that plan_job() met, or 0 */
@@ -51,6 +52,9 @@ struct ask {
 };
 /* Earliest start after now; E_NODES_BUSY: there is none within the window. */
 enum err plan_earliest(struct core *c, struct plan *p, const struct ask *k, int64_t *start);
+
+/* The same, with regard to plan->preempts. */
+enum err plan_earliest_of(struct core *c, struct plan *p, const struct ask *k, int64_t *start);
 
 /* Places the components of a heterogeneous job; at 0: now. */
 bool plan_het(struct core *c, struct plan *p, struct het *h, int64_t at, bool promises);

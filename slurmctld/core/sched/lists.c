@@ -20,12 +20,15 @@ static struct sched_key key_in(const struct core *c, const struct sched_entry *e
 void lists_withhold(const struct core *c, const struct sched_entry *e, uint32_t turn, const struct sched_key *rival)
 {
 	struct part_queue *q = e->group->queue;
+	uint32_t first = turn + 1;
 	struct sched_key own;
 
-	if (!rival || q->of_resvs || turn + 1 >= q->part_all || rooms_kept_for(c, e->job))
+	if (!rival || q->of_resvs || turn + 1 >= q->part_all)
 		return;
+	for (uint32_t i = turn + 1; i < q->part_all; i++)       /* a job may go as far as to the room that was made for it */
+		first = rooms_kept_in(c, e->job, q->part[i]) ? i + 1 : first;
 	own = key_in(c, e, q->part[turn]);
-	for (uint32_t i = turn + 1; i < q->part_all; i++) {
+	for (uint32_t i = first; i < q->part_all; i++) {
 		struct sched_key there = key_in(c, e, q->part[i]);
 
 		if (sched_key_compare(&own, &there) < 0 && sched_key_compare(rival, &there) < 0) {

@@ -97,7 +97,7 @@ static bool outlook_job(struct core *c, struct plan *p, const struct sched_ops *
 		return true;
 	}
 	het_gather(c, e->job, &p->place, &h);
-	if (!plan_het(c, p, &h, 0, true) && plan_earliest(c, p, &k, &start))
+	if (!plan_het(c, p, &h, 0, true) && plan_earliest_of(c, p, &k, &start))
 		return false;
 	for (uint32_t i = 0; i < h.count; i++)
 		outlook_note(c, p, ops, h.job[i], &e->tree.key, &h.pl[i], start,
@@ -115,6 +115,7 @@ static void outlook_tasks(struct core *c, struct plan *p, struct sched_entry *e,
 
 	if (a && a->max_running && a->max_running < n + a->running)
 		n = a->max_running > a->running ? a->max_running - a->running : 0;
+	p->preempts = false;
 	for (uint32_t i = 1; i < n && i < ARRAY_TASKS && c->placer->work < work_most; i++) {
 		arena_reset(&p->place);
 		if (plan_job(c, p, e->job, q->part, q->part_count, true, true, &at))
@@ -192,9 +193,11 @@ static void outlook_probable(struct core *c, struct plan *p, const struct sched_
 		turn[n++].first = turn_is_first(seen, e->group->queue);
 	}
 	qsort(turn, n, sizeof(*turn), turn_cmp);
-	for (uint32_t i = 0; i < n && c->placer->work - work < OUTLOOK_WORK; i++)
+	for (uint32_t i = 0; i < n && c->placer->work - work < OUTLOOK_WORK; i++) {
+		p->preempts = turn[i].first;
 		if (outlook_job(c, p, ops, turn[i].entry, true))
 			outlook_tasks(c, p, turn[i].entry, work + OUTLOOK_WORK);
+	}
 	bitset_free(seen);
 	free(turn);
 }
@@ -208,6 +211,7 @@ static void outlook_by_limits(struct core *c, struct plan *p, const struct sched
 	for (uint32_t n = 0; n < OUTLOOK_JOBS && (e = walk_next(c->sched, &w)) != NULL; n++) {
 		w.last = e->tree.key;
 		w.last_set = true;
+		p->preempts = !n;
 		if (!outlook_job(c, p, ops, e, !p->count)) {
 			walk_drop(&w, e->group);
 			continue;

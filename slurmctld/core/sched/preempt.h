@@ -43,7 +43,8 @@ uint32_t preempt_grace(const struct core *c, const struct job *k, const struct j
 /* From when on k has to give way to j, whose standing is `mine`; 0: never.
  * Every component of a heterogeneous job must be one that does. */
 int64_t preempt_gives_way_from(const struct core *c, const struct preempt_rank *mine, const struct job *j, const struct job *k);
-/* From when on j, in p, could have what the running job k has, by having it give way; 0: never. */
+/* From when on j, in p, could have what the running job k has, by having it give way; 0: never.
+ * p NULL: its components, each in its own. */
 int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k);
 /* Is there anybody whom such a job in p might have give way? */
 bool preempt_has_below(const struct core *c, const struct job *j, const struct part *p);

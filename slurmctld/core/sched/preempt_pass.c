@@ -22,6 +22,7 @@ struct room {
 	struct room *next;
 	struct arena mem;               /* of all below */
 	uint32_t job_id;
+	uint32_t part;                  /* the index of the partition in which the job (its first component) will run */
 	uint32_t pass;                  /* the main pass in which the room was made */
 	int64_t until;
 	struct promise **promise;       /* of each component */
@@ -183,6 +184,7 @@ static struct room *room_new(struct core *c, const struct job *j, const struct v
 	struct room *r = mem_zalloc(sizeof(*r));
 
 	r->job_id = j->id;
+	r->part = v->place->part->index;
 	r->pass = c->sched->pass;
 	r->until = c->now + v->leave_sec + ROOM_SEC;
 	r->gone = arena_alloc(&r->mem, v->count * sizeof(*r->gone));
@@ -245,6 +247,14 @@ bool rooms_kept_for(const struct core *c, const struct job *j)
 {
 	for (const struct room *r = c->sched->rooms; r; r = r->next)
 		if (r->job_id == j->id && room_is_kept(c, r))
+			return true;
+	return false;
+}
+
+bool rooms_kept_in(const struct core *c, const struct job *j, const struct part *p)
+{
+	for (const struct room *r = c->sched->rooms; r; r = r->next)
+		if (r->job_id == j->id && r->part == p->index && room_is_kept(c, r))
 			return true;
 	return false;
 }
@@ -388,9 +398,12 @@ static bool meets_other_room(const struct core *c, const struct job *j, const st
 	return false;
 }
 
-/* Only backfill knows whether a job may start on nodes that are held back for one ahead of it. */
+/* Only backfill knows whether a job may start on nodes that are held back for one ahead of it, unless room is kept for
+ * it: that goes before promises. */
 static bool is_held_back(const struct core *c, const struct victims *v)
 {
+	if (sched_has_backfill(c) && room_is_needed(c) && preempt_mode_of(c, v->job[0]) != PREEMPT_MODE_SUSPEND)
+		return false;
 	for (uint32_t i = 0; c->placer->blocked && i < v->place->node_count; i++)
 		if (bitset_test(c->placer->blocked, v->place->share[i].node))
 			return true;

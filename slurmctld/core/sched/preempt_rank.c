@@ -191,12 +191,22 @@ int64_t preempt_gives_way_from(const struct core *c, const struct preempt_rank *
 int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct part *p, const struct job *k)
 {
 	const struct job *leader = het_is_part(k) ? het_leader(c, k) : k;
-	struct preempt_rank mine;
-	int64_t from;
+	int64_t from = 0;
 
-	if (!leader || !job_is_running(k) || preempt_is_going(k))
+	if (!leader || !job_is_running(k) || !k->alloc || preempt_is_going(k))
 		return 0;
-	preempt_rank_of(c, j, p, &mine);
-	from = preempt_gives_way_from(c, &mine, j, leader);
+	for (const struct job *m = j; m; m = p ? NULL : m->ties->het_next) {
+		const struct part *in = p ? p : m->part;
+		struct preempt_rank mine;
+		int64_t own;
+
+		if (!in || !bitset_overlap(k->alloc->nodes, in->nodes))
+			continue;
+		preempt_rank_of(c, m, in, &mine);
+		own = preempt_gives_way_from(c, &mine, m, leader);
+		if (!own)
+			return 0;
+		from = own > from ? own : from;
+	}
 	return from && preempt_mode_of(c, leader) != PREEMPT_MODE_SUSPEND ? from + preempt_grace(c, leader, j) : from;
 }

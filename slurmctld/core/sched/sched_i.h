@@ -141,7 +141,7 @@ struct sched {
 	uint32_t node_gen, noted_gen;   /* core->node_gen as last seen; told up to */
 	uint32_t parts_gen;             /* sum of part->gen as last seen */
 	uint32_t heap_seed;
-	uint32_t cpus, cpus_gen;        /* of all nodes, when core->node_gen was that */
+	uint32_t cpus, nodes, cpus_gen; /* of all nodes, when core->node_gen was that */
 	uint32_t basic_last;            /* lowest priority given (priority/basic) */
 	uint32_t pass;                  /* counts main passes */
 	uint32_t starts;                /* and jobs that run since */
@@ -221,7 +221,7 @@ void behind_tell(struct core *c, const struct sched_ops *ops);
 /* The job's priority in the best of these partitions, and `most` at most. */
 uint32_t sched_priority_among(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts,
 			      uint32_t most);
-void sched_priority_seen(struct sched *s, uint32_t priority);
+void sched_priority_seen(struct sched *s, const struct job *j);
 
 /* unavailable.c.  Why not now: for a request that does not fit.  *passed: others need not wait
  * behind it. */
@@ -262,6 +262,7 @@ bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effec
 const struct bitset *rooms_shut(struct core *c, const struct part_queue *q, const struct job *j,
 				const struct bitset *blocked);
 bool rooms_kept_for(const struct core *c, const struct job *j);
+bool rooms_kept_in(const struct core *c, const struct job *j, const struct part *p);
 /* The main pass has started that job, or a task of it: room that is free is kept for it no longer. */
 void rooms_used(struct core *c, uint32_t job_id);
 

@@ -203,7 +203,7 @@ static void file_limit_back(const struct step *s)
 {
 	struct rlimit now;
 
-	if (!plugins_any() || (!getrlimit(RLIMIT_NOFILE, &now) && now.rlim_cur == s->nofile.rlim_max && now.rlim_max == now.rlim_cur))
+	if (getrlimit(RLIMIT_NOFILE, &now) < 0 || (now.rlim_cur == s->nofile_own.rlim_cur && now.rlim_max == s->nofile_own.rlim_max))
 		(void)setrlimit(RLIMIT_NOFILE, &s->nofile);
 }
 

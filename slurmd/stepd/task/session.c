@@ -100,6 +100,7 @@ enum err step_session_open(struct step *s)
 		(void)setrlimit((__rlimit_resource_t)i, &own[i]);
 	}
 	s->nofile = pam.limit[RLIMIT_NOFILE];
+	(void)getrlimit(RLIMIT_NOFILE, &s->nofile_own);
 	return pam.open ? E_OK : E_D_EXECVE_FAILED;
 }
 
