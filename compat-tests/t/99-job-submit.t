@@ -31,6 +31,7 @@ function slurm_job_submit(job_desc, part_list, submit_uid)
 		os.execute("sleep 6")
 	end
 	if job_desc.name == "older" then
+		slurm.log_info("%u %d", job_desc.pn_min_memory, slurm.NO_VAL64)
 		job_desc.cpus_per_task, job_desc.pn_min_memory = slurm.NO_VAL, slurm.NO_VAL64
 		job_desc.comment = string.format("%d%% %d %d", 90 / 60, unpack({ 7, slurm.get_qos_priority(job_desc.qos) }))
 	end

@@ -226,22 +226,35 @@ static const struct {
 	{ "from_yaml", convert_from_yaml },
 };
 
-/* What scripts use that were written for Lua 5.1, with which Debian builds Slurm: there "%d" takes any number. */
-static const char as_lua_51[] =
-	"unpack, loadstring, table.getn, math.pow = table.unpack, load, rawlen, function(a, b) return a ^ b end\n"
-	"local format = string.format\n"
-	"function string.format(form, ...)\n"
-	"  local v, i = table.pack(...), 0\n"
-	"  for kind in tostring(form):gmatch('%%[-+ #%d.]*(.)') do\n"
-	"    i = kind == '%' and i or i + 1\n"
-	"    if ('cdiouxX'):find(kind, 1, true) and math.type(v[i]) == 'float' then v[i] = math.modf(v[i]) end\n"
-	"  end\n"
-	"  return format(form, table.unpack(v, 1, v.n))\n"
-	"end\n";
+/* string.format as in Lua 5.1, with which Debian builds Slurm: "%d" takes any number.  The upvalue is Lua's own. */
+static int format_any_number(lua_State *l)
+{
+	const char *p = luaL_checkstring(l, 1);
+
+	for (int i = 2; (p = strchr(p, '%')) && *(p += 1 + strspn(p + 1, "-+ #.0123456789")); i += *p++ != '%') {
+		lua_Number n = lua_tonumber(l, i);
+
+		if (!strchr("cdiouxX", *p) || !lua_isnumber(l, i) || lua_isinteger(l, i))
+			continue;
+		lua_pushinteger(l, n >= -0x1p63 && n < 0x1p63 ? (lua_Integer)n : n > 0 && n < 0x1p64 ? (lua_Integer)(uint64_t)n : LUA_MININTEGER);
+		lua_replace(l, i);
+	}
+	return lua_tocfunction(l, lua_upvalueindex(1))(l);
+}
+
+static void as_lua_51(lua_State *l)
+{
+	(void)luaL_dostring(l, "unpack, loadstring, table.getn, math.pow = table.unpack, load, rawlen, function(a, b) return a ^ b end");
+	lua_getglobal(l, "string");
+	lua_getfield(l, -1, "format");
+	lua_pushcclosure(l, format_any_number, 1);
+	lua_setfield(l, -2, "format");
+	lua_pop(l, 1);
+}
 
 void library_open(struct script *s, lua_State *l, const char *cluster)
 {
-	(void)luaL_dostring(l, as_lua_51);
+	as_lua_51(l);
 	lua_newtable(l);
 	for (size_t i = 0; i < sizeof constants / sizeof *constants; i++) {
 		if (constants[i].value < 9e18)

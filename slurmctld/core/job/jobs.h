@@ -247,6 +247,8 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 /* Keep only those nodes (NodeList=), or so many of them (NumNodes=). */
 enum err job_resize_to(struct core *c, struct job *j, const char *list, struct effects *out);
 enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct effects *out);
+/* What job_resize_count() would answer. */
+enum err job_resize_allowed(struct core *c, struct job *j, uint32_t count);
 /* The job has mb on each node from now on, and a new record: its nodes have set that limit already. */
 void job_shrink_memory(struct core *c, struct job *j, uint64_t mb, struct effects *out);
 

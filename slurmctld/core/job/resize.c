@@ -226,22 +226,24 @@ enum err job_resize_to(struct core *c, struct job *j, const char *list, struct e
 	return rc;
 }
 
-enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct effects *out)
+enum err job_resize_allowed(struct core *c, struct job *j, uint32_t count)
 {
-	uint32_t host = batch_node(c, j), kept = 0;
-	struct bitset *gone;
-	enum err rc;
-
 	if (!j->alloc)
 		return E_JOB_NOT_PENDING;
 	if (!count)
 		return E_INVALID_NODE_COUNT;
 	if (count > j->alloc->node_count)       /* it can only become smaller */
 		return E_NOT_SUPPORTED;
-	if (count == j->alloc->node_count)
-		return E_OK;
-	rc = may_shrink(c, j);
-	if (rc != E_OK)
+	return count == j->alloc->node_count ? E_OK : may_shrink(c, j);
+}
+
+enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct effects *out)
+{
+	uint32_t host = batch_node(c, j), kept = 0;
+	enum err rc = job_resize_allowed(c, j, count);
+	struct bitset *gone;
+
+	if (rc != E_OK || count == j->alloc->node_count)
 		return rc;
 	gone = bitset_dup(j->alloc->nodes);
 	if (host != UINT32_MAX && bitset_test(gone, host)) {

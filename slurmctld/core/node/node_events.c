@@ -112,12 +112,15 @@ void node_end_jobs(struct core *c, struct node *n, struct effects *out)
 		node_kill_jobs(c, n, out);
 		return;
 	}
-	for (uint32_t i = 0; i < count; i++) {
-		struct job *j = share_job(c, id[i], n);
+	for (int ending = 1; ending >= 0; ending--)
+		for (uint32_t i = 0; i < count; i++) {
+			struct job *j = share_job(c, id[i], n);
 
-		if (j && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
-			node_job_lost(c, j, n, out);
-	}
+			if (j && ending && job_is_completing(j))
+				job_node_clean(c, j, n, out);
+			else if (j && !ending && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
+				node_job_lost(c, j, n, out);
+		}
 }
 
 void node_kill_jobs(struct core *c, struct node *n, struct effects *out)

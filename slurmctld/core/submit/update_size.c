@@ -175,7 +175,9 @@ enum err update_size(struct core *c, struct job *j, const struct change *k)
 			rest.pn_min_memory = NO_VAL64;
 		else if (d->max_nodes == NO_VAL || d->max_nodes <= d->min_nodes)
 			rest.min_nodes = rest.max_nodes = NO_VAL;
-		return update_names_size(&rest) ? E_JOB_NOT_PENDING : E_OK;
+		if (update_names_size(&rest))
+			return E_JOB_NOT_PENDING;
+		return gives_nodes_back(j, k) ? job_resize_allowed(c, j, d->min_nodes) : E_OK;
 	}
 	if (!job_is_pending(j))
 		return E_JOB_NOT_PENDING;

@@ -139,9 +139,9 @@ static void asked(void)
 	   "power_down_force requeues the job");
 	tick(&w, 0);
 	ok(!(node_find(w.c, "c1")->state & NODE_STATE_POWERING_DOWN), "the node stays on for its Epilog");
-	clean(&w, id);
+	ask(&w, "c1", NODE_STATE_POWER_DOWN | NODE_STATE_POWERED_DOWN);
 	tick(&w, 0);
-	ok(node_find(w.c, "c1")->state & NODE_STATE_POWERING_DOWN, "and no longer");
+	ok(node_find(w.c, "c1")->state & NODE_STATE_POWERING_DOWN, "but not for one that hangs when the order comes");
 	ask(&w, "c1", NODE_RESUME);
 	ok(is(&w, "c1", NODE_STATE_IDLE, NODE_STATE_POWERED_DOWN), "resume: it is down already");
 	world_end(&w);
