@@ -479,11 +479,11 @@ void send_finish(struct send *s, enum err e)
 			  s->node[0] < k->node_count ? k->node[s->node[0]]->name : "?",
 			  wire_type_name(s->e->type), err_str(e));
 		if (e == E_COMMUNICATIONS_CONNECTION_ERROR || e == E_UNKNOWN_FORWARD_ADDR ||
-		    e == E_COMMUNICATIONS_CONNECT_TIMEOUT) {
+		    e == E_COMMUNICATIONS_CONNECT_TIMEOUT || e == E_COMMUNICATIONS_READ_TIMEOUT) {
 			send_without_rest(s);
 			node_event(s, s->node[0], e, NULL, NULL, s->version, false);
-		} else {
-			for (uint32_t i = 0; i < s->count; i++)
+		} else {        /* a silent end shows only that the first node is there */
+			for (uint32_t i = 0; i < (!e && ends_in_silence(s->e->type) ? 1 : s->count); i++)
 				node_event(s, s->node[i], e, NULL, NULL, s->version, false);
 		}
 	}
@@ -520,6 +520,8 @@ static void answers_of_others(struct send *s, const struct wire_frame *f)
 			continue;
 		}
 		seen[k] = true;
+		if (ends_in_silence(s->e->type) && !reached)    /* it may be dead as well */
+			continue;
 		if (ends_in_silence(s->e->type))
 			e = E_OK;
 		else if (!e && !reached)
@@ -533,10 +535,9 @@ static void answers_of_others(struct send *s, const struct wire_frame *f)
 	}
 	if (strange > 1)
 		log_error("%s: %u such answers", wire_type_name(s->e->type), strange);
-	for (uint32_t k = 1; k < s->count; k++)
+	for (uint32_t k = 1; k < s->count && !ends_in_silence(s->e->type); k++)
 		if (!seen[k])
-			node_event(s, s->node[k], ends_in_silence(s->e->type) ? E_OK :
-				   E_COMMUNICATIONS_RECEIVE_ERROR, NULL, NULL, s->version, false);
+			node_event(s, s->node[k], E_COMMUNICATIONS_RECEIVE_ERROR, NULL, NULL, s->version, false);
 	free(seen);
 }
 
@@ -734,13 +735,16 @@ static void send_nodes(struct agent *a, const struct effect *e, struct commit *o
 	free(group);
 }
 
-/* A client that is stopped takes connections and answers none. */
-static bool client_is_deaf(const struct agent *a, const struct effect *e)
+/* A client that is stopped takes connections and answers none.  What goes out with o has had no chance yet, and the end
+ * of a job is always told. */
+static bool client_is_deaf(const struct agent *a, const struct effect *e, const struct commit *o)
 {
 	unsigned n = 0;
 
+	if (e->type == SRUN_JOB_COMPLETE)
+		return false;
 	for (const struct send *s = a->all; s && n < CLIENT_MAX; s = s->next)
-		n += !s->count && memcmp(&s->e->addr, &e->addr, sizeof e->addr) == 0;
+		n += !s->count && s->out != o && memcmp(&s->e->addr, &e->addr, sizeof e->addr) == 0;
 	if (n < CLIENT_MAX)
 		return false;
 	log_debug("%s to %s is dropped: %u messages before it have no answer",
@@ -760,7 +764,7 @@ void agent_send(struct agent *a, const struct effect *e, struct commit *o)
 	}
 	if (e->client_version && !wire_version_find(e->client_version, &v))
 		return;
-	if (!e->addr.family || !e->addr.port || client_is_deaf(a, e))
+	if (!e->addr.family || !e->addr.port || client_is_deaf(a, e, o))
 		return;
 	s = send_new(a, e, o, v, NULL, 0);
 	s->addr = e->addr;

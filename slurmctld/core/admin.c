@@ -21,7 +21,7 @@ static void tell_all_nodes(struct core *c, uint16_t type, const void *body, bool
 	struct effect *e = effect_nodes(c, out, type, body);
 
 	for (uint32_t i = 0; i < c->node_count; i++)
-		if ((c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+		if (node_has_daemon(c->node[i]))
 			effect_node_add(e, c->node[i]);
 	e->no_reply = no_reply;
 }

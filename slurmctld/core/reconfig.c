@@ -385,7 +385,7 @@ void nodes_reconfigure(struct core *c, uint32_t count, struct effects *out)
 	struct effect *e = effect_nodes(c, out, REQUEST_RECONFIGURE, NULL);
 
 	for (uint32_t i = 0; i < count; i++)
-		if ((c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+		if (node_has_daemon(c->node[i]))
 			effect_node_add(e, c->node[i]);
 }
 

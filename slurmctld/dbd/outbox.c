@@ -167,7 +167,7 @@ static void read_more(struct outbox *b)
 
 void outbox_put(struct outbox *b, uint64_t number, const uint8_t *bytes, size_t len)
 {
-	if (!b->behind && outbox_count(b) >= HELD_MAX) {
+	if (!b->behind && number && outbox_count(b) >= HELD_MAX) {
 		b->behind = true;
 		b->next = number;
 		log_info("slurmdbd has not taken %u records: those that follow wait on disk",

@@ -219,7 +219,7 @@ static bool fill_slice(struct ctld *ctld, struct view *v)
 		struct run r = { .n = 0 };
 
 		run_read(s, ctld->core, &at, &more, UINT64_MAX, CHUNK_RECORDS, &r);
-		v->fill_key = r.rec[r.n - 1].key + 1;
+		v->fill_key = more ? at.key : r.rec[r.n - 1].key + 1;
 		part_add(v, part_build(ctld->core, v, &r, &o, &mem, &ctld->views->count));
 	}
 	wire_out_fini(&o);

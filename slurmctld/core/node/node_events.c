@@ -291,6 +291,12 @@ void node_ask_register(struct core *c, const struct bitset *nodes, struct effect
 		effect_node_add(e, c->node[i]);
 }
 
+bool node_has_daemon(const struct node *n)
+{
+	return base(n) != NODE_STATE_FUTURE && !(n->state & NODE_STATE_EXTERNAL) &&
+	       !(n->state & NODE_STATE_CLOUD && n->state & (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN));
+}
+
 bool node_worth_asking(const struct node *n)
 {
 	return base(n) != NODE_STATE_FUTURE &&

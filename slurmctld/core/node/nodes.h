@@ -58,6 +58,8 @@ void reboot_for_jobs(struct core *c, struct effects *out);
 void reboot_overdue(struct core *c, struct effects *out);
 /* Is somebody expected to answer there? */
 bool node_worth_asking(const struct node *n);
+/* Do orders to all nodes go to this one?  Calls to thousands that are not there would hold up launches. */
+bool node_has_daemon(const struct node *n);
 /* Ask these nodes to register. */
 void node_ask_register(struct core *c, const struct bitset *nodes, struct effects *out);
 /* It serves again, as "scontrol update state=resume" has it. */

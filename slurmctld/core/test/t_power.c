@@ -326,6 +326,18 @@ static void first_registration(void)
 	world_end(&w);
 }
 
+static void not_called(void)
+{
+	struct world w;
+
+	begin(&w, "");
+	world_edit(&w, mem_printf("%s%sNodeName=x1 CPUs=1 State=CLOUD\n", world_conf, CONF), true);
+	world_edit(&w, mem_printf("%s%sNodeName=x1 CPUs=1 State=CLOUD\n", world_conf, CONF), false);
+	ok(!bitset_test(find_effect(&w, EFF_NODES, REQUEST_RECONFIGURE)->nodes, node_find(w.c, "x1")->index),
+	   "a reconfigure calls no cloud node that is powered down");
+	world_end(&w);
+}
+
 static void late_from_reboot(void)
 {
 	const struct reboot_msg m = { .node_list = "c1", .next_state = NO_VAL, .flags = 1 };      /* ASAP */
@@ -378,6 +390,7 @@ static void long_boots(void)
 int main(void)
 {
 	first_registration();
+	not_called();
 	late_from_reboot();
 	long_boots();
 	life();
