@@ -147,6 +147,16 @@ def manager_dies():
     free("c2 is free", "c2")
 
 
+def manager_set_down():
+    p, j = allocation("-N2 -n2 -w c1,c2 --no-kill", "down")
+    run("scontrol update nodename=c1 state=down reason=test", c=c)
+    r = run(f"srun --jobid={j} --overlap -N1 -n1 hostname", c=c, timeout=40)
+    ok(r.rc and not r.out, "no step begins on a node that the job has lost, though its step manager lives", r)
+    over(p, j)
+    run("scontrol update nodename=c1 state=resume", c=c)
+    free("the nodes are free", "c1", "c2")
+
+
 def shrinks():
     p, j = allocation("-N3 -n3 -w c1,c2,c3", "small")
     a = step(j, "-N1 -n1 -w c3")
@@ -217,4 +227,4 @@ NODES_KNOW = "22.05" not in DAEMONS
 if not KNOWS or not NODES_KNOW:
     skip("all", "no step manager here")
     done()
-main(up, launch_fails, node_dies, job_dies, manager_dies, shrinks, stepd_dies, limit)
+main(up, launch_fails, node_dies, job_dies, manager_dies, manager_set_down, shrinks, stepd_dies, limit)

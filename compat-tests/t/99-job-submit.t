@@ -157,7 +157,8 @@ def lua(c):
     made = job(sbatch("-p normal -H -t1 -J older", wrap="true", c=c), c)
     same([made.get(k) for k in ("Comment", "CPUs/Task")], ["1% 7 0", "1"], "a script for Lua 5.1, which resets fields", made)
     same(job(sbatch("-p normal -H -t1 -J commands", wrap="true", c=c), c).get("Comment"), "40", "commands tell how they ended, and have their signals")
-    like(run("scrontab -", c=c, input="#SCRON -p normal -J refuse\n0 3 * * * /bin/true\n").out, r"lines \d-\d", "scrontab is told which lines were refused")
+    if REL > "22.05":       # that package has no scrontab
+        like(run("scrontab -", c=c, input="#SCRON -p normal -J refuse\n0 3 * * * /bin/true\n").out, r"lines \d-\d", "scrontab is told which lines were refused")
     run(["sh", "-c", "for i in $(seq 140); do sbatch -Q -H -p normal -t1 --wrap true; done; scontrol reconfigure"], c=c, timeout=300)
     r = run("sbatch -p normal -o /dev/null -J refuse --wrap true", c=c)
     ok(r.rc == 1 and "no jobs called refuse" in r.err, "the script is asked also when slurm.jobs takes its time", r)

@@ -87,6 +87,8 @@ STALE = "an update leaves the job the CPUs of its old size: stock never starts i
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "TimeLimit=-", r"^job \S+ (ExitCode|output)$", r"0:15|.*DUE TO TIME LIMIT \*\*\*", "0:0|",
+          "a job without any time is ended in the second of its start, at times before its script has begun", "TIMEOUT"),
     Known(ANY, r"sbatch(?!.* -t ).* -q \w+,", r"^job \S+ TimeLimit$", r"UNLIMITED|[\d:-]+", r"UNLIMITED|[\d:-]+",
           "a job that names no time keeps that of its first QOS, also beyond MaxWall of the one in which it starts", "RUNNING"),
     Known(ANY, "delete resource", r"^job \S+ Licenses$", r"\(null\)", r"\S+@\S+", "ours still shows what a job had when that license is gone", "COMPLETED"),
