@@ -143,7 +143,7 @@ static uint32_t promised_in_resv(const struct core *c, const struct backfill *b,
 static bool may_promise(const struct core *c, const struct backfill *b, const struct part_queue *q,
 			const struct job *j, bool *must)
 {
-	const char *resv = job_str(j, JS_RESERVATION);
+	const char *resv = c->resv_first ? job_str(j, JS_RESERVATION) : NULL;
 	bool spent = b->attempts >= PROMISES_MAX, more = !b->part_promises && !spent;
 
 	*must = false;
@@ -716,7 +716,7 @@ static void later_sink(const struct core *c, struct backfill *b)
 	uint32_t at = b->later_at;
 	struct later next;
 
-	if (!b->later[at].group)
+	if (!b->later[at].group || group_head(b->later[at].group)->tree.key.priority >= b->later[at].priority)
 		return;
 	next = later_of(c, b, group_head(b->later[at].group));
 	for (; at + 1 < b->later_count && next.priority < b->later[at + 1].priority && next.key.tier == b->later[at + 1].key.tier; at++) {

@@ -454,7 +454,7 @@ bool licenses_free_without(const struct core *c, const struct job *j, const stru
 				return layers_suffice(c, j, &w);
 		return false;
 	}
-	for (const char *p = text; license_sum(&p, text, &name, &len, &want);)
+	for (const char *p = text; p && license_sum(&p, text, &name, &len, &want);)
 		if (!license_enough(c, j, name, len, want, &w))
 			return false;
 	return layers_suffice(c, j, &w);
