@@ -208,7 +208,7 @@ static void node_line_settle(struct core *c, struct node *n, struct effects *out
 	node_settle(c, n);
 }
 
-/* Its nodes are not configured as they were. */
+/* True for a running job of which a node was removed from slurm.conf, or has other cores now. */
 static bool lost_its_nodes(const struct job *j)
 {
 	return (job_is_running(j) || job_base(j) == JOB_SUSPENDED) && (!j->alloc || j->alloc->hollow);

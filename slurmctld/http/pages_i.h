@@ -29,7 +29,7 @@ void records_read(const struct answer *a, const struct wire_desc *d,
 		  void (*each)(void *arg, const void *msg), void *arg);
 /* May the call (arg) see this job? */
 enum view_choice queue_choose(const struct core *c, const void *object, void *arg);
-/* The same of any job; p may be NULL. */
+/* May the caller see a job of that owner, account and partition?  p may be NULL. */
 bool page_shows_job(const struct http_call *k, uint32_t owner, const char *account, const struct part *p);
 void job_id_text(const struct job_info_members *j, char *id, size_t size);
 struct json_object *job_json(const struct job_info_members *j, const char *id, const char *user);

@@ -183,7 +183,7 @@ static const char *socket_text(const struct node *n, uint32_t g, struct arena *m
 	return text;
 }
 
-/* Each item with its count, and that in the largest unit that divides it. */
+/* A node's Gres= with a count for each item, in the largest unit that divides it. */
 static const char *gres_counted(const char *list, struct arena *mem)
 {
 	const char *text = NULL;

@@ -59,7 +59,7 @@ static bool was_coordinated(const struct request *r, const char *account)
 	return false;
 }
 
-/* One request may ask for thousands.  The list is read again for an account that it lacks, which the request may have added. */
+/* One request may ask about thousands of accounts.  The list is read again for an account that it lacks, which the request may have added. */
 bool who_coordinates(struct request *r, const char *account)
 {
 	struct slurmdb_coord_rec *list;

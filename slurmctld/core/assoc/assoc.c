@@ -132,7 +132,7 @@ struct assoc *const *assoc_all_of_user(const struct core *c, uint32_t uid, uint3
 	return *count ? &a->by_user[first] : NULL;
 }
 
-/* The database may mark only one of its associations as the default. */
+/* The database may mark only one association of a user's default account as the default. */
 const char *assoc_default_account(const struct core *c, uint32_t uid, struct assoc *const *own, uint32_t count)
 {
 	const struct slurmdb_user_rec *u = account_user(c, uid);
@@ -278,7 +278,7 @@ static int by_names(const void *x, const void *y)
 	return order ? order : text_cmp(a->partition, b->partition);
 }
 
-/* In the order in which sshare shows them. */
+/* Links each account to its children in the order of their names, in which sshare shows them. */
 static void children_link(struct accounts *a)
 {
 	struct assoc **all = mem_alloc((a->assoc_count + 1) * sizeof(struct assoc *));

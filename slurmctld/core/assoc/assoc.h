@@ -162,7 +162,7 @@ const struct slurmdb_user_rec *account_user(const struct core *c, uint32_t uid);
 enum admin_level account_admin_level(const struct core *c, uint32_t uid);
 /* Does the user coordinate that account? */
 bool account_coordinates(const struct core *c, uint32_t uid, const char *acct);
-/* Of a user, who has the associations `own`; NULL: he has none. */
+/* The default account of the user whose associations are `own`; NULL: he has none. */
 const char *assoc_default_account(const struct core *c, uint32_t uid, struct assoc *const *own, uint32_t count);
 /* The user's default wckey; NULL: there is none. */
 const char *account_wckey(const struct core *c, uint32_t uid);

@@ -166,7 +166,7 @@ void manager_choose(struct core *c, struct job *j, struct effects *out);
 enum wire_version manager_release(const struct core *c, const struct job *j);
 /* It is not there yet: its node's prolog runs. */
 bool manager_starts(const struct core *c, const struct job *j);
-/* Of a managed job: the manager's node is no longer one of its own. */
+/* True when a job with a step manager has lost the node on which that manager runs. */
 bool manager_is_lost(const struct core *c, const struct job *j);
 /* Tell the client where to ask; false: here. */
 bool manager_reroute(struct core *c, const struct core_event *ev, const struct job *j,
@@ -323,7 +323,7 @@ enum mail_type {
 };
 /* Can these recipients be given to a mail program?  A list, separated by commas. */
 bool mail_address_valid(const char *list);
-/* Is none of them an option, a command, a file or another header?  Only such a list costs a job its submission. */
+/* Is none of these recipients an option, a command, a file or another header?  Only such a list costs a job its submission. */
 bool mail_address_harmless(const char *list);
 /* Send a letter of that type, if the user wants it. */
 void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out);

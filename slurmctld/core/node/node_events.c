@@ -313,7 +313,7 @@ static void ping_node(struct core *c, struct node *n, struct bitset *ask, struct
 			bitset_set(ask, n->index);
 		return;
 	}
-	/* one that was never heard has not failed */
+	/* a node that has never registered is not set DOWN for its silence */
 	if (base(n) != NODE_STATE_DOWN && n->state & NODE_STATE_NO_RESPOND && (base(n) != NODE_STATE_UNKNOWN || n->slurmd_start_time) &&
 	    (n->last_response > c->mute_at ? n->last_response : c->mute_at) +
 	    c->conf->slurmdtimeout <= c->now) {

@@ -70,7 +70,7 @@ static void make_available(struct core *c, struct node *n, uint32_t base, uint32
 	node_move(c, n, base | (n->state & ~NODE_STATE_BASE & ~clear));
 	if (base == NODE_STATE_DOWN)
 		return;
-	/* Its daemon may not be back yet.  The caller asks it, and jobs wait for the answer. */
+	/* The node's slurmd may not be back yet.  The caller asks the node to register, and jobs wait for that. */
 	if (was_out && !n->run_jobs && node_worth_asking(n))
 		node_move(c, n, n->state | NODE_STATE_NO_RESPOND);
 	/* It has SlurmdTimeout again to show that it lives. */

@@ -23,7 +23,7 @@ void node_job_lost(struct core *c, struct job *j, const struct node *n, struct e
 void node_job_fail(struct core *c, struct job *j, const struct node *n, bool vanished, struct effects *out);
 /* End, or requeue, all jobs that have this node. */
 void node_kill_jobs(struct core *c, struct node *n, struct effects *out);
-/* The same, but a node that answers runs the Epilog of these jobs to its end.  Jobs that were completing before are not waited for. */
+/* As node_kill_jobs(), but a node that answers runs the Epilog of these jobs to its end.  Jobs that were completing before are not waited for. */
 void node_end_jobs(struct core *c, struct node *n, struct effects *out);
 /* Its Extra text is new: devices may have gone or come back. */
 void node_devices_follow(struct core *c, struct node *n, struct effects *out);

@@ -53,7 +53,7 @@ struct ask {
 /* Earliest start after now; E_NODES_BUSY: there is none within the window. */
 enum err plan_earliest(struct core *c, struct plan *p, const struct ask *k, int64_t *start);
 
-/* The same, with regard to plan->preempts. */
+/* As plan_earliest(); with plan->preempts, jobs that would have to give way count as gone. */
 enum err plan_earliest_of(struct core *c, struct plan *p, const struct ask *k, int64_t *start);
 
 /* Places the components of a heterogeneous job; at 0: now. */

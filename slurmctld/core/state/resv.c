@@ -324,7 +324,7 @@ int32_t resv_utc_offset(const struct core *c, int64_t at)
 	return c->utc_offset_at ? c->utc_offset_at(at) : c->utc_offset;
 }
 
-/* The same time of day so many days later; an hour later where the clocks leave that out. */
+/* Returns t's local time of day so many days later; an hour later where summer time skips that time. */
 static int64_t days_later(const struct core *c, int64_t t, int days)
 {
 	int64_t plain = t + days * INT64_C(86400);

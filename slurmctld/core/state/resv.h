@@ -135,7 +135,7 @@ uint64_t *resv_gres_alloc(const struct core *c, struct resv *r, uint32_t node);
 bool resv_listed(const char *list, const char *name);
 /* resv_listed() for accounts and QOS, whose names may be written in capitals. */
 bool resv_listed_nocase(const char *list, const char *name);
-/* Of local time at that time. */
+/* Seconds by which local time is ahead of UTC at that time. */
 int32_t resv_utc_offset(const struct core *c, int64_t at);
 /* Move start and end to the next repetition: days are those of the calendar, with 23 to 25 hours. */
 void resv_next_times(const struct core *c, uint64_t flags, int64_t *start, int64_t *end);

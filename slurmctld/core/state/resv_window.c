@@ -9,7 +9,7 @@
 
 static bool resv_overlaps(const struct core *c, const struct resv *r, int64_t from, int64_t to)
 {
-	/* one that floats towards an EndTime comes to begin behind that, and then keeps its nodes from that time on */
+	/* a reservation that floats towards an EndTime comes to begin behind that, and then keeps its nodes from that time on */
 	return r->nodes && (resv_start(c, r) < to || resv_end(c, r) < to) && resv_end(c, r) > from;
 }
 

@@ -322,7 +322,7 @@ static enum err change_times(struct core *c, struct job *j, const struct change 
 	return d->begin_time && d->begin_time != NO_VAL && !job_is_pending(j) ? E_JOB_NOT_PENDING : E_OK;
 }
 
-/* After the dependency, without which the job must not be let go. */
+/* Sets the begin time.  Called after change_depend(): a job whose dependency is refused must not be let go. */
 static void change_begin(struct core *c, struct job *j, int64_t begin)
 {
 	if (!begin || begin == NO_VAL)

@@ -168,7 +168,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k)
 		return E_ACCESS_DENIED;
 	if (d->min_nodes != NO_VAL && update_nodes_are_fixed(j))
 		return E_NOT_SUPPORTED;
-	if (gives_nodes_back(j, k) || gives_memory_back(j, k)) {        /* one of them, and no more */
+	if (gives_nodes_back(j, k) || gives_memory_back(j, k)) {        /* nodes or memory, and no other size */
 		struct job_desc_msg rest = *d;
 
 		if (!gives_nodes_back(j, k))

@@ -261,7 +261,7 @@ static void clients_flush(struct io *io)
 		client_write(c);
 }
 
-/* filed: it has gone to a file, and is only for those who watch. */
+/* Queues a packet for the clients.  filed: its text has gone to a file, so only sattach gets it. */
 static void io_broadcast(struct io *io, struct packet *p, bool filed)
 {
 	for (struct client *c = io->clients; c; c = c->next)

@@ -46,7 +46,7 @@ bool io_hung_up(const struct io *io);
 void io_abandon(struct io *io);
 /* No task is left to read: drop what is queued for them. */
 void io_sinks_close(struct io *io);
-/* In a child that stays without an exec: it must not keep the tasks' input open. */
+/* Closes the tasks' stdin pipes in a forked child that does not exec, or the tasks would see no end of input. */
 void io_forked(const struct io *io);
 
 /* Bytes of the next packet to send from a buffer: complete lines, or all when

@@ -183,7 +183,7 @@ void gather_frame(struct gather *g, const struct mpi_frame *f)
 		round_check(g, r);
 }
 
-/* Only its neighbours in the tree: any other node may have had its answer, and ended, while ours is on the way. */
+/* A round needs only our parent and children in the tree: any other node may have had its answer, and ended, while ours is on the way. */
 static bool round_needs(const struct gather *g, const struct round *r, uint32_t node)
 {
 	const struct group *k = r->group;

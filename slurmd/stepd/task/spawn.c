@@ -59,7 +59,8 @@ static void task_stdio(const struct step *s, const struct task *t)
 
 static enum log_level shown = LVL_ERROR;        /* to the user */
 
-/* The word to begin is a text for the task's stderr, with its NUL.  slurmstepd cannot write there: it is the reader. */
+/* Waits until slurmstepd lets the task begin, by sending a NUL-terminated text, which the task prints to its stderr.
+ * slurmstepd could block if it wrote there itself: it is the only reader. */
 static bool go_wait(int go)
 {
 	struct strbuf text = { 0 };
