@@ -230,7 +230,7 @@ void assoc_clock_back(struct core *c, int64_t now);
 uint64_t used_run_secs(const struct core *c, const struct used *u, uint32_t tres);
 struct used_by *qos_used_by(struct qos *q, uint32_t uid, const char *acct);
 
-/* ---- limits.c ---------------------------------------------------------- */
+/* ---- limits.c, limits_submit.c ----------------------------------------- */
 /* Why the job may not start now in that partition whatever nodes there are (a reason of enum
  * job_reason), or 0. */
 uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct part *p);

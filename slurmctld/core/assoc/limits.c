@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Limits of associations and QOS, before a start (sched/gate.c asks) and before a submission.
+ * Limits of associations and QOS, before a start (sched/gate.c asks) and while a job runs.
  *
  * Looked at in this order: the partition's QOS, the job's (the other way round if that has the flag
  * OverPartQOS), the association, the accounts above it.  A limit that an earlier QOS sets hides the
  * same limit of all that follow, resource by resource. */
-#include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/assoc/limits_i.h"
 
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/tres.h"
@@ -13,28 +13,15 @@
 
 /* ---- reasons ----------------------------------------------------------- */
 
-enum reason_row {
-#define REASONS(row, ...) REASONS_##row,
-#include "slurmctld/core/assoc/reasons.def"
-#undef REASONS
-};
 static const uint16_t reasons[][9] = {
 #define REASONS(row, ...) { __VA_ARGS__ },
 #include "slurmctld/core/assoc/reasons.def"
 #undef REASONS
 };
 
-#define FIRST_LIMIT 40          /* no reason in the table above or the list below has a lower number */
+#define FIRST_LIMIT 40          /* no reason in the table above or in limits_i.h has a lower number */
 
-/* The same, where it is no resource that is short. */
-enum {
-	QOS_GRP_JOB = 43, QOS_GRP_SUBMIT = 46, QOS_GRP_WALL = 47, QOS_JOB_WALL = 51,
-	QOS_USER_JOBS = 53, QOS_USER_SUBMIT = 55, ASSOC_GRP_JOB = 60, ASSOC_GRP_SUBMIT = 63,
-	ASSOC_GRP_WALL = 64, ASSOC_JOBS = 65, ASSOC_JOB_WALL = 69, ASSOC_SUBMIT = 70,
-	QOS_ACCT_JOBS = 176, QOS_ACCT_SUBMIT = 177
-};
-
-static uint32_t reason_of(const struct core *c, enum reason_row row, uint32_t tres)
+uint32_t limit_reason(const struct core *c, enum reason_row row, uint32_t tres)
 {
 	static const uint8_t column[TRES_FIXED] = {
 		[TRES_CPU] = 1, [TRES_MEM] = 2, [TRES_ENERGY] = 3, [TRES_NODE] = 4, [TRES_BILLING] = 5
@@ -69,22 +56,6 @@ bool assoc_is_limit(uint32_t reason)
 
 /* ---- whose limits ------------------------------------------------------ */
 
-struct gate {
-	const struct core *c;
-	const struct job *j;
-	const struct part *p;
-	struct assoc *assoc;
-	struct qos *qos[2], *own;       /* in their order; the job's */
-	bool safe;                      /* only what can run to its end starts */
-	bool alone;                     /* what other jobs use, and have used, is left out */
-	bool minutes_only;              /* of the limits of resources only those count that a shorter time can meet */
-	double factor;                  /* LimitFactor of a QOS: for resources of associations */
-	uint32_t minutes;               /* the job's limit, by the usage factor */
-	struct limit_hit hit;           /* the last limit that was broken */
-	bool no_grp_jobs, no_grp_wall, no_wall, no_grp_submit;
-	bool no_acct_jobs, no_user_jobs, no_acct_submit, no_user_submit;        /* either hides the association's */
-};
-
 /* Does a QOS that comes before the owner of limit set the same for resource t? */
 static bool limit_hidden(const struct gate *g, enum limit kind, const uint64_t *limit, uint32_t t)
 {
@@ -110,7 +81,7 @@ static double limit_factor(const struct gate *g)
 	return 1;
 }
 
-static uint32_t minutes_asked(const struct gate *g, uint32_t m)
+uint32_t limit_minutes_asked(const struct gate *g, uint32_t m)
 {
 	return m != NO_VAL ? m : g->p->default_time_min != NO_VAL ? g->p->default_time_min : g->p->max_time_min;
 }
@@ -119,7 +90,7 @@ static uint32_t gate_minutes(const struct gate *g, uint32_t m)
 {
 	double f = g->own ? g->own->rec->usage_factor : 1;
 
-	m = minutes_asked(g, m);
+	m = limit_minutes_asked(g, m);
 	if (g->own && g->own->rec->flags & QOS_USAGE_FACTOR_SAFE && f >= 0 &&
 	    (m != INFINITE || f < 1))
 		m = (uint32_t)((double)m * f);
@@ -138,8 +109,7 @@ void qos_in_order(const struct core *c, const struct job *j, const struct part *
 		out[1] = NULL;
 }
 
-static bool gate_open(struct gate *g, const struct core *c, const struct job *j,
-		      const struct part *p)
+bool gate_open(struct gate *g, const struct core *c, const struct job *j, const struct part *p)
 {
 	memset(g, 0, sizeof(*g));
 	if (!(c->conf->accountingstorageenforce & ENFORCE_LIMITS) || !c->accounts)
@@ -158,19 +128,6 @@ static bool gate_open(struct gate *g, const struct core *c, const struct job *j,
 	g->factor = limit_factor(g);
 	g->no_wall = g->no_grp_wall = j->bitflags & JOB_LIFT_TIME;
 	return g->assoc != NULL;
-}
-
-static bool limit_is(uint32_t v)
-{
-	return v != INFINITE && v != NO_VAL;
-}
-
-/* True when the limit is set here; from then on the others' is hidden. */
-static bool limit_takes(uint32_t v, bool *hidden)
-{
-	if (*hidden || !limit_is(v))
-		return false;
-	return *hidden = true;
 }
 
 /* ---- before nodes are sought ------------------------------------------- */
@@ -275,12 +232,6 @@ uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct p
 }
 
 /* ---- with what it would get -------------------------------------------- */
-
-struct want {
-	const uint64_t *tres;
-	const struct bitset *nodes;     /* NULL: not chosen yet */
-	bool least;                     /* it may come to more */
-};
 
 /* How many of the group's nodes could have room for the job now. */
 static uint64_t nodes_to_share(const struct gate *g, const struct used *u)
@@ -389,10 +340,8 @@ static bool may_get_more(const struct gate *g, const struct want *w, uint32_t t)
 	return t < TRES_FIXED || w->tres[t] || strchr(g->c->tres[t], ':') || part_gives_whole_nodes(g->p, g->j);
 }
 
-/* The first resource beyond a limit, or NO_VAL. */
-static uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
-			     const struct used *u, const struct usage_sum *s, const struct want *w,
-			     bool of_qos)
+uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
+		      const struct used *u, const struct usage_sum *s, const struct want *w, bool of_qos)
 {
 	/* the limit of a QOS is what it says */
 	double factor = of_qos || (kind != LIMIT_GRP && kind != LIMIT_JOB) ? 1 : g->factor;
@@ -443,7 +392,7 @@ static uint32_t have_qos(struct gate *g, struct qos *q, const struct want *w)
 					  &q->sum, w, true);
 
 		if (t != NO_VAL)
-			return reason_of(g->c, order[i].row, t);
+			return limit_reason(g->c, order[i].row, t);
 	}
 	return 0;
 }
@@ -463,7 +412,7 @@ static uint32_t have_assoc(struct gate *g, const struct assoc *a, const struct w
 					  &a->sum, w, false);
 
 		if (t != NO_VAL)
-			return reason_of(g->c, order[i].row, t);
+			return limit_reason(g->c, order[i].row, t);
 	}
 	return 0;
 }
@@ -664,24 +613,24 @@ uint32_t assoc_most_nodes(const struct core *c, const struct job *j, const struc
 		own &= n == NO_LIMIT;
 		if (n < most) {
 			most = n;
-			*reason = reason_of(c, of_job[i].row, TRES_NODE);
+			*reason = limit_reason(c, of_job[i].row, TRES_NODE);
 		}
 	}
 	group = qos_nodes(&g, LIMIT_GRP);
 	if (group < most) {
 		most = group;
-		*reason = reason_of(c, REASONS_QOS_GRP, TRES_NODE);
+		*reason = limit_reason(c, REASONS_QOS_GRP, TRES_NODE);
 	}
 	for (const struct assoc *a = g.assoc; a; a = a->parent) {
 		n = group == NO_LIMIT ? assoc_nodes(&g, a, LIMIT_GRP) : NO_LIMIT;
 		if (n < most) {
 			most = n;
-			*reason = reason_of(c, REASONS_ASSOC_GRP, TRES_NODE);
+			*reason = limit_reason(c, REASONS_ASSOC_GRP, TRES_NODE);
 		}
 		n = own && a == g.assoc ? assoc_nodes(&g, a, LIMIT_JOB) : NO_LIMIT;
 		if (n < most) {
 			most = n;
-			*reason = reason_of(c, REASONS_ASSOC_JOB, TRES_NODE);
+			*reason = limit_reason(c, REASONS_ASSOC_JOB, TRES_NODE);
 		}
 	}
 	return most < UINT32_MAX ? (uint32_t)most : UINT32_MAX;
@@ -801,212 +750,4 @@ bool assoc_is_used_up(const struct core *c, const struct job *j, struct err_text
 				a->rec->user ? "the user in account" : "account", a->rec->acct, why))
 			return true;
 	return job_is_used_up(&g, why);
-}
-
-/* ---- submission -------------------------------------------------------- */
-
-static uint32_t limit_hits(struct gate *g, uint32_t reason, uint64_t bound, const char *unit)
-{
-	g->hit.bound = bound;
-	g->hit.unit = unit;
-	return reason;
-}
-
-/* Without the job itself: one that is moved counts where it was until then. */
-static uint32_t submitted_of(const struct gate *g, const struct used *u)
-{
-	return u->submitted - charge_submitted(g->c, g->j, u) + fellows_in(g->c, u, 0).jobs;
-}
-
-static uint32_t submit_qos_group(struct gate *g, const struct qos *q, uint32_t count)
-{
-	uint32_t most = q->rec->grp_submit_jobs;
-
-	return limit_takes(most, &g->no_grp_submit) && submitted_of(g, &q->used) + count > most ?
-		limit_hits(g, QOS_GRP_SUBMIT, most, " jobs") : 0;
-}
-
-static uint32_t submit_qos_each(struct gate *g, struct qos *q, uint32_t count)
-{
-	const struct slurmdb_qos_rec *r = q->rec;
-
-	if (limit_takes(r->max_submit_jobs_pa, &g->no_acct_submit) &&
-	    submitted_of(g, &qos_used_by(q, 0, g->assoc->rec->acct)->used) + count > r->max_submit_jobs_pa)
-		return limit_hits(g, QOS_ACCT_SUBMIT, r->max_submit_jobs_pa, " jobs");
-	if (limit_takes(r->max_submit_jobs_pu, &g->no_user_submit) &&
-	    submitted_of(g, &qos_used_by(q, g->j->uid, NULL)->used) + count > r->max_submit_jobs_pu)
-		return limit_hits(g, QOS_USER_SUBMIT, r->max_submit_jobs_pu, " jobs");
-	return 0;
-}
-
-static uint32_t never_qos_wall(struct gate *g, const struct slurmdb_qos_rec *r)
-{
-	if (limit_takes(r->max_wall_pj, &g->no_wall) && g->minutes > r->max_wall_pj)
-		return limit_hits(g, QOS_JOB_WALL, r->max_wall_pj, " minutes");
-	if (limit_takes(r->grp_wall, &g->no_grp_wall) && g->minutes > r->grp_wall)
-		return limit_hits(g, QOS_GRP_WALL, r->grp_wall, " minutes");
-	return 0;
-}
-
-/* The limit on minutes of resource t that is met first: of a QOS, else of the association or an account above. */
-static uint64_t minutes_first(const struct gate *g, enum limit kind, uint32_t t)
-{
-	for (int i = 0; i < 2; i++)
-		if (g->qos[i] && g->qos[i]->limit[kind] && g->qos[i]->limit[kind][t] != NO_LIMIT)
-			return g->qos[i]->limit[kind][t];
-	for (const struct assoc *a = g->assoc; a; a = kind == LIMIT_JOB_MINS ? NULL : a->parent)
-		if (a->limit[kind] && a->limit[kind][t] != NO_LIMIT)
-			return a->limit[kind][t];
-	return NO_LIMIT;
-}
-
-static void wall_least(uint32_t limit, bool *hidden, uint32_t *least)
-{
-	if (limit_takes(limit, hidden) && limit < *least)
-		*least = limit;
-}
-
-static bool limits_are_strict(const struct gate *g)
-{
-	for (int i = 0; i < 2; i++)
-		if (g->qos[i] && g->qos[i]->rec->flags & QOS_DENY_LIMIT)
-			return true;
-	return !g->qos[0];
-}
-
-/* Of those that refuse who asks for more: such a job asks for what they leave. */
-static void minutes_usual(struct gate *g, const uint64_t *v, uint32_t *least)
-{
-	static const enum limit of_qos[] = {
-		LIMIT_JOB_MINS, LIMIT_GRP_MINS, LIMIT_GRP_RUN_MINS, LIMIT_ACCT_RUN_MINS,
-		LIMIT_USER_RUN_MINS,
-	};
-
-	for (uint32_t t = 0; t < g->c->tres_count; t++)
-		for (size_t k = 0; v[t] && k < sizeof(of_qos) / sizeof(*of_qos); k++) {
-			uint64_t limit = minutes_first(g, of_qos[k], t);
-
-			if (limit != NO_LIMIT && limit / v[t] < *least)
-				*least = (uint32_t)(limit / v[t]);
-		}
-}
-
-uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const struct part *p)
-{
-	uint32_t least = INFINITE;
-	struct arena mem = { 0 };
-	struct gate g;
-
-	if (!gate_open(&g, c, j, p))
-		return least;
-	for (int i = 0; i < 2; i++)
-		if (g.qos[i]) {
-			wall_least(g.qos[i]->rec->max_wall_pj, &g.no_wall, &least);
-			wall_least(g.qos[i]->rec->grp_wall, &g.no_grp_wall, &least);
-		}
-	if (limits_are_strict(&g)) {
-		uint64_t *v = arena_zalloc(&mem, c->tres_count * sizeof(*v));
-
-		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
-		minutes_usual(&g, v, &least);
-		arena_fini(&mem);
-	}
-	for (const struct assoc *a = g.assoc; a && (least == INFINITE || limits_are_strict(&g));
-	     a = a->parent) {
-		wall_least(a->rec->grp_wall, &g.no_grp_wall, &least);
-		if (a == g.assoc && (least == INFINITE || limits_are_strict(&g)))
-			wall_least(a->rec->max_wall_pj, &g.no_wall, &least);
-	}
-	return least;
-}
-
-/* What a submission is held against.  The first check that fails is told, so they stand in stock's order. */
-struct submit_check {
-	enum { CHECK_TRES, CHECK_WALL, CHECK_GROUP_JOBS, CHECK_OWN_JOBS } what;
-	enum limit kind;                /* CHECK_WALL of an association: LIMIT_GRP or LIMIT_JOB */
-	enum reason_row row;
-};
-
-#define OF_QOS(kind) { CHECK_TRES, LIMIT_##kind, REASONS_QOS_##kind }
-#define OF_ASSOC(kind) { CHECK_TRES, LIMIT_##kind, REASONS_ASSOC_##kind }
-static const struct submit_check qos_checks[] = {
-	OF_QOS(ACCT), OF_QOS(USER), OF_QOS(GRP), { .what = CHECK_GROUP_JOBS }, OF_QOS(JOB_MINS), OF_QOS(GRP_MINS),
-	OF_QOS(GRP_RUN_MINS), OF_QOS(ACCT_RUN_MINS), OF_QOS(USER_RUN_MINS), { .what = CHECK_WALL }, OF_QOS(JOB),
-	OF_QOS(NODE), { .what = CHECK_OWN_JOBS }, OF_QOS(MIN),
-};
-#define GROUP_CHECKS 5          /* the first of these hold for the accounts above, too */
-static const struct submit_check assoc_checks[] = {
-	OF_ASSOC(GRP), { .what = CHECK_GROUP_JOBS }, OF_ASSOC(GRP_MINS), OF_ASSOC(GRP_RUN_MINS),
-	{ .what = CHECK_WALL, .kind = LIMIT_GRP },
-	OF_ASSOC(JOB), OF_ASSOC(NODE), { .what = CHECK_OWN_JOBS }, OF_ASSOC(JOB_MINS), { .what = CHECK_WALL, .kind = LIMIT_JOB },
-};
-
-/* What no waiting would help against: the job is beyond a limit all by itself.  v: what it asks for; NULL where
- * such a job is not refused. */
-static uint32_t never_tres(struct gate *g, const struct submit_check *k, const uint64_t *limit, const uint64_t *v, bool of_qos)
-{
-	static const struct usage_sum unused;
-	const struct want w = { .tres = v };
-	uint32_t t = v ? limit_broken(g, k->kind, limit, &none, &unused, &w, of_qos) : NO_VAL;
-
-	return t == NO_VAL ? 0 : reason_of(g->c, k->row, t);
-}
-
-static uint32_t never_assoc_wall(struct gate *g, const struct slurmdb_assoc_rec *r, bool group)
-{
-	uint32_t most = group ? r->grp_wall : r->max_wall_pj;
-
-	return !(group ? g->no_grp_wall : g->no_wall) && limit_is(most) && g->minutes > most ?
-		limit_hits(g, group ? ASSOC_GRP_WALL : ASSOC_JOB_WALL, most, " minutes") : 0;
-}
-
-static uint32_t submit_qos(struct gate *g, struct qos *q, const struct submit_check *k, const uint64_t *v, uint32_t count)
-{
-	if (k->what == CHECK_TRES)
-		return never_tres(g, k, q->limit[k->kind], v, true);
-	if (k->what == CHECK_WALL)
-		return v && g->j->time_limit_min != NO_VAL ? never_qos_wall(g, q->rec) : 0;
-	return k->what == CHECK_GROUP_JOBS ? submit_qos_group(g, q, count) : submit_qos_each(g, q, count);
-}
-
-static uint32_t submit_assoc(struct gate *g, const struct assoc *a, const struct submit_check *k, const uint64_t *v,
-			     uint32_t count)
-{
-	bool group = k->what == CHECK_GROUP_JOBS, hidden = group ? g->no_grp_submit : g->no_acct_submit || g->no_user_submit;
-	uint32_t most = group ? a->rec->grp_submit_jobs : a->rec->max_submit_jobs;
-
-	if (k->what == CHECK_TRES)
-		return never_tres(g, k, a->limit[k->kind], v, false);
-	if (k->what == CHECK_WALL)
-		return v && g->j->time_limit_min != NO_VAL ? never_assoc_wall(g, a->rec, k->kind == LIMIT_GRP) : 0;
-	return !hidden && limit_is(most) && submitted_of(g, &a->used) + count > most ?
-		limit_hits(g, group ? ASSOC_GRP_SUBMIT : ASSOC_SUBMIT, most, " jobs") : 0;
-}
-
-bool assoc_may_submit(const struct core *c, const struct job *j, const struct part *p,
-		      uint32_t count, struct limit_hit *hit)
-{
-	struct arena mem = { 0 };
-	uint32_t reason = 0;
-	struct gate g;
-	uint64_t *v = NULL;
-
-	if (!gate_open(&g, c, j, p))
-		return true;
-	if (limits_are_strict(&g)) {
-		v = arena_alloc(&mem, c->tres_count * sizeof(*v));
-		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
-		g.safe = true;  /* minutes count in full, and as they were asked for */
-		g.minutes = minutes_asked(&g, j->time_limit_min);
-	}
-	for (int i = 0; i < 2; i++)
-		for (size_t k = 0; g.qos[i] && !reason && k < sizeof(qos_checks) / sizeof(*qos_checks); k++)
-			reason = submit_qos(&g, g.qos[i], &qos_checks[k], v, count);
-	for (const struct assoc *a = g.assoc; a; a = a->parent)
-		for (size_t k = 0; !reason && k < (a == g.assoc ? sizeof(assoc_checks) / sizeof(*assoc_checks) : GROUP_CHECKS); k++)
-			reason = submit_assoc(&g, a, &assoc_checks[k], v, count);
-	arena_fini(&mem);
-	*hit = g.hit;
-	hit->reason = reason;
-	return !reason;
 }
