@@ -178,7 +178,7 @@ static void top_read(struct yread *r, yaml_node_t *n, void *arg)
 bool namespace_yaml_read(struct parse *p, const char *path)
 {
 	struct err_text why = { "" };
-	struct yread r = { .mem = &p->c->mem, .path = path, .why = &why };
+	struct yread r = { .parse = p, .mem = &p->c->mem, .path = path, .why = &why };
 	char *text = NULL;
 	enum err e = p->reader->read(p->reader->ctx, path, &text, &why);
 

@@ -265,6 +265,16 @@ char *record_weights(struct parse *p, const struct record *r, int w)
 	return text;
 }
 
+const char *record_loosely(struct parse *p, const struct record *r, int w, enum value_kind kind)
+{
+	const char *text = record_word(r, w), *as = value_loosely(kind, text, &p->c->mem);
+
+	if (as)
+		record_problem(p, r, false, "%s=%s: %s=%s is read as %s", kinds[r->kind].name, r->name,
+			       kinds[r->kind].words[w], text, as);
+	return as ? as : text;
+}
+
 static bool record_number(struct parse *p, const struct record *r, int w,
 			  uint64_t max, uint64_t *out)
 {
@@ -272,7 +282,7 @@ static bool record_number(struct parse *p, const struct record *r, int w,
 
 	if (!text)
 		return false;
-	what = value_number(text, max, out);
+	what = value_number(record_loosely(p, r, w, VALUE_NUMBER), max, out);
 	if (what)
 		record_problem(p, r, true, "%s=%s: %s=%s %s",
 			       kinds[r->kind].name, r->name,
@@ -326,7 +336,7 @@ bool record_suspend(struct parse *p, const struct record *r, int w,
 
 	if (!text)
 		return false;
-	if (value_suspend(text, out))
+	if (value_suspend(text, out) || value_suspend(record_loosely(p, r, w, VALUE_SUSPEND), out))
 		return true;
 	record_problem(p, r, true, "%s=%s: %s=%s is not a time",
 		       kinds[r->kind].name, r->name, kinds[r->kind].words[w],
@@ -445,6 +455,38 @@ static void idle_words_tell(struct parse *p, const struct conf_key *k, const cha
 			parse_problem(p, false, "%s: %s %s", k->name, idle[i].word, idle[i].text);
 }
 
+static const char *key_loosely(struct parse *p, const struct conf_key *k, const char *value)
+{
+	switch (k->type) {
+	case CONF_U16: case CONF_U32: case CONF_U64:
+		return value_loosely(VALUE_NUMBER, value, &p->c->mem);
+	case CONF_LEVEL:
+		return value_loosely(VALUE_DIGITS, value, &p->c->mem);
+	case CONF_SUSPEND:
+		return value_loosely(VALUE_SUSPEND, value, &p->c->mem);
+	case CONF_SECS: case CONF_MINS:
+		return value_loosely(VALUE_TIME, value, &p->c->mem);
+	default:
+		return NULL;
+	}
+}
+
+/* Set a key from a value that is not as the manual has it.  Returns the text that counts; NULL: the default does. */
+static const char *key_mend(struct parse *p, const struct conf_key *k, const char *value, const char *fault)
+{
+	bool words = words_may_be_wrong(k);
+	const char *as = words ? words_known(p, k, value) : key_loosely(p, k, value);
+
+	if (!as || !*as || conf_key_set(k, p->base, &p->c->mem, as, NULL)) {
+		if (!words)
+			parse_problem(p, true, "%s", fault);
+		return NULL;
+	}
+	if (!words)
+		parse_problem(p, false, "%s=%s is read as %s", k->name, value, as);
+	return as;
+}
+
 static void key_store(struct parse *p, const struct conf_key *k,
 		      const char *value)
 {
@@ -454,15 +496,8 @@ static void key_store(struct parse *p, const struct conf_key *k,
 	if (o->text && k->type != CONF_LIST)
 		parse_problem(p, false, "%s given more than once, the last one "
 			      "counts", k->name);
-	if (conf_key_set(k, p->base, &p->c->mem, value, &why)) {
-		if (!words_may_be_wrong(k)) {
-			parse_problem(p, true, "%s", why.text);
-			return;
-		}
-		value = words_known(p, k, value);
-		if (!*value || conf_key_set(k, p->base, &p->c->mem, value, &why))
-			return;         /* the default counts */
-	}
+	if (conf_key_set(k, p->base, &p->c->mem, value, &why) && !(value = key_mend(p, k, value, why.text)))
+		return;
 	if (!k->readers && !k->gone && k->until == CONF_NEWEST && !key_says_nothing(k, value))
 		parse_problem(p, false, "%s has no effect here", k->name);
 	idle_words_tell(p, k, value);

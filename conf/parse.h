@@ -8,6 +8,7 @@
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "conf/lines.h"
+#include "conf/value.h"
 
 struct parse;
 
@@ -70,6 +71,8 @@ void record_problem(struct parse *p, const struct record *r, bool fatal,
 
 /* A word: the record's own, else the default, else NULL. */
 const char *record_word(const struct record *r, int word);
+/* What a word with a bad value is read as, with a warning; the value itself where that stays a mistake. */
+const char *record_loosely(struct parse *p, const struct record *r, int w, enum value_kind kind);
 /* Numbers and the like: true when the word was given and is good; a bad one
  * is reported and leaves *out. */
 bool record_u16(struct parse *p, const struct record *r, int w, uint16_t *out);

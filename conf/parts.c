@@ -83,7 +83,7 @@ static void minutes_fill(struct parse *p, const struct record *r, int word,
 {
 	const char *s = record_word(r, word);
 
-	if (s && !value_minutes(s, out))
+	if (s && !value_minutes(record_loosely(p, r, word, VALUE_TIME), out))
 		bad_word(p, r, word);
 }
 
@@ -119,7 +119,7 @@ static void over_time_fill(struct parse *p, const struct record *r,
 	part->over_time_limit_min = CONF_NO_VAL16;
 	if (!s)
 		return;
-	if (!value_decimal(s, &v))
+	if (!value_decimal(s, &v) && !value_decimal(record_loosely(p, r, PART_OverTimeLimit, VALUE_DIGITS), &v))
 		record_problem(p, r, false, "PartitionName=%s: bad "
 			       "OverTimeLimit=%s, ignored", r->name, s);
 	else
@@ -233,8 +233,9 @@ static void preempt_fill(struct parse *p, const struct record *r,
 	if (!s)
 		return;
 	if (!conf_names_parse(&conf_names_preempt, s, &bits, &bad, &len)) {
-		bad_word(p, r, PART_PreemptMode);
-		return;
+		/* stock starts with it; no job shall be lost to a guess */
+		record_problem(p, r, false, "PartitionName=%s: PreemptMode=%s is not known, and is read as OFF", r->name, s);
+		bits = 0;
 	}
 	if (bits & CONF_PREEMPT_GANG) {
 		record_problem(p, r, false, "PartitionName=%s: PreemptMode=GANG "

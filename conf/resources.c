@@ -240,7 +240,7 @@ void conf_resources_read(struct parse *p)
 {
 	char *path = arena_printf(&p->c->mem, "%s/resources.yaml", p->c->dir), *text;
 	struct err_text why = { "" };
-	struct yread r = { .mem = &p->c->mem, .path = path, .why = &why };
+	struct yread r = { .parse = p, .mem = &p->c->mem, .path = path, .why = &why };
 	struct resources all = { .p = p };
 
 	if (p->reader->read(p->reader->ctx, path, &text, &why)) {

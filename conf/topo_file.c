@@ -143,7 +143,7 @@ static bool topo_yaml_read(struct parse *p)
 	}
 	if (!text)
 		return false;
-	if (conf_topo_yaml_parse(text, path, &p->c->mem, &p->c->topos, &p->c->topo_count, &why)) {
+	if (conf_topo_yaml_parse(p, text, path, &why)) {
 		parse_problem_at(p, path, 0, true, "%s", why.text);
 		p->c->topo_count = 0;
 	}

@@ -271,15 +271,14 @@ static void topos_read(struct yread *r, yaml_node_t *list, void *arg)
 	yread_list(r, list, topo_item, all);
 }
 
-enum err conf_topo_yaml_parse(const char *text, const char *path, struct arena *mem,
-			      struct conf_topo **out, uint32_t *count, struct err_text *why)
+enum err conf_topo_yaml_parse(struct parse *p, const char *text, const char *path, struct err_text *why)
 {
-	struct yread r = { .mem = mem, .path = path, .why = why };
+	struct yread r = { .parse = p, .mem = &p->c->mem, .path = path, .why = why };
 	struct topos all = { 0 };
 
 	if (yread_file(&r, text, "topologies", TOPOS_MAX, topos_read, &all))
 		return E_FAIL;
-	*out = all.v;
-	*count = all.count;
+	p->c->topos = all.v;
+	p->c->topo_count = all.count;
 	return E_OK;
 }

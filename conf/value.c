@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Text to number.  Nothing here allocates or reports. */
+ * Text to number.  Nothing here reports. */
 #include "conf/value.h"
+#include "wire/base/mem.h"
 #include "wire/base/words.h"
 
 #include <ctype.h>
@@ -119,15 +120,11 @@ static bool clock_read(const char *s, struct clock *c)
 	}
 }
 
-bool value_seconds(const char *text, uint32_t *out)
+static bool clock_seconds(const char *text, uint64_t *total)
 {
 	struct clock c;
-	uint64_t d = 0, h = 0, m = 0, s = 0, total;
+	uint64_t d = 0, h = 0, m = 0, s = 0;
 
-	if (is_infinite(text) || strcmp(text, "-1") == 0) {
-		*out = CONF_INFINITE;
-		return true;
-	}
 	if (!clock_read(text, &c))
 		return false;
 	for (int i = 1; i < c.count; i++)
@@ -148,8 +145,19 @@ bool value_seconds(const char *text, uint32_t *out)
 	} else {
 		return false;
 	}
-	total = d * 86400 + h * 3600 + m * 60 + s;
-	if (total > INT32_MAX)
+	*total = d * 86400 + h * 3600 + m * 60 + s;
+	return true;
+}
+
+bool value_seconds(const char *text, uint32_t *out)
+{
+	uint64_t total;
+
+	if (is_infinite(text) || strcmp(text, "-1") == 0) {
+		*out = CONF_INFINITE;
+		return true;
+	}
+	if (!clock_seconds(text, &total) || total > INT32_MAX)
 		return false;
 	*out = (uint32_t)total;
 	return true;
@@ -184,4 +192,22 @@ bool value_suspend(const char *text, uint32_t *out)
 		return false;
 	*out = (uint32_t)v;
 	return true;
+}
+
+const char *value_loosely(enum value_kind kind, const char *text, struct arena *mem)
+{
+	int digits = (int)strspn(text, "0123456789");
+	uint64_t total;
+
+	switch (kind) {
+	case VALUE_NUMBER:
+		return *text ? NULL : "0";
+	case VALUE_TIME:                /* stock's number of seconds runs over */
+		return clock_seconds(text, &total) && total > INT32_MAX ? arena_printf(mem, "%d-0", INT32_MAX / 86400) : NULL;
+	default:
+		if (digits)
+			return text[digits] ? arena_printf(mem, "%.*s", digits, text) : NULL;
+		/* stock takes "no" for 0, and switches idle nodes off at once */
+		return kind == VALUE_SUSPEND && *text != '-' ? "INFINITE" : NULL;
+	}
 }

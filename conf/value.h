@@ -7,6 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct arena;
+
 /* What the wire and the configuration use for "unset" and "no limit". */
 #define CONF_NO_VAL16     UINT16_C(0xfffe)
 #define CONF_INFINITE16   UINT16_C(0xffff)
@@ -31,5 +33,10 @@ bool value_minutes(const char *text, uint32_t *out);
 bool value_decimal(const char *text, uint64_t *out);
 /* NONE, INFINITE, -1 or seconds. */
 bool value_suspend(const char *text, uint32_t *out);
+
+/* Stock starts with some values that the functions above refuse.  What such a text is read as: a text that
+ * they take, or NULL where stock refuses it, too. */
+enum value_kind { VALUE_NUMBER, VALUE_DIGITS, VALUE_SUSPEND, VALUE_TIME };
+const char *value_loosely(enum value_kind kind, const char *text, struct arena *mem);
 
 #endif

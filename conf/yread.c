@@ -5,7 +5,7 @@
 
 #include <strings.h>
 
-#include "conf/value.h"
+#include "conf/parse.h"
 
 void yread_fail(struct yread *r, const yaml_node_t *n, const char *what,
 			   const char *name)
@@ -76,7 +76,8 @@ void yread_map(struct yread *r, yaml_node_t *n, yread_pair *fn, void *arg)
 		yaml_node_t *value = yaml_document_get_node(&r->doc, p->value);
 
 		if (!fn(r, yread_scalar(r, key), value, arg))
-			yread_fail(r, key, "unknown key", yread_scalar(r, key));
+			parse_problem_at(r->parse, r->path, (unsigned)key->start_mark.line + 1, false,
+					 "unknown key '%s' is left out", yread_scalar(r, key));
 	}
 }
 

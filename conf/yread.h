@@ -11,8 +11,11 @@
 #include "wire/base/mem.h"
 #include "wire/base/err.h"
 
+struct parse;
+
 struct yread {
 	yaml_document_t doc;
+	struct parse *parse;            /* gets the warnings */
 	struct arena *mem;              /* for what is kept */
 	const char *path;
 	struct err_text *why;           /* the first mistake, with its line */
@@ -35,7 +38,7 @@ uint32_t yread_number(struct yread *r, const yaml_node_t *n, uint32_t most);
 uint32_t yread_size(const yaml_node_t *n);      /* of a list */
 bool yread_is_empty(const yaml_node_t *n);      /* "{}" */
 
-/* Each element of a list, each pair of a map (false: an unknown key). */
+/* Each element of a list, each pair of a map (false: an unknown key, which is left out with a warning). */
 typedef void yread_item(struct yread *r, yaml_node_t *n, void *arg);
 typedef bool yread_pair(struct yread *r, const char *key, yaml_node_t *n, void *arg);
 void yread_list(struct yread *r, yaml_node_t *n, yread_item *fn, void *arg);

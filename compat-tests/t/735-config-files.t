@@ -34,6 +34,12 @@ def plugins():
     ok(starts(JobCompType="jobcomp/nowhere"), "an unknown JobCompType: it starts")
 
 
+def loose():
+    """Values that the manual does not have, and that a site may have run with for years."""
+    ok(starts(SuspendTime="600s", PriorityMaxAge="99999-0", SlurmdDebug="3,"), "odd times and levels: slurmctld starts")
+    like(run("scontrol show config", c=C).out, r"^SuspendTime += 600 sec", "the number counts")
+
+
 def gres():
     """gres.conf is the nodes' matter."""
     C.meta["gres"] = slcluster.GRES + "NodeName=q9 Name=qpu Cuont=1\n"
@@ -79,4 +85,4 @@ def begin():
     C = new_cluster()
 
 
-main(begin, plugins, gres, dynamic, checked)
+main(begin, plugins, loose, gres, dynamic, checked)

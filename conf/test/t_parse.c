@@ -410,8 +410,29 @@ static void test_spellings(void)
 	conf_unref(c);
 }
 
+/* Stock starts with each of these. */
+static void test_loose_values(void)
+{
+	struct conf *c = test_conf("SuspendTime=600s\nSlurmdDebug=5,\nKillWait=\"\"\nPriorityMaxAge=99999-0\n"
+				   "NodeName=n SuspendTime=no TmpDisk=\"\"\n"
+				   "PartitionName=p Nodes=n MaxTime=99999-0 OverTimeLimit=10m PreemptMode=none\n");
+
+	if (!c)
+		return;
+	ok(c->suspendtime == 600 && c->slurmddebug == 5 && c->parts[0].over_time_limit_min == 10, "the digits at the start count");
+	ok(!c->killwait, "an empty number is 0");
+	ok(c->prioritymaxage == 24855 * 86400 && c->parts[0].max_time_min == 24855 * 1440, "a time that is too long is the longest");
+	ok(c->nodes[0].suspend_time_sec == CONF_INFINITE && !c->parts[0].preempt_mode, "an unknown word costs no node and no job");
+	conf_unref(c);
+	expect_problem("SuspendTime=10m\n", false, 1, "SuspendTime=10m is read as 10");
+	expect_problem("PartitionName=p DefaultTime=99999-0\n", false, 1, "DefaultTime=99999-0 is read as 24855-0");
+	expect_problem("PartitionName=p MaxTime=10m\n", true, 1, "bad value MaxTime=10m");
+	expect_problem("SuspendTime=-5\n", true, 1, "is not a time");
+}
+
 int main(void)
 {
+	test_loose_values();
 	test_table();
 	test_every_key();
 	test_lexing();

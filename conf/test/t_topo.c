@@ -212,8 +212,6 @@ static void test_yaml(void)
 	ok(refused(BASE, "topology.yaml", "- {topology: a, block: {blocks: [{block: b}]}, tree: {switches: [{switch: s}]}}", "only one of"),
 	   "blocks and switches");
 	ok(refused(BASE, "topology.yaml", "", "a list is expected of topologies"), "nothing");
-	ok(refused(BASE, "topology.yaml", "- topology: a\n  colour: b\n", "line 2: unknown key colour"),
-	   "a key");
 	ok(refused(BASE, "topology.yaml", "- topology: a\n- topology: a\n", "two topologies named a"),
 	   "a name twice");
 	ok(refused(BASE, "topology.yaml", "- topology: a\n  tree:\n    switches:\n      - switch: x\n"
@@ -300,8 +298,20 @@ static void test_resources(void)
 	ok(refused(BASE, "resources.yaml", "- resource: r\n  mode: 4\n", "a mode"), "no such mode");
 }
 
+static void test_unknown_key(void)
+{
+	struct conf_problems ps = { 0 };
+	struct conf *c = read_conf(BASE, "topology.yaml", "- topology: a\n  colour: b\n  flat: true\n", &ps);
+
+	ok(c && c->topo_count == 1 && ps.count == 1 && ps.v[0].line == 2 && strstr(ps.v[0].text, "unknown key 'colour'"),
+	   "an unknown key is told with its line, and the rest counts");
+	conf_problems_fini(&ps);
+	conf_unref(c);
+}
+
 int main(void)
 {
+	test_unknown_key();
 	test_tree();
 	test_tree_refused();
 	test_block();
