@@ -267,6 +267,20 @@ SwitchName=s2 Level=0 LinkSpeed=0 Nodes={1}
 """
 
 
+def switched_off():
+    """What boots under a node's name next may stand elsewhere."""
+    if VER < (26, 5):
+        return skip("nodes that are switched off", "they lose their place since 26.05")
+    network(YAML, "topology.yaml", SuspendProgram="/bin/true", ResumeProgram="/bin/true", SuspendTime="9000",
+            SuspendTimeout="1", SlurmctldParameters="power_save_interval=1")
+    check("scontrol update nodename=c[1-2] topology=trees:s2")
+    check("scontrol update nodename=c3 topology=")
+    check("scontrol update nodename=c1 state=power_down")
+    ok(wait_for(lambda: "POWERED_DOWN" in run("scontrol show node c1").out, 40), "a node is off")
+    like(run("scontrol show topology").out, r"s1 .*Nodes=c1\n.*s2 .*Nodes=c\[2,4\],q", "it alone is back where the file has it")
+    ok("Topology=" not in run("scontrol show node c1").out, "and shows no other place")
+
+
 def made_and_restarted():
     """Nodes made at run time; what a restart keeps and what it does not."""
     if VER < (25, 11):
@@ -380,4 +394,4 @@ AggregatedBlock=b[1-2] BlockIndex=2 Nodes=c[1-4] BlockSize=4
 if __name__ == "__main__":
     main(tree_shown, tree_used, switches_waited_for, blocks_shown, blocks_used, blocks_alone,
          segments_near, several,
-         made_and_restarted)
+         switched_off, made_and_restarted)

@@ -651,6 +651,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		remark_take(c, ev);
 		break;
 	}
+	topo_follow(c);
 	if (c->parts_changed)
 		defaults_follow(c);
 	c->parts_changed = false;

@@ -357,6 +357,7 @@ static void machine_forget(struct core *c, struct node *n)
 	}
 	node_set_str(&n->instance_id, NULL);
 	node_set_str(&n->instance_type, NULL);
+	node_topology_forget(c, n);
 	n->last_busy = 0;
 	n->power_time = 0;
 	n->cpu_load = NO_VAL;

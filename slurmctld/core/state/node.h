@@ -92,6 +92,7 @@ struct node {
 	char *version_text, *arch, *os, *features, *features_active, *gres_text, *comment,
 	     *extra, *instance_id, *instance_type, *reason, *mcs_label, *cpu_spec_list,
 	     *topology;                 /* "name:unit,...": slurm.conf's or an admin's; NULL: the network's */
+	bool in_no_topology;            /* an admin took it out of the network; until a reconfigure */
 	uint8_t gres_updated;           /* gres_text is all that it has; updates of older versions left the rest alone */
 	char *up_action, *down_action, *reboot_action;  /* PowerAction of an order that stands; NULL: the usual one */
 	uint32_t reason_uid, cpu_load /* x100 */, tmp_disk_found;

@@ -405,6 +405,9 @@ void topo_build_all(struct core *c);
 void topo_free_all(struct core *c);
 /* As in slurm.conf's Topology=; "": in none.  Nothing changed on failure. */
 enum err node_topology_set(struct core *c, struct node *n, const char *text);
+/* The node goes back to its configured place; topo_follow() moves all such nodes at once. */
+void node_topology_forget(struct core *c, struct node *n);
+void topo_follow(struct core *c);
 /* Seconds a job may wait for fewer switches: SchedulerParameters=max_switch_wait. */
 uint32_t switch_wait(const struct core *c, uint32_t asked);
 /* Of the jobs of a partition. */

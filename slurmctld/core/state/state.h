@@ -214,6 +214,7 @@ struct core {
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool features_changed;          /* since the last sweep: jobs that were held as impossible get another look */
+	bool topo_stale;                /* in this event: nodes went back to their configured places */
 	bool parts_changed;             /* in this event: time limits and timers of jobs follow */
 	int64_t idle_look_at;           /* triggers for idle nodes are not tested before */
 	bool reboot_waiting;            /* a node is to reboot when its jobs have ended */

@@ -25,16 +25,14 @@ void topo_free_all(struct core *c)
 	c->topo_count = 0;
 }
 
-void topo_build_all(struct core *c)
+/* Who has a pointer to a topology that was there before keeps a good one. */
+static void topo_build(struct core *c)
 {
 	const struct topo_names names = { .find = index_of, .ctx = c, .bits = c->node_count };
 	struct conf_topo flat = { .name = (char *)(uintptr_t)CONF_TOPO_DEFAULT };
 	const struct conf *conf = c->conf;
-	uint32_t count = conf->topo_count ? conf->topo_count : 1;
 
-	topo_free_all(c);
-	c->topo = mem_zalloc(count * sizeof(*c->topo));
-	for (uint32_t i = 0; i < count; i++) {
+	for (uint32_t i = 0; i < c->topo_count; i++) {
 		const struct conf_topo *t = conf->topo_count ? &conf->topos[i] : &flat;
 		struct topo *built = topo_new(t, &names, NULL, NULL);
 
@@ -43,14 +41,49 @@ void topo_build_all(struct core *c)
 			flat.name = t->name;
 			built = topo_new(&flat, &names, NULL, NULL);
 		}
-		c->topo[c->topo_count++] = built;
+		if (c->topo[i]) {
+			struct topo old = *c->topo[i];
+
+			*c->topo[i] = *built;
+			*built = old;
+			topo_free(built);
+		} else {
+			c->topo[i] = built;
+		}
 	}
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 
-		if (n->topology && !n->keep && topo_put_all(c->topo, c->topo_count, i, n->topology))
+		if ((n->topology || n->in_no_topology) && !n->keep && topo_put_all(c->topo, c->topo_count, i, n->topology))
 			node_set_str(&n->topology, NULL);
 	}
+	c->topo_stale = false;
+}
+
+void topo_build_all(struct core *c)
+{
+	topo_free_all(c);
+	c->topo_count = c->conf->topo_count ? c->conf->topo_count : 1;
+	c->topo = mem_zalloc(c->topo_count * sizeof(*c->topo));
+	for (uint32_t i = 0; i < c->node_count; i++)
+		c->node[i]->in_no_topology = false;
+	topo_build(c);
+}
+
+void node_topology_forget(struct core *c, struct node *n)
+{
+	c->topo_stale |= n->in_no_topology || !streq(n->topology, n->conf->topology);
+	n->in_no_topology = false;
+	node_set_str(&n->topology, n->conf->topology);
+}
+
+void topo_follow(struct core *c)
+{
+	if (!c->topo_stale)
+		return;
+	topo_build(c);
+	c->node_gen++;
+	c->wants_sched = true;
 }
 
 enum err node_topology_set(struct core *c, struct node *n, const char *text)
@@ -60,6 +93,7 @@ enum err node_topology_set(struct core *c, struct node *n, const char *text)
 	if (e)
 		return e;
 	node_set_str(&n->topology, text);
+	n->in_no_topology = !n->topology;
 	node_dirty(c, n);
 	c->node_gen++;
 	c->wants_sched = true;
