@@ -99,6 +99,22 @@ def queue():
         ok(not os.path.exists(shared(f"slurm-{j}.3.out", c)), "nothing starts in a job that is cancelled")
 
 
+def smaller():
+    if not OURS:
+        return skip("a job that shrinks", "stock books a step once for each size")
+    j = allocation()
+    for _ in range(2):
+        submit(j, "-N1 -n1 -w c1", WAIT)
+    soon_is(booked, j, {"0": "RUNNING", "1": "PENDING"}, "a step waits")
+    check(f"scontrol update jobid={j} NumNodes=1", out=None, c=c)
+    for step in 0, 1:
+        open(shared(f"{j}.{step}.end", c), "w").close()
+    soon_is(steps, j, {}, "it runs in the smaller job")
+    ok(wait_for(lambda: re.findall(rf"^{j}\.1\|(\w+)", run(f"sacct -DnP -j {j} -o JobID,State", c=c).out, re.M) == ["COMPLETED"]),
+       "and is booked once", run(f"sacct -D -j {j}", c=c))
+    over(j)
+
+
 def bad_exit():
     j = allocation()
     submit(j, "-N2 -n2 -K1", "[ $SLURM_PROCID = 1 ] && exit 2; sleep 200")
@@ -149,4 +165,4 @@ def stock_nodes():
 if VER < (26, 5) or re.search(r"2[2-5]\.\d\d", DAEMONS):
     skip("all", "srun --async is of 26.05")
     done()
-main(up, in_a_script, queue, bad_exit, many, unreachable, not_waited_for, stock_nodes)
+main(up, in_a_script, queue, smaller, bad_exit, many, unreachable, not_waited_for, stock_nodes)

@@ -12,6 +12,15 @@
 #define STEP_BATCH 0xfffffffbu
 #define STEP_EXTERN 0xfffffffcu
 
+/* A job that changed its size has several records, and a step may have begun under any of them. */
+static void step_of_any_size(struct query *q, int64_t cl, const struct step_id_members *id)
+{
+	query_int(q, " WHERE db_index IN (SELECT db_index FROM job WHERE cl=", cl);
+	query_int(q, " AND jobid=", id->job_id);
+	query_int(q, ") AND step_id=", id->step_id);
+	query_int(q, " AND het_comp=", id->step_het_comp);
+}
+
 enum err step_start(struct request *r)
 {
 	static const char text[] =
@@ -46,6 +55,12 @@ enum err step_start(struct request *r)
 		s.job_state = JOB_RUNNING;
 		inx = record_job_missing(r, cl, &s);
 	}
+	/* A step that has waited (srun --async) may have done so under the record of another size of its job. */
+	query_begin(&q, r->db, "DELETE FROM step");
+	step_of_any_size(&q, cl, &m->step_id);
+	query_int(&q, " AND start=0 AND end=0 AND db_index!=", inx);
+	if (query_run(&q))
+		return E_FAIL;
 	query_begin(&q, r->db, text);
 	query_from(&q, &dbd_step_start_desc, m);
 	query_int(&q, NULL, inx);
@@ -120,12 +135,9 @@ enum err step_complete(struct request *r)
 		query_blob(&q, ", usage=", usage.p, usage.len);
 		query_int(&q, ", ntasks=", m->total_tasks);
 	}
-	/* A job that changed its size has several records, and the step may have begun under any of them. */
-	query_int(&q, " WHERE db_index IN (SELECT db_index FROM job WHERE cl=", cl);
-	query_int(&q, " AND jobid=", m->step_id.job_id);
-	query_int(&q, ") AND (end=0 OR db_index=", inx);
-	query_int(&q, ") AND step_id=", m->step_id.step_id);
-	query_int(&q, " AND het_comp=", m->step_id.step_het_comp);
+	step_of_any_size(&q, cl, &m->step_id);
+	query_int(&q, " AND (end=0 OR db_index=", inx);
+	query_add(&q, ")");
 	e = query_run(&q);
 	if (!e)
 		derived_note(r, inx, m);
