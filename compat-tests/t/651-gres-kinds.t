@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
 from sltest import *  # noqa: E402,F403
 
 NODES = """\
-NodeName=c1 NodeAddr=192.168.4.160 Port=6818 CPUs=4 RealMemory=1000 Gres=qpu:no_consume:2,tape:1,gpu:2,beam:2,npu:2 State=UNKNOWN
+NodeName=c1 NodeAddr=192.168.4.160 Port=6818 CPUs=4 RealMemory=1000 Gres=qpu:no_consume:2,tape:1,gpu:2,beam:2,npu:2,nic:2 State=UNKNOWN
 """
 PARTS = "PartitionName=normal Default=YES Nodes=c1 DefMemPerCPU=100 MaxTime=INFINITE State=UP\n"
 MINE = "ours" in DAEMONS        # the node daemon
@@ -22,6 +22,7 @@ NodeName=c1 Name=gpu File={dir}/dev/g[0-1]
 NodeName=c1 Name=beam File={dir}/dev/b[0-1]""" + (" Env=BEAM_LINES,BEAMS" if MINE else "") + """
 NodeName=c1 Name=npu MultipleFiles={dir}/dev/n0,{dir}/dev/all
 NodeName=c1 Name=npu MultipleFiles={dir}/dev/n1,{dir}/dev/all
+NodeName=c1 Name=nic File={dir}/dev/uverbs[9-10]
 NodeName=c1 Name=tape Count=1 Flags=explicit
 NodeName=c1 Name=qpu Count=2
 """
@@ -30,10 +31,10 @@ echo $SLURM_SCRIPT_CONTEXT $SLURM_JOB_GPUS $CUDA_VISIBLE_DEVICES $BEAMS >> {file
 """
 
 c = new_cluster(start=False, node_lines=NODES, part_lines=PARTS, gres=GRES,
-                conf={"GresTypes": "gpu,qpu,tape,beam,npu", "Prolog": "{dir}/prolog", "Epilog": "{dir}/prolog"})
+                conf={"GresTypes": "gpu,qpu,tape,beam,npu,nic", "Prolog": "{dir}/prolog", "Epilog": "{dir}/prolog"})
 os.makedirs(c.path("dev"))
 try:
-    for n in ("g0", "g1", "b0", "b1", "n0", "n1", "all"):
+    for n in ("g0", "g1", "b0", "b1", "n0", "n1", "all", "uverbs9", "uverbs10"):
         os.mknod(c.path("dev", n), 0o666 | stat.S_IFCHR, os.makedev(1, 3))
 except OSError as e:
     skip("gres", f"no devices can be made here: {e}")
@@ -49,6 +50,12 @@ c.start(nodes=["c1"])
 def detail(j):
     return " ".join(re.findall(r"(?:AllocTRES|GRES)=(\S+)", run(["scontrol", "-d", "show", "job", j], c=c).out))
 
+
+# ---- network cards
+show = "sh -c 'echo $SLURM_JOB_NICS/$SLURM_STEP_NICS/$OMPI_MCA_btl_openib_if_include'"
+wait_end(sbatch("--gres=nic:2 -o nics", wrap=f"{show}; srun --gres=nic:1 {show}; srun --gres=none {show}", c=c), c=c)
+same(slurp(shared("nics", c)).split(), [f"mlx4_9,mlx4_10/{rest}" for rest in ("/mlx4_9,mlx4_10", "mlx4_9/mlx4_9", "/")],
+     "a job and its steps are told their network cards")
 
 # ---- no_consume
 jobs = [sbatch("-n1 --gres=qpu:2 -o none", wrap="sleep 300", c=c) for _ in "abc"]

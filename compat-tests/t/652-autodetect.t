@@ -126,7 +126,15 @@ r = subprocess.run([os.path.join(TOP, "build", "sbin", "slurmstepd"), "gpus", "n
                    capture_output=True, text=True)
 like(r.stdout, r"^nvidia_h100\|0\|.*\|-1,3,0\|/dev/nvidia0\|GPU-0\|nvidia_gpu_env\nnvidia_h100\|0\|.*\|3,-1,0\|/dev/nvidia1\|GPU-1\|",
      "with the links between them", r.stdout)
-like(r.stdout, r"# /dev/nvidia2 is divided \(MIG\)", "one that is divided is named")
+like(r.stdout, r"# /dev/nvidia2 is divided \(MIG\)", "one that is divided is named where its parts have no files")
+minors = "config 1\n" + "".join(f"gpu2/gi{gi}/{what}access {10 * gi + n}\n" for gi in range(7) for n, what in enumerate(("", "ci0/", "ci1/")))
+r = subprocess.run(["unshare", "-m", "sh", "-c", "mount -t tmpfs none /proc && mkdir -p /proc/driver/nvidia-caps && "
+                    f"cat > /proc/driver/nvidia-caps/mig-minors && exec {TOP}/build/sbin/slurmstepd gpus nvml"],
+                   env={"LD_LIBRARY_PATH": lib, "PATH": os.environ["PATH"]}, input=minors, capture_output=True, text=True)
+same([(f[0], *f[3:]) for f in (l.split("|") for l in r.stdout.splitlines()[2:-1])],
+     [(f"nvidia_h100_{profile}", "(null)", f"/dev/nvidia2,/dev/nvidia-caps/nvidia-cap{gi}0,/dev/nvidia-caps/nvidia-cap{gi}{ci}",
+       f"MIG-{gi}", "nvidia_gpu_env,env_uuid") for profile, gi, ci in (("3g.40gb", 3, 1), ("1g.10gb+me", 4, 1), ("1c.2g.20gb", 5, 2))],
+     "else each part is a GPU", r.stderr)
 
 # ---- a library of Intel's kind, which leaves it to the kernel to say what the device files are
 r = subprocess.run(["cc", "-shared", "-fPIC", "-o", os.path.join(lib, "libze_loader.so.1"),

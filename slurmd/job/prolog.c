@@ -252,15 +252,19 @@ static void put_devices(struct env *e, const struct site *s, const char *name, c
 {
 	struct conf_gres_var *v;
 	struct strbuf b = { 0 };
-	uint32_t n = conf_gres_variables(s->node, name, e->mem, &v);
+	uint32_t n = conf_gres_variables(s->node, name, e->mem, &v), count = 0;
+	uint32_t *numbers = arena_alloc(e->mem, (bitset_count(bits) + 1) * sizeof *numbers);
+	const char *ids;
 
 	bitset_foreach (i, bits) {
 		strbuf_sep(&b, ",");
 		strbuf_printf(&b, "%u", i);
+		numbers[count++] = i;
 	}
+	ids = gres_uuids(s->node, name, numbers, count, e->mem);
 	for (uint32_t k = 0; b.s && k < n; k++)
 		if (v[k].wanted)
-			put_str(e, v[k].name, b.s);
+			put_str(e, v[k].name, ids ? ids : b.s);
 	if (b.s && !strcasecmp(name, "gpu"))
 		put_str(e, "SLURM_JOB_GPUS", b.s);
 	strbuf_fini(&b);

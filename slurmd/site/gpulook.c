@@ -13,6 +13,7 @@
 #include <strings.h>
 
 #include "slurmd/site/cpu_order.h"
+#include "slurmd/site/gpumig.h"
 #include "slurmd/site/hw.h"
 #include "wire/base/bitset.h"
 
@@ -84,6 +85,7 @@ struct nvml_pci {
 #define NVML_LINKS 18           /* of one GPU */
 
 struct nvml {
+	void *lib;
 	int (*init)(void);
 	int (*count)(unsigned *n);
 	int (*handle)(unsigned index, void **gpu);
@@ -99,6 +101,7 @@ struct nvml {
 
 static bool nvml_calls(void *lib, struct nvml *n)
 {
+	n->lib = lib;
 	*(void **)&n->init = dlsym(lib, "nvmlInit_v2");
 	*(void **)&n->count = dlsym(lib, "nvmlDeviceGetCount_v2");
 	*(void **)&n->handle = dlsym(lib, "nvmlDeviceGetHandleByIndex_v2");
@@ -140,6 +143,7 @@ static void nvml_write(FILE *out, const struct nvml *n, void *const *gpu, unsign
 	char name[128] = "", uuid[128] = "", file[64], links[4 * GPUS_MAX] = "";
 	unsigned minor, mig = 0, next;
 	struct nvml_pci at;
+	struct pci place;
 
 	if (n->minor(gpu[me], &minor) || n->pci(gpu[me], &at) ||
 	    n->name(gpu[me], name, sizeof name)) {
@@ -147,15 +151,21 @@ static void nvml_write(FILE *out, const struct nvml *n, void *const *gpu, unsign
 		return;
 	}
 	snprintf(file, sizeof file, "/dev/nvidia%u", minor);
+	place = (struct pci){ at.domain, at.bus, at.device, 0 };
 	if (n->mig && n->mig(gpu[me], &mig, &next) == 0 && mig) {
-		fprintf(out, "# %s is divided (MIG) and left out: name its parts in gres.conf\n", file);
+		struct mig_part part[MIG_PARTS_MAX];
+		unsigned parts = mig_parts(out, n->lib, gpu[me], name, minor, part);
+
+		for (unsigned i = 0; i < parts; i++)
+			gpu_write(out, "", part[i].name, &place, NULL, part[i].files, part[i].uuid, "nvidia_gpu_env,env_uuid");
+		if (!parts)
+			fprintf(out, "# %s is divided (MIG) and left out: no part of it was found\n", file);
 		return;
 	}
 	if (n->uuid(gpu[me], uuid, sizeof uuid))
 		*uuid = '\0';
 	nvml_links(n, gpu, count, me, links, sizeof links);
-	gpu_write(out, "", name, &(struct pci){ at.domain, at.bus, at.device, 0 }, links, file, uuid,
-		  "nvidia_gpu_env");
+	gpu_write(out, "", name, &place, links, file, uuid, "nvidia_gpu_env");
 }
 
 static bool look_nvml(FILE *out)

@@ -56,6 +56,8 @@ static bool gpu_parse(char *line, struct arena *mem, struct conf_gres *g)
 		.file = (char *)(uintptr_t)f[4], .id = (char *)(uintptr_t)f[5], .flags = f[6] ? flags_of(f[6]) : 0,
 	};
 	g->flags |= (g->type ? CONF_GRES_TYPE : 0) | (g->file ? CONF_GRES_FILE : 0);
+	if (g->file && strpbrk(g->file, ",["))
+		g->flags |= CONF_GRES_MULT;
 	return true;
 }
 

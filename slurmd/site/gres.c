@@ -3,6 +3,7 @@
  * See gres.h.  A File= is looked for here, where the devices are. */
 #include "slurmd/site/gres.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -82,8 +83,8 @@ static uint64_t parts_of(const struct conf_node *n, const char *kind, const char
 		if (!*rec)
 			*rec = g;
 		for (uint32_t i = 0; i < files; i++)
-			if (streq(names[i], file)) {
-				count = g->count / files;
+			if (streq(g->flags & CONF_GRES_MULT ? g->file : names[i], file)) {
+				count = g->count / file_count(g);
 				*rec = g;
 			}
 	}
@@ -91,30 +92,62 @@ static uint64_t parts_of(const struct conf_node *n, const char *kind, const char
 	return count;
 }
 
-/* The file of the GPU with this number, or NULL; all GPUs are counted in *devices. */
-static const char *gpu_file(const struct conf_node *n, uint32_t number, struct arena *mem, uint32_t *devices)
+struct device {
+	const char *file, *id;  /* NULL: it has none */
+	uint32_t of;            /* devices of that name */
+	bool by_id;             /* one of them has env_uuid */
+};
+
+static struct device device_at(const struct conf_node *n, const char *gres, uint32_t number, struct arena *mem)
 {
-	const char *file = NULL;
+	struct device d = { 0 };
 
 	for (uint32_t k = 0; k < n->gres_count; k++) {
 		const struct conf_gres *g = &n->gres_list[k];
-		uint32_t files = is_gpu(g) ? file_count(g) : 0, all;
+		uint32_t files = strcasecmp(g->name, gres) ? 0 : file_count(g), all;
 		char **names;
 
-		if (number >= *devices && number - *devices < files && !hostlist_expand(g->file, mem, &names, &all, NULL))
-			file = g->flags & CONF_GRES_MULT ? g->file : names[number - *devices];
-		*devices += files;
+		if (number >= d.of && number - d.of < files && !hostlist_expand(g->file, mem, &names, &all, NULL)) {
+			d.file = g->flags & CONF_GRES_MULT ? g->file : names[number - d.of];
+			d.id = g->id;
+		}
+		d.by_id |= files && g->flags & CONF_GRES_UUID;
+		d.of += files;
 	}
-	return file;
+	return d;
+}
+
+char *gres_uuids(const struct conf_node *n, const char *gres, const uint32_t *v, uint32_t count, struct arena *mem)
+{
+	char *text = NULL;
+
+	for (uint32_t i = 0; i < count; i++) {
+		struct device d = device_at(n, gres, v[i], mem);
+
+		if (!d.by_id || !d.id)
+			return NULL;
+		text = text ? arena_printf(mem, "%s,%s", text, d.id) : arena_strdup(mem, d.id);
+	}
+	return text;
+}
+
+uint32_t gres_file_number(const struct conf_node *n, const char *gres, uint32_t number)
+{
+	struct arena mem = { 0 };
+	const char *file = device_at(n, gres, number, &mem).file;
+
+	for (size_t at = file ? strcspn(file, ",") : 0; at && isdigit((unsigned char)file[at - 1]); at--)
+		number = (uint32_t)strtoul(file + at - 1, NULL, 10);
+	arena_fini(&mem);
+	return number;
 }
 
 uint64_t gres_mps_percent(const struct conf_node *n, uint32_t gpu, uint64_t parts)
 {
 	const struct conf_gres *rec = NULL;
 	struct arena mem = { 0 };
-	uint32_t devices = 0;
-	const char *file = gpu_file(n, gpu, &mem, &devices);
-	uint64_t all = file ? parts_of(n, "mps", file, gpu, devices, &rec) : 0;
+	struct device d = device_at(n, "gpu", gpu, &mem);
+	uint64_t all = d.file ? parts_of(n, "mps", d.file, gpu, d.of, &rec) : 0;
 
 	arena_fini(&mem);
 	if (!all || parts >= all)

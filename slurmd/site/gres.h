@@ -14,6 +14,11 @@ void gres_pack(const struct site *s, struct wire_out *out);
 bool gres_check(const struct site *s);
 /* CUDA_MPS_ACTIVE_THREAD_PERCENTAGE of a job that has so many parts of the GPU with this number. */
 uint64_t gres_mps_percent(const struct conf_node *n, uint32_t gpu, uint64_t parts);
+/* The UUIDs of the devices with these numbers, as the text of a variable.  NULL: no device of that name has
+ * Flags=env_uuid, or a UUID is not known. */
+char *gres_uuids(const struct conf_node *n, const char *gres, const uint32_t *v, uint32_t count, struct arena *mem);
+/* The number at the end of a device's file; without one, the device's own. */
+uint32_t gres_file_number(const struct conf_node *n, const char *gres, uint32_t number);
 /* "-G": one line a record. */
 void gres_print(const struct site *s);
 

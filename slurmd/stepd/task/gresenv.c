@@ -38,32 +38,6 @@ static void devices_set(struct envv *e, const char *name, const uint32_t *v, uin
 	strbuf_fini(&b);
 }
 
-/* Flags=env_uuid: the UUIDs of GPUs with these numbers, as the text of a variable; NULL: they
- * are not asked for, or one is not known.  Each GPU that was found has a record of its own. */
-static char *gpu_ids(const struct step *s, const uint32_t *v, uint32_t n)
-{
-	struct strbuf b = {0};
-	uint32_t got = 0;
-
-	for (uint32_t i = 0; i < n; i++) {
-		uint32_t at = 0;
-
-		for (uint32_t k = 0; k < s->here.gres_count; k++) {
-			const struct conf_gres *g = &s->here.gres_list[k];
-
-			if (strcasecmp(g->name, "gpu") || at++ != v[i] || !g->id || !(g->flags & CONF_GRES_UUID))
-				continue;
-			strbuf_sep(&b, ",");
-			strbuf_printf(&b, "%s", g->id);
-			got++;
-		}
-	}
-	if (got && got == n)
-		return b.s;
-	strbuf_fini(&b);
-	return NULL;
-}
-
 /* h NULL: what an outer step or the batch script was given is taken away. */
 static void variables_set(const struct step *s, const char *gres, struct envv *e, const uint32_t *v,
 			  const struct gres_have *h)
@@ -71,7 +45,7 @@ static void variables_set(const struct step *s, const char *gres, struct envv *e
 	struct arena mem = { 0 };
 	struct conf_gres_var *var;
 	uint32_t n = conf_gres_variables(&s->here, gres, &mem, &var);
-	char *ids = h && !strcasecmp(gres, "gpu") ? gpu_ids(s, h->v, h->count) : NULL;
+	const char *ids = h ? gres_uuids(&s->here, gres, h->v, h->count, &mem) : NULL;
 	bool has = false;
 
 	for (uint32_t i = 0; i < s->here.gres_count; i++)
@@ -83,7 +57,6 @@ static void variables_set(const struct step *s, const char *gres, struct envv *e
 			envv_set(e, var[i].name, "%s", ids);
 		else if (var[i].wanted)
 			devices_set(e, var[i].name, v, h->count);
-	free(ids);
 	arena_fini(&mem);
 }
 
@@ -103,6 +76,26 @@ static void gpus_set(const struct step *s, struct envv *e, const struct gres_hav
 	free(v);
 }
 
+/* Network cards go by the numbers of their files, and by the name that stock gives them whatever their make. */
+static void nics_env(struct step *s, const struct gres_have *h)
+{
+	const char *const names[] = { gres_of_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", "OMPI_MCA_btl_openib_if_include" };
+
+	for (int inside = 0; inside < 2; inside++) {
+		struct strbuf b = { 0 };
+
+		for (uint32_t i = 0; i < h->count; i++) {
+			strbuf_sep(&b, ",");
+			strbuf_printf(&b, "mlx4_%u", inside && gres_fenced(s) ? i : gres_file_number(&s->here, "nic", h->v[i]));
+		}
+		if (b.s)
+			envv_set(&s->env, names[inside], "%s", b.s);
+		else
+			envv_unset(&s->env, names[inside]);
+		strbuf_fini(&b);
+	}
+}
+
 static void others_env(struct step *s)
 {
 	const struct conf_node *n = &s->here;
@@ -114,6 +107,8 @@ static void others_env(struct step *s)
 		if (!conf_gres_first(n, i) || !strcasecmp(name, "gpu") || conf_gres_shared(name))
 			continue;
 		h = gres_have(s, name);
+		if (!strcasecmp(name, "nic") && n->gres_list[i].file)
+			nics_env(s, &h);
 		variables_set(s, name, &s->env, NULL, NULL);
 		if (h.count)
 			variables_set(s, name, &s->env, h.v, &h);
