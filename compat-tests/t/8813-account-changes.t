@@ -3,6 +3,7 @@
 """What is changed in the accounts reaches jobs, reservations and licenses, under our slurmctld and under a stock one."""
 import glob
 import os
+import sqlite3
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
@@ -32,6 +33,23 @@ def start(daemons=DAEMONS):
 
 def takes(options, user="alice"):
     return run(f"sbatch -H -o /dev/null {options} --wrap true", c=c, user=user).rc == 0
+
+
+def wrong_lineage():
+    """Earlier versions left that where nested accounts were moved together."""
+    if not OURS:
+        return
+    c.kill("slurmdbd")
+    db = sqlite3.connect(c.path("log", "slurm_acct_db.sqlite"), timeout=30)
+    with db:
+        same(db.execute("UPDATE assoc SET lineage=replace(lineage, '/science/', '/arts/') WHERE acct='phys'").rowcount, 2,
+             "an account and its user stand below another than its parent")
+    db.close()
+    dbd.start_dbd()
+    dbd.wait()
+    ok(wait_for(lambda: run("sacctmgr -nP show assoc account=science withsubaccounts format=user", c=c).out.split() == ["alice"]),
+       "the service puts them back at its start")
+    ok(sldbd.registered(c, REL), "the cluster is registered again")
 
 
 def more_and_less():
@@ -213,6 +231,6 @@ def last_limit_goes():
         ok(wait_for(lambda: takes("-n2")), "and no longer when it is taken away")
 
 
-main(start, more_and_less, coordinator_adds, new_cluster_has_default_qos, reservation_of_account, shared_pool, without_server,
+main(start, wrong_lineage, more_and_less, coordinator_adds, new_cluster_has_default_qos, reservation_of_account, shared_pool, without_server,
      license_per_task, one_partition_alone, relative_to_one, runaway_failed, minutes_keep_their_names, cold_start,
      all_absolute, wckey_in_use, time_of_second_qos, last_limit_goes)

@@ -9,6 +9,7 @@
 
 #include "slurmdbd/import/dump.h"
 #include "slurmdbd/store/usage.h"
+#include "slurmdbd/store/tree.h"
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
 
@@ -222,17 +223,8 @@ static enum err pass_run(struct import *m, const char *path, bool each, struct e
 
 /* ---- afterwards -------------------------------------------------------- */
 
-/* Places in the tree of accounts, and the next numbers. */
+/* The next numbers. */
 static const char *const completions[] = {
-	"UPDATE assoc SET lineage='/' WHERE user='' AND acct='root'",
-	"WITH RECURSIVE tree(cluster, id, lineage, parent) AS ( SELECT cluster, id, '/', 0 FROM"
-	" assoc WHERE user='' AND acct='root' UNION ALL SELECT a.cluster, a.id, tree.lineage ||"
-	" iif(a.user='', a.acct, '0-' || a.user || iif(a.partition='', '', '/' || a.partition))"
-	" || '/', tree.id FROM tree JOIN assoc p ON p.cluster=tree.cluster AND p.id=tree.id AND"
-	" p.user='' JOIN assoc a ON a.cluster=p.cluster AND ((a.user='' AND"
-	" a.parent_acct=p.acct) OR (a.user<>'' AND a.acct=p.acct))) UPDATE assoc SET"
-	" lineage=tree.lineage, parent_id=tree.parent FROM tree WHERE assoc.cluster=tree.cluster"
-	" AND assoc.id=tree.id",
 	"UPDATE cluster SET next_assoc=(SELECT ifnull(max(id),0)+1 FROM assoc WHERE"
 	" cluster=name), next_wckey=(SELECT ifnull(max(id),0)+1 FROM wckey WHERE cluster=name)",
 	"UPDATE counter SET next=(SELECT ifnull(max(db_index),0)+1 FROM job WHERE db_index"
@@ -264,6 +256,8 @@ enum err import_run(struct db *db, const char *path, unsigned long *rows, struct
 		e = err_set(why, E_FAIL, "%s: there is no cluster in it", path);
 	if (!e)
 		e = pass_run(&m, path, true, why);
+	if (!e)
+		e = tree_settle(db, true);
 	for (size_t i = 0; i < sizeof completions / sizeof completions[0] && !e; i++)
 		e = db_exec(db, completions[i]);
 	arena_fini(&m.mem);

@@ -10,6 +10,7 @@
 #include "slurmdbd/roll/roll.h"
 #include "slurmdbd/roll/script.h"
 #include "slurmdbd/net/session.h"
+#include "slurmdbd/store/tree.h"
 #include "wire/base/log.h"
 #include "wire/proto/dbd_cond.h"
 
@@ -132,6 +133,20 @@ static bool clock_wait(const struct service *s, int64_t hour)
 	return false;
 }
 
+/* Where an earlier version has moved nested accounts together, the inner ones still count as below the outer. */
+static void tree_mend(struct service *s, struct session *me)
+{
+	if (!service_writer_take(s, me))
+		return;
+	if (tree_is_broken(s->write_db) && !db_begin(s->write_db)) {
+		long long wrong = tree_settle(s->write_db, false) ? 0 : db_changes(s->write_db);
+
+		if (!db_commit(s->write_db) && wrong)
+			log_info("%lld associations were put below their parents in the tree of accounts", wrong);
+	}
+	service_writer_give(s, me);
+}
+
 void *clock_main(void *arg)
 {
 	struct service *s = arg;
@@ -139,6 +154,7 @@ void *clock_main(void *arg)
 	struct archive a = { .s = s };
 	int64_t hour;
 
+	tree_mend(s, &me);
 	do {
 		hour = roll_floor(time(NULL), ROLL_HOUR);
 		clock_work(s, &me, &a);
