@@ -105,7 +105,7 @@ class Pair:
             if found != last:
                 last, since = found, now
             late = any(a != b and MARK.sub("", a) == MARK.sub("", b) for a, b in found.values()) or \
-                ("PENDING", "RUNNING") in found.values()
+                ("PENDING", "RUNNING") in found.values() or any(field == "ReservationName" for _, field in found)
             if not busy and now - since > (MARKED if late else quiet) or now - start > MOST:
                 return stock, found if now - since > STEADY else {}
             time.sleep(max(self.pause, .15) + min((now - start) / 4, .65))

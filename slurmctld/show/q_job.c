@@ -32,9 +32,10 @@ static int by_number(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+/* A job does not vanish for its owner when it starts in the hidden one of its partitions. */
 static bool any_part_visible(const struct core *c, const struct job *j, const struct wanted *w)
 {
-	const char *names = job_str(j, JS_PARTITION);
+	const char *names = job_str(j, j->uid == w->uid && job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION);
 
 	for (const struct part *p = j->part; p; p = part_next_named(c, &names))
 		if (part_visible(p, w->uid, w->gid))

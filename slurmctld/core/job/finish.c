@@ -353,7 +353,8 @@ void job_end_status(struct core *c, struct job *j, uint32_t status, struct effec
 	} else if (WIFEXITED((int)status) && WEXITSTATUS((int)status)) {
 		job_run(j)->exit_code = status;
 		if (job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)status), out)) {
-			job_run(j)->exit_code = status;         /* it says why, until the next run */
+			for (struct job *k = j; k; k = k->ties->het_next)
+				job_run(k)->exit_code = status; /* it says why, until the next run */
 			return;
 		}
 		job_reason(c, j, FAIL_EXIT_CODE, NULL);

@@ -132,6 +132,8 @@ enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct s
 
 	/* all that the job may use: not the threads it keeps for the system */
 	want = q->external ? have : (cpus + per - 1) / per;
+	if (q->overcommit && !q->cpt && !q->gpu_cpus && tasks > want)   /* without -c tasks share cores only where they must */
+		want = tasks;
 	if (want > have) {
 		if (!q->overcommit)
 			return E_TOO_MANY_REQUESTED_CPUS;

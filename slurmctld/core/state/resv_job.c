@@ -210,16 +210,33 @@ void resv_draw_in(struct core *c, struct job *j, uint32_t id)
 	}
 }
 
+/* How many of the job's cores the reservation has. */
+static uint32_t cores_within(const struct resv *r, const struct job_alloc *a)
+{
+	uint32_t n = 0;
+
+	for (const struct job_share *s = a->share; s < a->share + a->node_count; s++) {
+		const struct bitset *some = resv_cores_of(r, s->node);
+
+		for (uint32_t k = 0; k < s->cores && bitset_test(r->nodes, s->node); k++)
+			n += bitset_test(a->cores, s->core_off + k) && (some ? bitset_test(some, k) : !r->core_text);
+	}
+	return n;
+}
+
 const char *resv_name_at(const struct core *c, const struct job *j)
 {
 	const char *names = job_str(j, JS_RESERVATION);
+	const struct resv *best = NULL;
 
 	if (!names || !strchr(names, ',') || !j->alloc)
 		return names;
 	for (const struct resv *r = c->resv_first; r; r = r->next)
 		if (r->nodes && resv_listed(names, r->name) && resv_start(c, r) <= c->now && r->end > j->start_time &&
-		    bitset_overlap(r->nodes, j->alloc->nodes))
-			return r->name;
+		    bitset_overlap(r->nodes, j->alloc->nodes) && (!best || cores_within(r, j->alloc) > cores_within(best, j->alloc)))
+			best = r;
+	if (best)
+		return best->name;
 	for (const struct resv *r = c->resv_first; r; r = r->next)      /* it may run beside these */
 		if (r->flags & (RESV_FLEX | RESV_ANY_NODES) && resv_listed(names, r->name))
 			return r->name;
