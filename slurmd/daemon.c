@@ -48,6 +48,7 @@
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/site/spool.h"
 #include "slurmd/job/steps.h"
+#include "slurmd/site/own_cpus.h"
 #include "wire/base/log.h"
 
 #define LEAVE_SEC 60            /* less than systemd gives a service to stop */
@@ -121,6 +122,7 @@ static void machine_open(struct site *s)
 {
 	cgroup_node_open(s->conf, s->name, s->stepd_path, &s->mem, &s->cgroup);
 	namespaces_open(s->conf, s->name, s->hostname, s->spool_dir, &s->mem, &s->ns);
+	own_cpus_follow(s);
 }
 
 /* Better said than noticed by the neighbours of a job.  Who has named the version that

@@ -201,6 +201,7 @@ enum node_base_state {
 #define PREEMPT_MODE_GANG    0x8000
 
 #define CPU_BIND_OFF         0x80000
+#define SLURMD_OFF_SPEC      0x40000    /* of TaskPluginParam alone */
 #define OOM_KILL_STEP        0x100000   /* of TaskPluginParam alone */
 
 #define PROLOG_FLAG_ALLOC    0x0001

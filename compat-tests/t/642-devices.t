@@ -14,13 +14,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
 from sltest import *  # noqa: E402,F403
 
 NODES = """\
-NodeName=c1 NodeAddr=192.168.4.160 Port=6818 CPUs=4 RealMemory=1000 Gres=gpu:4,disk:1 State=UNKNOWN
+NodeName=c1 NodeAddr=192.168.4.160 Port=6818 CPUs=4 RealMemory=1000 Gres=gpu:4,disk:2 State=UNKNOWN
 NodeName=c2 NodeAddr=192.168.4.160 Port=6828 CPUs=4 RealMemory=1000 State=UNKNOWN
 """
 GRES = """\
 AutoDetect=off
 NodeName=c1 Name=gpu File={dir}/dev/g[0-3]
-NodeName=c1 Name=disk File={dir}/dev/d0
+NodeName=c1 Name=disk File={dir}/dev/d[0-1]
 """
 PARTS = "PartitionName=normal Default=YES Nodes=c[1-2] DefMemPerCPU=100 MaxTime=INFINITE State=UP\n"
 # No driver has these numbers: who may open them hears of that, who may not of his rights.
@@ -45,7 +45,7 @@ c = new_cluster(start=False, node_lines=NODES, part_lines=PARTS, gres=GRES,
                       "GresTypes": "gpu,disk"})
 os.makedirs(c.path("dev"))
 try:
-    for i, n in enumerate(("g0", "g1", "g2", "g3", "d0")):
+    for i, n in enumerate(("g0", "g1", "g2", "g3", "d0", "d1")):
         os.mknod(c.path("dev", n), 0o666 | stat.S_IFCHR, os.makedev(240, i))
         os.chmod(c.path("dev", n), 0o666)
 except OSError as e:
@@ -77,6 +77,9 @@ got, r = seen("-n1", "--gres=disk:1")
 same(got, ["0 none -" if STOCK else "0 d0 -"], "a device of another kind", r)
 got, r = seen("-n2", "--gres=gpu:2", "--gpu-bind=single:1")
 same(got, ["0 g0 0", "1 g1 0"], "each task has its own, and counts it from 0", r)
+if OURS:
+    r = run(["srun", "-w", "c1", "-n2", "--tres-per-task=gres/disk:1", "-l", "cat", c.path("dev", "d0")], c=c, rel="26.05")
+    same(re.findall(r"^(\d): .*not permitted", r.err, re.M), ["1"], "devices of another kind are bound to tasks, too", r)
 with open(c.path("shared", "job.sh"), "w") as f:
     f.write(f"#!/bin/sh\n{' '.join(TRY)}\nsrun -n1 --gres=gpu:1 {' '.join(TRY)}\n"
             f"srun -n1 --gres=none {' '.join(TRY)}\n")

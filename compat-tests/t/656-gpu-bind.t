@@ -12,15 +12,17 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
 from sltest import *  # noqa: E402,F403
 
 NODES = ("NodeName=c2 NodeAddr=192.168.4.160 Port=6828 CPUs=2 Sockets=2 CoresPerSocket=1 RealMemory=1000 "
-         "Gres=gpu:4,shard:8 State=UNKNOWN\n")
+         "Gres=gpu:4,shard:8,nic:2 State=UNKNOWN\n")
 PARTS = "PartitionName=normal Default=YES Nodes=c2 DefMemPerCPU=100 MaxTime=INFINITE State=UP\n"
 GRES = """\
 AutoDetect=off
 Name=gpu File={dir}/dev/x[0-1] Cores=1
 Name=gpu File={dir}/dev/x[2-3] Cores=0
 Name=shard Count=8
+Name=nic File={dir}/dev/x4 Cores=1
+Name=nic File={dir}/dev/x5 Cores=0
 """
-SAY = "echo $SLURM_PROCID:$(taskset -pc $$ | sed 's/.*: //'):$CUDA_VISIBLE_DEVICES\n"
+SAY = "echo $SLURM_PROCID:$(taskset -pc $$ | sed 's/.*: //'):$CUDA_VISIBLE_DEVICES$SLURM_STEP_NICS\n"
 
 
 def told(args, want):
@@ -29,6 +31,15 @@ def told(args, want):
     r = run(["srun", "-N1", "-n2", *args.split(), "sh", c.path("shared", "say.sh")], c=c)
     same(" ".join(sorted(r.out.split())), want, f"srun {args}", r.err)
     return r.err
+
+
+def cards():
+    told("--gres=nic:2 --tres-bind=gres/nic:closest", "0:0:mlx4_5 1:1:mlx4_4")
+    told("--gres=nic:2 --tres-bind=gres/nic:map:0,1", "0:0:mlx4_4 1:1:mlx4_5")
+    told("--tres-per-task=gres/nic:1", "0:0:mlx4_5 1:1:mlx4_4")
+    if OURS:        # stock tells tasks nothing of their cards when it binds other devices
+        told("--gres=nic:2 --gpus-per-task=1", "0:0:2mlx4_4,mlx4_5 1:1:0mlx4_4,mlx4_5")
+        told("--gres=nic:2 --accel-bind=n", "0:0:mlx4_5 1:1:mlx4_4")
 
 
 def bound():
@@ -105,12 +116,12 @@ if len(os.sched_getaffinity(0)) != 2 or VER < (23, 11):
     skip("tasks near GPUs", "for a machine of two cores, and since 23.11")
     done()
     sys.exit()
-c = new_cluster(conf={"GresTypes": "gpu,shard", "TaskPlugin": "task/affinity",
+c = new_cluster(conf={"GresTypes": "gpu,shard,nic", "TaskPlugin": "task/affinity",
                       "SelectTypeParameters": "CR_Core_Memory,MULTIPLE_SHARING_GRES_PJ"},
                 node_lines=NODES, part_lines=PARTS, gres=GRES, start=False)
 os.makedirs(c.path("dev"))
 try:
-    for i in range(4):
+    for i in range(6):
         os.mknod(c.path("dev", f"x{i}"), 0o666 | stat.S_IFCHR, os.makedev(1, 3))
 except OSError as e:
     skip("GPUs", f"no devices can be made here: {e}")
@@ -120,4 +131,4 @@ with open(c.path("shared", "say.sh"), "w") as f:
     f.write(SAY)
 c.start(nodes=["c2"], clients=[REL], wait=0)
 c.wait_idle(60, ["c2"], client=REL)
-main(bound, words, parts, steps, managed)
+main(bound, cards, words, parts, steps, managed)

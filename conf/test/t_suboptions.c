@@ -155,8 +155,8 @@ int main(void)
 	   said(&p, "did you mean TopoOptional?"), "words of TopologyParam");
 	conf_problems_fini(&p);
 	conf_unref(c);
-	c = read_with("PrologFlags=Serial\nHealthCheckNodeState=REBOOT_ONLY\nTaskPluginParam=Cores,SlurmdOffSpec\n", &p);
-	ok(c && !said(&p, "Serial") && !said(&p, "Cores") && said(&p, "SlurmdOffSpec has no effect") &&
+	c = read_with("PrologFlags=Serial\nHealthCheckNodeState=REBOOT_ONLY\nTaskPlugin=cgroup\nTaskPluginParam=Cores,SlurmdSpecOverride\n", &p);
+	ok(c && !said(&p, "Serial") && !said(&p, "Cores") && said(&p, "SlurmdSpecOverride has no effect") &&
 	   !said(&p, "REBOOT_ONLY"), "words of keys with flags");
 	conf_problems_fini(&p);
 	conf_unref(c);

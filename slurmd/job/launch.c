@@ -18,6 +18,7 @@
 #include "slurmd/job/jobs.h"
 #include "slurmd/site/spool.h"
 #include "slurmd/job/steps.h"
+#include "slurmd/site/own_cpus.h"
 #include "wire/base/log.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/cred.h"
@@ -179,11 +180,13 @@ static pid_t stepd_spawn(struct launch *l, int fd)
 
 	title_fill(q, l->step->step_id, title, sizeof title);
 	argv[0] = title;
+	own_cpus_leave();
 	pid = children_start(q->d, q->site->stepd_path, argv, environ, fd, -1, steps_reaped, q->d);
 	if (pid < 0)                    /* what another machine has replaced is gone for us */
 		pid = children_start(q->d, q->d->stepd_file, argv, environ, fd, -1, steps_reaped, q->d);
 	if (pid < 0)
 		log_error("cannot start %s: %m", q->d->stepd_file);
+	own_cpus_return();
 	return pid;
 }
 

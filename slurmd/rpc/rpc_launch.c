@@ -45,14 +45,6 @@ static enum err cred_check(struct req *q, struct cred_signed *c, uint16_t versio
 	return E_OK;
 }
 
-/* Options of srun that reach us and change nothing. */
-static void idle_options_tell(const struct req *q, const struct launch_tasks_request_msg *m)
-{
-	if (m->accel_bind_type & ACCEL_BIND_NIC)
-		log_info("StepId=%u.%u: --accel-bind=n has no effect here: tasks are bound to GPUs alone",
-			 q->job_id, q->step_id);
-}
-
 static enum err tasks_cred_check(struct req *q, struct launch_tasks_request_msg *m)
 {
 	const struct cred *c = &m->cred.cred;
@@ -85,7 +77,6 @@ void node_rpc_tasks_check(struct req *q)
 	q->het_comp = m->step_id.step_het_comp;
 	log_info("launch task StepId=%u.%u request from UID:%u GID:%u", q->job_id, q->step_id,
 		 q->who.uid, q->who.gid);
-	idle_options_tell(q, m);
 	if (!hostlist_has(m->complete_nodelist, q->site->name)) {
 		log_info("launch task: Invalid node list (%s not in %s)", q->site->name,
 			 m->complete_nodelist ? m->complete_nodelist : "(null)");

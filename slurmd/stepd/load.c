@@ -151,15 +151,18 @@ static uint16_t cpus_per_task_at(const struct launch_tasks_request_msg *m, uint3
 	return m->cpus_per_task;
 }
 
-/* --accel-bind=g is the older way to say --gpu-bind=closest; where both speak of GPUs, the newer counts. */
+/* --accel-bind is the older way to say "closest"; where --tres-bind speaks of the same devices, the newer counts. */
 static const char *tres_bind_of(struct step *s, const struct launch_tasks_request_msg *m)
 {
+	static const struct { uint16_t bit; const char *gres; } kinds[] = { { ACCEL_BIND_GPU, "gpu" }, { ACCEL_BIND_NIC, "nic" } };
+	const char *bind = m->tres_bind;
 	bool verbose;
 
-	if (!(m->accel_bind_type & ACCEL_BIND_GPU) || gres_bind_word(m->tres_bind, "gpu", &verbose))
-		return m->tres_bind;
-	return arena_printf(&s->mem, "gres/gpu:%sclosest%s%s", m->accel_bind_type & ACCEL_BIND_VERBOSE ? "verbose," : "",
-			    m->tres_bind ? "+" : "", m->tres_bind ? m->tres_bind : "");
+	for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+		if (m->accel_bind_type & kinds[i].bit && !gres_bind_word(bind, kinds[i].gres, &verbose))
+			bind = arena_printf(&s->mem, "gres/%s:%sclosest%s%s", kinds[i].gres,
+					    m->accel_bind_type & ACCEL_BIND_VERBOSE ? "verbose," : "", bind ? "+" : "", bind ? bind : "");
+	return bind;
 }
 
 static enum err load_tasks(struct step *s, struct err_text *why)

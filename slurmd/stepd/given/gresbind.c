@@ -138,11 +138,11 @@ static uint64_t bind_single(uint32_t tasks_each, uint32_t ltid, uint32_t n,
 	return UINT64_C(1) << (at == UINT32_MAX ? ltid % n : at);
 }
 
-uint64_t gres_bind(const char *bind, uint32_t ltid, const uint32_t *v, uint32_t n,
+uint64_t gres_bind(const char *bind, const char *name, uint32_t ltid, const uint32_t *v, uint32_t n,
 		   const struct gres_near *near)
 {
 	bool verbose, map;
-	const char *w = gres_bind_word(bind, "gpu", &verbose), *list;
+	const char *w = gres_bind_word(bind, name, &verbose), *list;
 	uint64_t all = bits_to(n), mask = 0, word;
 	struct gres_near k;
 	uint32_t each;

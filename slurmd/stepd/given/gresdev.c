@@ -62,7 +62,7 @@ struct gres_have gres_have(const struct step *s, const char *name)
 	const struct cred *c = s->cred;
 	struct arena mem = {0};
 	struct cred_node_share share;
-	struct gres_have h = { .numbered = true };
+	struct gres_have h = { .name = name, .numbered = true };
 	uint32_t node;
 
 	if (cred_node_share(c, s->start.node_name, &mem, &share, NULL) != E_OK) {
@@ -110,7 +110,7 @@ static uint64_t *gres_parts(const struct step *s, const struct gres_have *h)
 		const struct gres_step_rec *g = &c->step_gres[i];
 		const struct gres_bit_counts *k;
 
-		if (share.job_node_index >= g->node_cnt || !g->gres_per_bit_alloc || !id_matches(g->plugin_id, "gpu"))
+		if (share.job_node_index >= g->node_cnt || !g->gres_per_bit_alloc || !id_matches(g->plugin_id, h->name))
 			continue;
 		k = &g->gres_per_bit_alloc[share.job_node_index];
 		if (!k->present)
@@ -125,15 +125,15 @@ static uint64_t *gres_parts(const struct step *s, const struct gres_have *h)
 
 /* ---- near ------------------------------------------------------------------- */
 
-/* The cores near a GPU; NULL: it lies near all of them. */
-static const char *gpu_cores(const struct step *s, uint32_t number)
+/* The cores near a device; NULL: it lies near all of them. */
+static const char *device_cores(const struct step *s, const char *name, uint32_t number)
 {
 	uint64_t from = 0;
 
 	for (uint32_t i = 0; i < s->here.gres_count; i++) {
 		const struct conf_gres *g = &s->here.gres_list[i];
 
-		if (strcasecmp(g->name, "gpu"))
+		if (strcasecmp(g->name, name))
 			continue;
 		if (number < from + g->count)
 			return g->cores;
@@ -166,14 +166,14 @@ static void near_add(struct gres_near *k, const cpu_set_t *task, const cpu_set_t
 	k->whole |= (uint64_t)(CPU_EQUAL(&both, device) != 0) << i;
 }
 
-/* How the GPUs lie to the tasks up to last.  Heap. */
-static struct gres_near *gpus_near(const struct step *s, uint32_t last, const struct gres_have *h)
+/* How the devices lie to the tasks up to last.  Heap. */
+static struct gres_near *devices_near(const struct step *s, uint32_t last, const struct gres_have *h)
 {
 	struct gres_near *v = mem_zalloc((last + 1) * sizeof *v);
 	int *cpu = NULL;
 
 	for (uint32_t i = 0; i < h->count && i < 64; i++) {
-		const char *cores = gpu_cores(s, h->v[i]);
+		const char *cores = device_cores(s, h->name, h->v[i]);
 		cpu_set_t set;
 
 		if (cores && !cpu)
@@ -195,17 +195,19 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h)
 	uint32_t n = 0, *at, all = h->count;
 	struct gres_near *near;
 	uint64_t mask, *parts;
+	bool verbose;
 
-	if (!s->tres_bind || gres_of_job(s))
+	/* GPUs are bound by the names of their parts, too */
+	if (!s->tres_bind || gres_of_job(s) || (strcasecmp(h->name, "gpu") && !gres_bind_word(s->tres_bind, h->name, &verbose)))
 		return false;
 	/* behind a fence, which hides the others, devices are counted from 0 */
 	at = mem_alloc((all + 1) * sizeof *at);
 	for (uint32_t i = 0; i < all; i++)
 		at[i] = gres_fenced(s) ? i : h->v[i];
 	parts = gres_parts(s, h);
-	near = gpus_near(s, t->ltid, h);
+	near = devices_near(s, t->ltid, h);
 	mask = parts ? gres_bind_parts(s->tres_bind, t->ltid, parts, all, near) :
-		       gres_bind(s->tres_bind, t->ltid, at, all, near);
+		       gres_bind(s->tres_bind, h->name, t->ltid, at, all, near);
 	free(near);
 	free(parts);
 	free(at);
@@ -220,10 +222,16 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h)
 
 bool gres_devices_differ(const struct step *s, const struct task *t)
 {
-	struct gres_have h = gres_have(s, "gpu");
-	bool part = !(s->flags & LAUNCH_TASK_SHARING) && gres_part(s, t, &h);
+	const struct conf_node *n = &s->here;
+	bool part = false;
 
-	free(h.v);
+	for (uint32_t i = 0; i < n->gres_count && s->tres_bind && !(s->flags & LAUNCH_TASK_SHARING); i++)
+		if (conf_gres_first(n, i) && !conf_gres_shared(n->gres_list[i].name)) {
+			struct gres_have h = gres_have(s, n->gres_list[i].name);
+
+			part |= gres_part(s, t, &h);
+			free(h.v);
+		}
 	return part;
 }
 
@@ -279,7 +287,7 @@ static void name_judge(const struct step *s, const struct task *t, const struct 
 	struct gres_have h = gres_have(s, name);
 	uint32_t from = 0;
 
-	if (t && !strcasecmp(name, "gpu"))
+	if (t)
 		(void)gres_part(s, t, &h);
 	for (uint32_t i = 0; i < n->gres_count; i++)
 		if (!strcasecmp(n->gres_list[i].name, name))

@@ -10,6 +10,7 @@ struct step;
 struct task;
 
 struct gres_have {
+	const char *name;
 	uint32_t *v, count;             /* numbers, ascending; of GPUs those with parts given too */
 	uint64_t shards, mps;
 	bool missed;                    /* gres_part(): the binding names none of them */
@@ -20,7 +21,7 @@ struct gres_have {
 bool gres_of_job(const struct step *s);
 /* Of one name; free(h.v). */
 struct gres_have gres_have(const struct step *s, const char *name);
-/* --gpu-bind and --gpus-per-task: leave what the task may use.  False: that is all. */
+/* --tres-bind and what implies it: leave what the task may use.  False: that is all. */
 bool gres_part(const struct step *s, const struct task *t, struct gres_have *h);
 /* Does the kernel keep steps from devices that are not theirs (ConstrainDevices)? */
 bool gres_fenced(const struct step *s);
@@ -37,7 +38,7 @@ struct gres_near {
 };
 /* The part of the devices v[n] that --tres-bind text gives a task: bits over v, maybe none.
  * near: of the tasks 0 to ltid, or NULL.  Pure. */
-uint64_t gres_bind(const char *bind, uint32_t ltid, const uint32_t *v, uint32_t n,
+uint64_t gres_bind(const char *bind, const char *name, uint32_t ltid, const uint32_t *v, uint32_t n,
 		   const struct gres_near *near);
 /* The same for a step that has parts[n] of its n devices, which are used up. */
 uint64_t gres_bind_parts(const char *bind, uint32_t ltid, uint64_t *parts, uint32_t n,

@@ -77,7 +77,7 @@ static void gpus_set(const struct step *s, struct envv *e, const struct gres_hav
 }
 
 /* Network cards go by the numbers of their files, and by the name that stock gives them whatever their make. */
-static void nics_env(struct step *s, const struct gres_have *h)
+static void nics_env(const struct step *s, struct envv *e, const struct gres_have *h)
 {
 	const char *const names[] = { gres_of_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", "OMPI_MCA_btl_openib_if_include" };
 
@@ -86,17 +86,18 @@ static void nics_env(struct step *s, const struct gres_have *h)
 
 		for (uint32_t i = 0; i < h->count; i++) {
 			strbuf_sep(&b, ",");
-			strbuf_printf(&b, "mlx4_%u", inside && gres_fenced(s) ? i : gres_file_number(&s->here, "nic", h->v[i]));
+			strbuf_printf(&b, "mlx4_%u", inside && gres_fenced(s) && !(s->flags & LAUNCH_TASK_SHARING) ? i : gres_file_number(&s->here, "nic", h->v[i]));
 		}
 		if (b.s)
-			envv_set(&s->env, names[inside], "%s", b.s);
+			envv_set(e, names[inside], "%s", b.s);
 		else
-			envv_unset(&s->env, names[inside]);
+			envv_unset(e, names[inside]);
 		strbuf_fini(&b);
 	}
 }
 
-static void others_env(struct step *s)
+/* Devices that are no GPUs: those of the step, or of its task t. */
+static void others_env(const struct step *s, const struct task *t, struct envv *e)
 {
 	const struct conf_node *n = &s->here;
 
@@ -107,11 +108,13 @@ static void others_env(struct step *s)
 		if (!conf_gres_first(n, i) || !strcasecmp(name, "gpu") || conf_gres_shared(name))
 			continue;
 		h = gres_have(s, name);
+		if (t)
+			(void)gres_part(s, t, &h);
 		if (!strcasecmp(name, "nic") && n->gres_list[i].file)
-			nics_env(s, &h);
-		variables_set(s, name, &s->env, NULL, NULL);
+			nics_env(s, e, &h);
+		variables_set(s, name, e, NULL, NULL);
 		if (h.count)
-			variables_set(s, name, &s->env, h.v, &h);
+			variables_set(s, name, e, h.v, &h);
 		free(h.v);
 	}
 }
@@ -133,7 +136,7 @@ void gres_env_node(struct step *s)
 
 	if (s->kind == KIND_EXTERN)
 		return;
-	others_env(s);
+	others_env(s, NULL, &s->env);
 	if (!node_has(s, "gpu"))
 		return;
 	variables_set(s, "gpu", &s->env, NULL, NULL);
@@ -156,6 +159,8 @@ void gres_env_task(const struct step *s, const struct task *t, struct envv *e)
 {
 	struct gres_have all, h;
 
+	if (s->tres_bind)
+		others_env(s, t, e);
 	if (!node_has(s, "gpu"))
 		return;
 	all = gres_have(s, "gpu");

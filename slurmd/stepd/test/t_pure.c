@@ -182,7 +182,7 @@ static uint64_t bound(const char *bind, uint32_t ltid, const struct gres_near *n
 {
 	static const uint32_t v[] = { 0, 1, 4, 5 };
 
-	return gres_bind(bind, ltid, v, 4, near);
+	return gres_bind(bind, "gpu", ltid, v, 4, near);
 }
 
 static void test_gres(void)
