@@ -477,7 +477,9 @@ static const char *key_mend(struct parse *p, const struct conf_key *k, const cha
 	const char *as = words ? words_known(p, k, value) : key_loosely(p, k, value);
 
 	if (!as || !*as || conf_key_set(k, p->base, &p->c->mem, as, NULL)) {
-		if (!words)
+		if (k->type == CONF_RANGE16)
+			parse_problem(p, false, "%s, ignored", fault);
+		else if (!words)
 			parse_problem(p, true, "%s", fault);
 		return NULL;
 	}

@@ -501,7 +501,7 @@ static void nodeset_build(struct parse *p, const struct record *r)
 		record_problem(p, r, true, "NodeSet=%s is also the name of a "
 			       "node", r->name);
 	if (nodeset_find(c, r->name))
-		record_problem(p, r, true, "NodeSet=%s appears twice", r->name);
+		record_problem(p, r, false, "NodeSet=%s appears twice, the first one counts", r->name);
 	set->name = arena_strdup(&c->mem, r->name);
 	set->feature = record_text(p, r, NODESET_Feature);
 	set->nodes = record_text(p, r, NODESET_Nodes);

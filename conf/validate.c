@@ -255,6 +255,8 @@ static void spellings_move(struct parse *p)
 		c->topologyparam = arena_printf(&c->mem, "%s%sRouteTree",
 			c->topologyparam ? c->topologyparam : "",
 			c->topologyparam ? "," : "");
+	if (streq(c->namespacetype, ""))
+		c->namespacetype = NULL;
 	if (c->topologyplugin && (validate_contains(c->topologyplugin, "none") ||
 				  validate_contains(c->topologyplugin, "default")))
 		c->topologyplugin = arena_strdup(&c->mem, "topology/flat");
@@ -476,8 +478,8 @@ static void plugins_check(struct parse *p)
 		c->mpidefault = NULL;
 	if (streq(c->selecttype, "select/linear") &&
 	    streq(c->topologyplugin, "topology/tree"))
-		PROBLEM(p, topologyplugin, true,
-			"topology/tree does not go with select/linear");
+		PROBLEM(p, topologyplugin, false, "topology/tree beside select/linear: newer clients, "
+			"as those of 24.11, refuse to run without SelectType=select/cons_tres");
 	if (streq(c->selecttype, "select/cons_res"))
 		PROBLEM(p, selecttype, false,
 			"select/cons_res ended with 23.02, using cons_tres");

@@ -267,6 +267,15 @@ SwitchName=s2 Level=0 LinkSpeed=0 Nodes={1}
 """
 
 
+def whole_nodes():
+    if REL != "22.05":
+        return skip("a tree under select/linear", "newer clients refuse such a slurm.conf")
+    network(TREE, TopologyPlugin="topology/tree", SelectType="select/linear", SelectTypeParameters=None)
+    busy("c1")
+    lies_on("-N2", "c[3-4]", "select/linear keeps to a switch, too")
+    idle()
+
+
 def switched_off():
     """What boots under a node's name next may stand elsewhere."""
     if VER < (26, 5):
@@ -394,4 +403,4 @@ AggregatedBlock=b[1-2] BlockIndex=2 Nodes=c[1-4] BlockSize=4
 if __name__ == "__main__":
     main(tree_shown, tree_used, switches_waited_for, blocks_shown, blocks_used, blocks_alone,
          segments_near, several,
-         switched_off, made_and_restarted)
+         whole_nodes, switched_off, made_and_restarted)

@@ -236,7 +236,7 @@ static void test_problems(void)
 	expect_problem("Include *.conf\n", true, 1, "does not expand");
 	expect_problem("SlurmUser=nosuchuser\n", true, 1, "no such user");
 	expect_problem("SlurmctldPort=0\n", true, 1, "range of ports");
-	expect_problem("SrunPortRange=9-8\n", true, 1, "range of ports");
+	expect_problem("SrunPortRange=9-8\n", false, 1, "range of ports, ignored");
 	expect_problem("NodeName=n1 CPU=4\n", true, 1, "did you mean 'CPUs'?");
 	expect_problem("NodeName=n[1-2\n", true, 1, "missing ']'");
 	expect_problem(NODE "NodeName=n3\n", true, 2, "n3 appears twice");
@@ -410,7 +410,7 @@ static void test_spellings(void)
 	conf_unref(c);
 }
 
-/* Stock starts with each of these. */
+/* What stock starts with is a warning here, and what it refuses stays an error. */
 static void test_loose_values(void)
 {
 	struct conf *c = test_conf("SuspendTime=600s\nSlurmdDebug=5,\nKillWait=\"\"\nPriorityMaxAge=99999-0\n"
@@ -427,6 +427,7 @@ static void test_loose_values(void)
 	expect_problem("SuspendTime=10m\n", false, 1, "SuspendTime=10m is read as 10");
 	expect_problem("PartitionName=p DefaultTime=99999-0\n", false, 1, "DefaultTime=99999-0 is read as 24855-0");
 	expect_problem("PartitionName=p MaxTime=10m\n", true, 1, "bad value MaxTime=10m");
+	expect_problem("JobContainerType=\"\"\nNodeSet=s Feature=a\nNodeSet=s Feature=b\n", false, 3, "the first one counts");
 	expect_problem("SuspendTime=-5\n", true, 1, "is not a time");
 }
 
