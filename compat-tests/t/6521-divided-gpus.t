@@ -5,7 +5,9 @@
 # once
 import glob
 import os
+import re
 import stat
+import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
@@ -56,7 +58,19 @@ def fenced():
     same(r.out.split(), ["g0", "cap12", "cap13"], "a job may open the files of its part, and no others", r)
 
 
+def shards_by_files():
+    if not OURS:
+        return
+    files = [f"MultipleFiles=/dev/null,/dev/{name}" for name in ("zero", "full")]
+    with open(shared("gres.conf", c), "w") as f:
+        f.writelines(f"Name=gpu {own}\nName=shard Count={count} {own}\n" for own, count in zip(files, (2, 4)))
+    with open(shared("slurm.conf", c), "w") as f:
+        f.write("ClusterName=c\nSlurmctldHost=localhost\nGresTypes=gpu,shard\nNodeName=n Gres=gpu:2,shard:6\n")
+    r = subprocess.run([f"{TOP}/build/sbin/slurmd", "-G", "-N", "n", "-f", shared("slurm.conf", c)], capture_output=True, text=True)
+    same(re.findall(r"Name=shard .*Count=(\d+)", r.stderr), ["2", "4"], "shards belong to the part whose files they name", r.stderr)
+
+
 if DAEMONS.split(",")[-1] not in ("ours", "26.05"):
     skip("all", "fake_gpus.conf has env_uuid since 26.05")
     done()
-main(up, told, fenced)
+main(up, told, fenced, shards_by_files)

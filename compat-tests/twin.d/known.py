@@ -84,9 +84,17 @@ TWO = "it waits for two things: stock goes on telling the one that it found firs
 TOGETHER = "the components of a job are beyond a limit together"
 KEEPS = "ours counts what a job has on a node until that is clean; stock gives it back at once, and closes the node"
 STALE = "an update leaves the job the CPUs of its old size: stock never starts it, ours works them out again"
+FLOATS = r"[Ff]lags=\S*time_float"
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, FLOATS, r"^license \S+ Reserved$", r"[1-9]\d*", "0", "stock marks licenses for a time that never comes"),
+    Known(ANY, "exclusiveuser=yes", r"^partition \S+ Exclusive$", "USER", "NODE",
+          "26.05 takes it for Exclusive=USER, which ends whole nodes; older clients send the same and do not mean that"),
+    Known(ANY, r"Flags=\S*magnetic", r"^job \S+ Reason$", "Reservation", r"ReqNodeNotAvail\S*|Priority",
+          "stock tells a job of a magnetic reservation that it has not asked for; ours what it lacks outside", "PENDING"),
+    Known(ANY, "^in .*srun", "^command err$", r"(\d+: )?error: _get_single_usable_gres [^\n]*", "",
+          "there are more tasks than --ntasks-per-gpu has room for: both give the rest a GPU in turn, stock with an error"),
     Known(ANY, "TimeLimit=-", r"^job \S+ (ExitCode|output)$", r"0:15|.*DUE TO TIME LIMIT \*\*\*", "0:0|",
           "a job without any time is ended in the second of its start, at times before its script has begun", "TIMEOUT"),
     Known(ANY, r"sbatch(?!.* -t ).* -q \w+,", r"^job \S+ TimeLimit$", r"UNLIMITED|[\d:-]+", r"UNLIMITED|[\d:-]+",
@@ -238,7 +246,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "hook.sh", r"^job \S+ mail-\w+ SLURM_JOB_DEPENDENCY$", "", r"\S+", "ours also says what the job waited for"),
     Known(ANY, r"NumNodes=|NodeList=\w|state=down", r"^sacct ", r".*\|RESIZING\|.*", r".*\|RESIZING\|.*",
           "stock notes for the time before a job became smaller what it has had since"),
-    Known(ANY, "flags=time_float", r"^node \S+ State$", r"[\w+]+\+RESERVED", r"[\w+]+", "stock marks nodes for a time that never comes"),
+    Known(ANY, FLOATS, r"^node \S+ State$", r"[\w+]+\+RESERVED", r"[\w+]+", "stock marks nodes for a time that never comes"),
     Known(ANY, "hook.sh", r"^job \S+ jobcomp PROCS$", r"\d+", "0", "of a job that never ran stock tells what was planned last", "CANCELLED"),
     Known(ANY, "hook.sh", r"^job \S+\+0 mail-Began SLURM_(HET|PACK)_JOB_NODELIST$", r"\S+", r"\S+", "stock writes before the other components have nodes"),
     Known(ANY, "scancel", r"^job \S+ mail-(Ended|Failed) (SLURM_JOB_(EXIT_CODE_M|TERM_SIGNAL_M)\w+|arguments)$", r"|9|.*Mixed, MaxSignal \[9\].*",
@@ -407,7 +415,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", r".*Invalid generic resource.*", r".*Unable to create step.*",
           "stock refuses any step of a job that has shards of a named type, ours only one that is too large"),
     Known(ANY, "hook.sh", r"^job \S+ mail-Ended SLURM_ARRAY_TASK_\w+$", "", r"\d+", "of an array that never ran ours tells more", "CANCELLED"),
-    Known(ANY, "flags=time_float", r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
+    Known(ANY, FLOATS, r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
     Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", f"{WAITS}|Licenses|QOSMaxWall\\w+", "of a job in several partitions stock takes the reason back that it has just "
           "found", "PENDING"),
     Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
@@ -711,6 +719,9 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^job \S+ output$", r"\nerror: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass "),
+    Idle(r"^node \S+ Reason$", "(ResumeTimeout reached : )+(?=ResumeTimeout)", "stock adds these words each time"),
+    Idle(r"^sacct ", r"(?<=\|)(365-00:00:00|UNLIMITED)(?=\|)", "stock's backfill gives a year to a job without a limit", "DefaultTime=NONE"),
     Idle(r"^job \S+ TresPerTask$", r"^cpu=\d+(?=,|$)", "ours also shows there the CPUs that come with memory", "MaxMemPerCPU="),
     Idle(r"^job \S+ env SLURM_TRES_PER_TASK$", r"^cpu=\d+(?=,|$)",
          "MaxMemPerCPU has raised -c: stock leaves the old number here, and the job's srun ends at the contradiction", r" -c\d.* --mem="),
@@ -860,6 +871,7 @@ BETTER: tuple[Better, ...] = (
            "stock wants room for whole planes on each node"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"(?=.* -N[2-9])(?!.* -n\d)", "NumCPUs", "2", "[4-9]", "stock counts the CPUs of one task for all nodes together", updated="CPUsPerTask=2"),
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
           "its memory goes by its GPUs, and its partition has no other default: stock takes it for a whole node's, and never starts it"),
     Apart(ANY, r"(?=.*\*\d)(?=.* -N\d-\d)", "NumNodes", r"\d", r"\d", "beside counted features stock takes the least of a range of nodes, ours the most, as elsewhere"),
