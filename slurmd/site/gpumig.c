@@ -91,7 +91,7 @@ static bool name_find(const struct mig_calls *n, void *part, const char *model, 
 unsigned mig_parts(FILE *out, void *lib, void *gpu, const char *name, unsigned minor, struct mig_part v[MIG_PARTS_MAX])
 {
 	unsigned most, count = 0;
-	struct mig_calls n;
+	struct mig_calls n = { 0 };
 
 	if (!calls_find(lib, &n) || n.most(gpu, &most))
 		return 0;

@@ -327,6 +327,8 @@ bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct ef
 			return false;
 		flags = JOB_REQUEUE_HOLD | JOB_SPECIAL_EXIT;
 	}
+	for (struct job *k = j->ties->het_next; k; k = k->ties->het_next)       /* for the accounts */
+		job_run(k)->exit_code = j->run->exit_code;
 	het_requeue(c, j, flags, job_requeue_delay(c), out);
 	for (struct job *k = flags ? j : NULL; k; k = k->ties->het_next)
 		if (job_is_pending(k))

@@ -25,7 +25,7 @@ void topo_free_all(struct core *c)
 	c->topo_count = 0;
 }
 
-/* Who has a pointer to a topology that was there before keeps a good one. */
+/* Topologies that exist are replaced in place, for requests that wait may point to them. */
 static void topo_build(struct core *c)
 {
 	const struct topo_names names = { .find = index_of, .ctx = c, .bits = c->node_count };

@@ -80,13 +80,14 @@ static void gpus_set(const struct step *s, struct envv *e, const struct gres_hav
 static void nics_env(const struct step *s, struct envv *e, const struct gres_have *h)
 {
 	const char *const names[] = { gres_of_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", "OMPI_MCA_btl_openib_if_include" };
+	bool from_zero = gres_fenced(s) && !(s->flags & LAUNCH_TASK_SHARING);
 
 	for (int inside = 0; inside < 2; inside++) {
 		struct strbuf b = { 0 };
 
 		for (uint32_t i = 0; i < h->count; i++) {
 			strbuf_sep(&b, ",");
-			strbuf_printf(&b, "mlx4_%u", inside && gres_fenced(s) && !(s->flags & LAUNCH_TASK_SHARING) ? i : gres_file_number(&s->here, "nic", h->v[i]));
+			strbuf_printf(&b, "mlx4_%u", inside && from_zero ? i : gres_file_number(&s->here, "nic", h->v[i]));
 		}
 		if (b.s)
 			envv_set(e, names[inside], "%s", b.s);
@@ -96,7 +97,7 @@ static void nics_env(const struct step *s, struct envv *e, const struct gres_hav
 	}
 }
 
-/* Devices that are no GPUs: those of the step, or of its task t. */
+/* Devices that are no GPUs: those of the step, or of its task t where that has fewer. */
 static void others_env(const struct step *s, const struct task *t, struct envv *e)
 {
 	const struct conf_node *n = &s->here;
@@ -108,13 +109,13 @@ static void others_env(const struct step *s, const struct task *t, struct envv *
 		if (!conf_gres_first(n, i) || !strcasecmp(name, "gpu") || conf_gres_shared(name))
 			continue;
 		h = gres_have(s, name);
-		if (t)
-			(void)gres_part(s, t, &h);
-		if (!strcasecmp(name, "nic") && n->gres_list[i].file)
-			nics_env(s, e, &h);
-		variables_set(s, name, e, NULL, NULL);
-		if (h.count)
-			variables_set(s, name, e, h.v, &h);
+		if (!t || gres_part(s, t, &h)) {
+			if (!strcasecmp(name, "nic") && n->gres_list[i].file)
+				nics_env(s, e, &h);
+			variables_set(s, name, e, NULL, NULL);
+			if (h.count)
+				variables_set(s, name, e, h.v, &h);
+		}
 		free(h.v);
 	}
 }
