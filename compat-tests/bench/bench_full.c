@@ -89,14 +89,14 @@ static void maintenance(struct job_desc_msg *d, uint32_t i)
 static void limited(struct job_desc_msg *d, uint32_t i)
 {
 	if (!i)
-		people(40, "cpu=10000000,node=1000000", 1000000);
+		people(40, "cpu=10000000,node=1000000", 1000000, INFINITE);
 	(void)d;
 }
 
 static void many_people(struct job_desc_msg *d, uint32_t i)
 {
 	if (!i)
-		people(W.c->node_count, "cpu=32", 1000);
+		people(W.c->node_count, "cpu=32", 1000, INFINITE);
 	d->user_id = d->group_id = 1000 + i % W.c->node_count;
 }
 

@@ -216,7 +216,7 @@ static void shape_steps(uint32_t n)
 /* Users with limits of their own, one job each. */
 static void shape_limits(uint32_t n)
 {
-	people(n, "cpu=100,node=10", 20);
+	people(n, "cpu=100,node=10", 20, INFINITE);
 	for (uint32_t i = 0; i < n; i++) {
 		struct job_desc_msg *d = like(i);
 

@@ -60,7 +60,7 @@ static bool end_all(void)
 }
 
 /* Until nobody waits, and all are forgotten. */
-static void run_out(void)
+__attribute__((unused)) static void run_out(void)
 {
 	do {
 		W.now++;
@@ -88,7 +88,7 @@ static void send(struct job_desc_msg *d)
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
 }
 
-static void reserve(const char *name, const char *nodes, int64_t start)
+__attribute__((unused)) static void reserve(const char *name, const char *nodes, int64_t start)
 {
 	world_reserve(&W, name, nodes, NULL, 0, start);
 	if (reply_rc(&W) != -999 && W.c->next_resv_id < 2)
@@ -96,7 +96,7 @@ static void reserve(const char *name, const char *nodes, int64_t start)
 }
 
 /* Users from uid 1000 on, each with these limits. */
-static void people(uint32_t n, const char *grp_tres, uint32_t max_jobs)
+static void people(uint32_t n, const char *grp_tres, uint32_t max_jobs, uint32_t max_jobs_accrue)
 {
 	struct slurmdb_assoc_rec *a = mem_zalloc((n + 2) * sizeof(*a));
 	struct slurmdb_user_rec *u = mem_zalloc(n * sizeof(*u));
@@ -118,6 +118,7 @@ static void people(uint32_t n, const char *grp_tres, uint32_t max_jobs)
 		assoc(&a[i + 2], i + 3, 2, "all", u[i].name, u[i].uid);
 		a[i + 2].grp_tres = grp_tres;
 		a[i + 2].max_jobs = max_jobs;
+		a[i + 2].max_jobs_accrue = max_jobs_accrue;
 	}
 	step(&W, &ev);
 	for (uint32_t i = 0; i < n; i++)

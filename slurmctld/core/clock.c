@@ -15,7 +15,7 @@ void clock_went_back(struct core *c, int64_t now)
 {
 	int64_t *const looks[] = {
 		&c->ping_at, &c->sweep_at, &c->silent_at, &c->silent_since, &c->mute_at, &c->gang_at,
-		&c->health_at, &c->aging_at, &c->groups_at, &c->share_at, &c->share_last, &c->used_up_at,
+		&c->health_at, &c->aging_at, &c->aging_rested, &c->groups_at, &c->share_at, &c->share_last, &c->used_up_at,
 		&c->resv_at, &c->power.at, &c->energy_at, &c->roll_at, &c->start_time, &c->idle_look_at
 	};
 

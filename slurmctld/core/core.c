@@ -8,6 +8,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/core_i.h"
 #include "slurmctld/core/sched/aging.h"
+#include "slurmctld/core/state/depend_table.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/past.h"
@@ -334,6 +335,8 @@ void core_free(struct core *c)
 		return;
 	sched_free(c);
 	placer_free(c->placer);
+	if (c->license_use)
+		free(c->license_use->holder);
 	free(c->license_use);
 	topo_free_all(c);
 	layers_free(c);
@@ -372,8 +375,7 @@ void core_free(struct core *c)
 	bitset_free(c->touched);
 	free(c->waiters);
 	free(c->node_ranks);
-	free(c->depends.v);
-	free(c->depends.bucket);
+	depend_tables_free(c);
 	free(c->dep_woken);
 	free(c->dep_cancelled);
 	timer_drop_all(c);

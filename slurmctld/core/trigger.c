@@ -90,9 +90,9 @@ static bool nodes_of(const struct core *c, const char *text, struct bitset *set)
 static bool node_fires(struct core *c, struct effects *out, struct trigger *t,
 		       const struct bitset *event, int64_t delay)
 {
-	struct bitset *set = effects_bitset(out, c->node_count);
+	struct bitset *set = event ? effects_bitset(out, c->node_count) : NULL;
 
-	if (!event || !nodes_of(c, t->res_id, set))
+	if (!set || !nodes_of(c, t->res_id, set))
 		return false;
 	bitset_and(set, event);
 	if (bitset_next(set, 0) == UINT32_MAX)
@@ -125,29 +125,36 @@ static void test_node(struct core *c, struct effects *out, struct trigger *t)
 		go_off(c, out, t, "reconfig", offset(t));
 }
 
+static void job_goes_off(struct core *c, struct effects *out, struct trigger *t, int64_t delay)
+{
+	go_off(c, out, t, arena_printf(&out->mem, "%u", t->job_id), delay);
+}
+
 static void test_job(struct core *c, struct effects *out, struct trigger *t)
 {
 	const struct job *j = job_find(c, t->job_id);
-	struct bitset *set = effects_bitset(out, c->node_count);
-	char *id = arena_printf(&out->mem, "%u", t->job_id);
+	struct bitset *set;
 
 	if (t->trig_type & TRIGGER_FINI &&
 	    (!j || (job_is_finished(j) && !job_is_completing(j)))) {
-		go_off(c, out, t, id, offset(t));
+		job_goes_off(c, out, t, offset(t));
 		return;
 	}
 	if (!j)         /* nothing will happen to it any more */
 		return;
 	if (t->trig_type & TRIGGER_TIME && (job_is_running(j) || job_base(j) == JOB_TIMEOUT) && j->run->end_time &&
 	    j->run->end_time - c->now <= -offset(t)) {
-		go_off(c, out, t, id, 0);
+		job_goes_off(c, out, t, 0);
 		return;
 	}
 	if (t->node_lost) {
 		t->node_lost = false;
-		go_off(c, out, t, id, offset(t));
+		job_goes_off(c, out, t, offset(t));
 		return;
 	}
+	if (!(t->trig_type & c->trig_any & (TRIGGER_DOWN | TRIGGER_FAIL | TRIGGER_UP)))
+		return;
+	set = effects_bitset(out, c->node_count);
 	if (!job_str(j, JS_NODES) || nodes_parse(c, job_str(j, JS_NODES), set, NULL) != E_OK)
 		return;
 	for (uint32_t e = 0; e < TRIGGER_NODE_EVENTS; e++) {
@@ -155,7 +162,7 @@ static void test_job(struct core *c, struct effects *out, struct trigger *t)
 
 		if (t->trig_type & trigger_node_event[e] & (TRIGGER_DOWN | TRIGGER_FAIL | TRIGGER_UP) &&
 		    event && bitset_overlap(set, event)) {
-			go_off(c, out, t, id, offset(t));
+			job_goes_off(c, out, t, offset(t));
 			return;
 		}
 	}

@@ -377,8 +377,8 @@ void assoc_job_follow(struct core *c, struct job *j)
 		counted = j->charge->counted;
 		charge_count(c, j, false);
 		/* its place is for another now */
-		if (c->accounts->limits_aging && j->charge->aging)
-			c->aging_at = c->now;
+		if (c->accounts->limits_aging && j->charge->aging && c->aging_at > c->aging_rested)
+			c->aging_at = c->aging_rested > c->now ? c->aging_rested : c->now;
 		charge_drop(j);
 	}
 	if (job_is_finished(j))

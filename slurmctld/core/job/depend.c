@@ -2,56 +2,32 @@
  *
  * Dependencies: the text is kept as it is shown, "afterok:12_3(unfulfilled)",
  * a condition each (those that are met leave it), and looked at again when a
- * job it names starts or ends. */
+ * job it names starts or ends (depend_wake.c). */
 #include <stdlib.h>
-#include <strings.h>
 
 #include "conf/suboptions.h"
-#include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/job/depend_i.h"
 #include "slurmctld/core/state/depend_list.h"
 #include "slurmctld/core/state/past.h"
 #include "wire/base/strbuf.h"
 
 #define EXPANDED_MAX (1 << 20)          /* bytes that "12_[1-9]" may become */
 #define CIRCLE_BYTES (16 << 20)
-/* With more text of dependencies than this, or more tasks in its array, those that wait for a
- * job are not looked at when it ends, but once before the scheduler's next pass, which takes
- * its time in turns. */
-#define WAKE_AT_ONCE (64 << 10)
-#define WAKE_TASKS   1000
-/* Who cancels a chain of jobs does it one by one: the next must not start meanwhile. */
-#define CANCELLED_PAUSE_SEC 2
 
-typedef bool (*depend_check)(const struct core *c, const struct cond *d, const struct job *j);
-
-static bool all_of_array(struct core *c, const struct cond *d, depend_check f)
+static bool depend_ended(const struct job *j)
 {
-	bool any = false;
-
-	for (struct job *t = job_array_first(c, d->job_id); t; t = job_array_next(t)) {
-		any = true;
-		if (!f(c, d, t))
-			return false;
-	}
-	return any;
-}
-
-static bool depend_ended(const struct core *c, const struct cond *d, const struct job *j)
-{
-	(void)c, (void)d;
 	return job_is_finished(j) && !job_is_completing(j);
 }
 
-static bool ended_ok(const struct core *c, const struct cond *d, const struct job *j)
+/* Its nodes are there. */
+static bool depend_begun(const struct job *j)
 {
-	return depend_ended(c, d, j) && job_base(j) == JOB_COMPLETE;
+	return !job_is_pending(j) && !(job_is_running(j) && j->state & JOB_CONFIGURING);
 }
 
-/* Its nodes are there, and that was long enough ago. */
-static bool depend_begun(const struct core *c, const struct cond *d, const struct job *j)
+static bool delay_is_over(const struct core *c, const struct cond *d, int64_t start)
 {
-	return !job_is_pending(j) && !(job_is_running(j) && j->state & JOB_CONFIGURING) &&
-	       c->now >= j->start_time + (int64_t)d->delay_min * 60;
+	return c->now >= start + (int64_t)d->delay_min * 60;
 }
 
 /* Not in the way its user wanted: scontrol requeuehold state=SpecialExit.  Of an array the record counts that
@@ -61,11 +37,88 @@ static bool ended_special(const struct job *j)
 	return j && j->state & JOB_SPECIAL_EXIT;
 }
 
-/* A task came with its array, though it got its id later. */
-static uint32_t came_as(const struct job *j)
+/* ---- all tasks of an array ---------------------------------------------- */
+
+#define SUMS (sizeof(c->dep_sums.v) / sizeof(*c->dep_sums.v))
+
+void depend_sums_keep(struct core *c, bool keep)
 {
-	return j->array_job_id ? j->array_job_id : j->id;
+	if (keep)
+		c->dep_sums.keepers++;
+	else if (!--c->dep_sums.keepers) {
+		array_free(c->dep_sums.tasks);
+		c->dep_sums = (struct array_sums){ 0 };
+	}
 }
+
+void depend_sum_forget(struct core *c, uint32_t array_job_id)
+{
+	for (size_t i = 0; i < SUMS; i++)
+		if (c->dep_sums.v[i].job_id == array_job_id)
+			c->dep_sums.v[i].job_id = 0;
+}
+
+static struct array_sum sum_of(struct core *c, uint32_t array_job_id)
+{
+	const struct job *head = job_find(c, array_job_id);
+	struct array_sum s = { .job_id = array_job_id, .begun = true, .ended = true, .ok = true };
+
+	if (head && job_is_pending(head))       /* it starts last, and would be the last to be looked at */
+		return (struct array_sum){ .job_id = array_job_id };
+	for (size_t i = 0; i < SUMS; i++)
+		if (c->dep_sums.v[i].job_id == array_job_id)
+			return c->dep_sums.v[i];
+	for (const struct job *t = job_array_first(c, array_job_id); t && s.begun; t = job_array_next(t)) {
+		s.begun &= depend_begun(t);
+		s.ended &= depend_ended(t);
+		s.ok &= depend_ended(t) && job_base(t) == JOB_COMPLETE;
+		s.last_start = t->start_time > s.last_start ? t->start_time : s.last_start;
+	}
+	if (c->dep_sums.keepers)
+		c->dep_sums.v[c->dep_sums.next++ % SUMS] = s;
+	return s;
+}
+
+/* Whoever asks only whether all have ended stops at the first task that has not. */
+static bool all_ended(struct core *c, uint32_t array_job_id)
+{
+	const struct job *head = job_find(c, array_job_id);
+
+	if (head && !depend_ended(head))
+		return false;
+	for (const struct job *t = job_array_first(c, array_job_id); t; t = job_array_next(t))
+		if (!depend_ended(t))
+			return false;
+	return true;
+}
+
+/* Was that task one of the array's?  Records of tasks that have ended go, but the first tells which there were. */
+static bool array_had(struct core *c, uint32_t array_job_id, uint32_t task)
+{
+	const struct job *head = job_find(c, array_job_id);
+	struct array_sums *s = &c->dep_sums;
+	bool had;
+
+	depend_sums_keep(c, true);
+	if (s->tasks_of != array_job_id) {
+		array_free(s->tasks);
+		s->tasks_of = array_job_id;
+		if (!head || array_parse(job_str(head, JS_ARRAY_INX), array_room_of(c), &s->tasks) != E_OK)
+			s->tasks = NULL;
+	}
+	had = s->tasks && task < s->tasks->pending->bits && bitset_test(s->tasks->pending, task);
+	depend_sums_keep(c, false);
+	return had;
+}
+
+bool depend_may_be_met(struct core *c, enum depend_of of, uint32_t job_id)
+{
+	if (!job_array_first(c, job_id))
+		return true;
+	return of == DEPEND_BEGUN ? sum_of(c, job_id).begun : ended_special(job_find(c, job_id)) || all_ended(c, job_id);
+}
+
+/* ---- one condition ------------------------------------------------------ */
 
 /* A job that is being submitted has no id yet: all others came before it. */
 static bool came_before(const struct job *o, const struct job *j)
@@ -73,16 +126,16 @@ static bool came_before(const struct job *o, const struct job *j)
 	return !j->id || (came_as(o) == came_as(j) ? o->id < j->id : came_as(o) < came_as(j));
 }
 
-static enum depend_result depend_singleton(struct core *c, const struct job *j)
+enum depend_result depend_singleton(struct core *c, const struct job *j)
 {
-	const char *name = job_str(j, JS_NAME);
+	struct namesakes at = { 0 };
 
-	for (struct job *o = c->job_first; o; o = o->next) {
-		if (o == j || o->uid != j->uid || !streq(job_str(o, JS_NAME), name) ||
-		    (j->rare->het_job_id && o->rare->het_job_id == j->rare->het_job_id))
-			continue;
-		if (job_is_running(o) || job_base(o) == JOB_SUSPENDED || (o->lingers && job_is_completing(o)) ||
-		    (job_is_pending(o) && came_before(o, j)))
+	for (const struct job *o; (o = namesake_next(c, j, &at));) {
+		bool in_the_way = job_is_running(o) || job_base(o) == JOB_SUSPENDED || (o->lingers && job_is_completing(o)) ||
+			(job_is_pending(o) && came_before(o, j));
+
+		if (in_the_way && o != j && o->uid == j->uid && streq(job_str(o, JS_NAME), job_str(j, JS_NAME)) &&
+		    (!j->rare->het_job_id || o->rare->het_job_id != j->rare->het_job_id))
 			return DEPEND_WAIT;
 	}
 	return DEPEND_MET;
@@ -92,18 +145,18 @@ static enum depend_result one_job(struct core *c, const struct cond *d, const st
 {
 	switch (d->kind) {
 	case AFTER:
-		return depend_begun(c, d, o) ? DEPEND_MET : DEPEND_WAIT;
+		return depend_begun(o) && delay_is_over(c, d, o->start_time) ? DEPEND_MET : DEPEND_WAIT;
 	case AFTER_ANY:
 	case AFTER_BURST:       /* nothing is staged out here */
-		return depend_ended(c, d, o) ? DEPEND_MET : DEPEND_WAIT;
+		return depend_ended(o) ? DEPEND_MET : DEPEND_WAIT;
 	case AFTER_NOT_OK:
 		if (ended_special(o))
 			return DEPEND_MET;
-		if (!depend_ended(c, d, o))
+		if (!depend_ended(o))
 			return DEPEND_WAIT;
 		return job_base(o) == JOB_COMPLETE ? DEPEND_NEVER : DEPEND_MET;
 	default:
-		if (!depend_ended(c, d, o))
+		if (!depend_ended(o))
 			return DEPEND_WAIT;
 		return job_base(o) == JOB_COMPLETE ? DEPEND_MET : DEPEND_NEVER;
 	}
@@ -125,30 +178,31 @@ static bool failed_and_gone(const struct core *c, const struct cond *d)
 	return p && p->failed && job_array_first(c, d->job_id);
 }
 
-static bool array_ended_ok(struct core *c, const struct cond *d)
-{
-	return all_of_array(c, d, ended_ok) && !failed_and_gone(c, d);
-}
-
 static enum depend_result whole_array(struct core *c, const struct cond *d)
 {
-	switch (d->kind) {
-	case AFTER:
-		return all_of_array(c, d, depend_begun) ? DEPEND_MET : DEPEND_WAIT;
-	case AFTER_ANY:
-	case AFTER_BURST:
-		return all_of_array(c, d, depend_ended) ? DEPEND_MET : DEPEND_WAIT;
-	case AFTER_NOT_OK:
-		if (ended_special(job_find(c, d->job_id)))
-			return DEPEND_MET;
-		if (!all_of_array(c, d, depend_ended))
-			return DEPEND_WAIT;
-		return array_ended_ok(c, d) ? DEPEND_NEVER : DEPEND_MET;
-	default:
-		if (!all_of_array(c, d, depend_ended))  /* a task that failed may run again */
-			return DEPEND_WAIT;
-		return array_ended_ok(c, d) ? DEPEND_MET : DEPEND_NEVER;
-	}
+	struct array_sum all = sum_of(c, d->job_id);
+	bool ok = all.ok && !failed_and_gone(c, d);
+
+	if (d->kind == AFTER)
+		return all.begun && delay_is_over(c, d, all.last_start) ? DEPEND_MET : DEPEND_WAIT;
+	if (d->kind == AFTER_NOT_OK && ended_special(job_find(c, d->job_id)))
+		return DEPEND_MET;
+	if (!all.ended)                 /* a task that failed may run again */
+		return DEPEND_WAIT;
+	if (d->kind == AFTER_ANY || d->kind == AFTER_BURST)
+		return DEPEND_MET;
+	return ok != (d->kind == AFTER_NOT_OK) ? DEPEND_MET : DEPEND_NEVER;
+}
+
+/* aftercorr: does a task of this number wait for its counterpart, which may be long gone?  Else it waits for all of the
+ * array, as one does whose counterpart was cancelled before it had a record. */
+static bool follows_task(struct core *c, const struct cond *d, uint32_t task)
+{
+	if (job_find_task(c, d->job_id, task))
+		return true;
+	if (!job_array_first(c, d->job_id))
+		return !job_find(c, d->job_id);
+	return !task_failed(c, d, task) && array_had(c, d->job_id, task);
 }
 
 static enum depend_result cond_test(struct core *c, const struct job *j, const struct cond *d)
@@ -162,11 +216,9 @@ static enum depend_result cond_test(struct core *c, const struct job *j, const s
 	/* While it is held, others of its name may come first. */
 	if (d->kind == SINGLETON)
 		return j->priority ? depend_singleton(c, j) : DEPEND_WAIT;
-	if (d->kind == AFTER_CORR && j->array && job_array_first(c, d->job_id))
+	if (d->kind == AFTER_CORR && j->array && (job_array_first(c, d->job_id) || (!o && past_of_array(c, d->job_id))))
 		return DEPEND_WAIT;     /* refresh_tasks() asks for each task */
-	/* a task without one of its number there waits for all of them */
-	if (d->kind == AFTER_CORR && j->array_job_id && j->array_task_id != NO_VAL &&
-	    job_find_task(c, d->job_id, j->array_task_id))
+	if (d->kind == AFTER_CORR && j->array_job_id && j->array_task_id != NO_VAL && follows_task(c, d, j->array_task_id))
 		task = j->array_task_id;
 	if (task != NO_VAL && task != INFINITE) {
 		o = job_find_task(c, d->job_id, task);
@@ -177,7 +229,8 @@ static enum depend_result cond_test(struct core *c, const struct job *j, const s
 	}
 	/* Ended long ago and forgotten: counts as over. */
 	if (!o)
-		return d->kind == (task_failed(c, d, task) ? AFTER_OK : AFTER_NOT_OK) ? DEPEND_NEVER : DEPEND_MET;
+		return (task_failed(c, d, task) ? d->kind == AFTER_OK || d->kind == AFTER_CORR : d->kind == AFTER_NOT_OK) ?
+			DEPEND_NEVER : DEPEND_MET;
 	return one_job(c, d, o);
 }
 
@@ -471,90 +524,7 @@ enum depend_result depend_test(struct core *c, struct job *j)
 	return k.never ? DEPEND_NEVER : k.wait ? DEPEND_WAIT : DEPEND_MET;
 }
 
-/* ---- changes ----------------------------------------------------------- */
-
-static bool kill_invalid(const struct core *c, const struct job *j)
-{
-	if (j->bitflags & KILL_INV_DEP)
-		return true;
-	if (j->bitflags & NO_KILL_INV_DEP)
-		return false;
-	return conf_sub_set(c->conf, CONF_SUB(schedulerparameters, kill_invalid_depend)) ||
-	       conf_sub_set(c->conf, CONF_SUB(dependencyparameters, kill_invalid_depend));
-}
-
-#define TASKS_TOGETHER 64       /* more that are free at once keep their one record */
-
-static enum depend_result task_test(struct core *c, const struct job *head, uint32_t task)
-{
-	struct job probe = *head;
-
-	probe.array_task_id = task;
-	probe.array = NULL;
-	return depend_test(c, &probe);
-}
-
-static bool all_tasks_met(struct core *c, const struct job *head)
-{
-	bitset_foreach(i, head->array->pending)
-		if (task_test(c, head, i) != DEPEND_MET)
-			return false;
-	return true;
-}
-
-static void task_free(struct core *c, struct job *j)
-{
-	job_str_set(j, JS_DEPENDENCY, NULL);
-	j->bitflags &= ~JOB_DEPENDENT;
-	job_reason(c, j, j->rare->begin_time > c->now ? WAIT_TIME : WAIT_NO_REASON, NULL);
-	j->eligible_time = j->rare->begin_time > c->now ? j->rare->begin_time : c->now;
-	job_dirty(c, j);
-	sched_job_changed(c, j);
-	c->wants_sched = true;
-}
-
-/* Its tasks follow those of another array one by one. */
-static void refresh_tasks(struct core *c, struct job *head, struct effects *out)
-{
-	bool more = true;
-
-	if (bitset_count(head->array->pending) > TASKS_TOGETHER && all_tasks_met(c, head)) {
-		task_free(c, head);
-		return;
-	}
-	for (uint32_t i = 0; more && i < head->array->pending->bits; i++) {
-		enum depend_result r = bitset_test(head->array->pending, i) ? task_test(c, head, i) : DEPEND_WAIT;
-		struct job *j;
-
-		if (r == DEPEND_WAIT)
-			continue;
-		more = bitset_count(head->array->pending) > 1;
-		j = array_split(c, head, i);
-		if (r == DEPEND_MET)
-			task_free(c, j);
-		else if (j != head)
-			depend_refresh(c, j, out);
-	}
-}
-
-/* The first tasks that wait like this have records of their own, where users see each. */
-static void first_tasks_apart(struct core *c, struct job *head, struct effects *out)
-{
-	uint32_t most = (uint32_t)conf_sub_number(c->conf, CONF_SUB(schedulerparameters, correspond_after_task_cnt));
-	uint32_t records = 1;
-
-	for (const struct job *t = job_array_first(c, head->array_job_id); t; t = job_array_next(t))
-		records += t != head && job_is_pending(t);
-	while (head->array && records++ < most) {
-		struct job *task = array_split(c, head, bitset_next(head->array->pending, 0));
-
-		if (task != head)
-			depend_refresh(c, task, out);
-	}
-}
-
-/* What is met leaves the text of a job that waits on. */
-static void show_again(struct core *c, struct job *j)
+void depend_show_again(struct core *c, struct job *j)
 {
 	char *now = text_show(c, j, job_str(j, JS_DEPENDENCY), true);
 
@@ -563,247 +533,4 @@ static void show_again(struct core *c, struct job *j)
 		job_dirty(c, j);
 	}
 	free(now);
-}
-
-void depend_refresh(struct core *c, struct job *j, struct effects *out)
-{
-	/* Held jobs too: what they wait for may be forgotten when they are released. */
-	if (!job_is_pending(j) || !job_str(j, JS_DEPENDENCY))
-		return;
-	if (j->array && strcasestr(job_str(j, JS_DEPENDENCY), "aftercorr")) {
-		if (j->priority)
-			refresh_tasks(c, j, out);
-		if (j->array && job_str(j, JS_DEPENDENCY))
-			first_tasks_apart(c, j, out);
-	}
-	if (!job_str(j, JS_DEPENDENCY))
-		return;
-	switch (depend_test(c, j)) {
-	case DEPEND_MET:
-		job_str_set(j, JS_DEPENDENCY, NULL);
-		j->bitflags &= ~JOB_DEPENDENT;
-		if (j->reason == WAIT_DEPENDENCY || j->reason == WAIT_DEP_INVALID)
-			job_reason(c, j, j->rare->begin_time > c->now ? WAIT_TIME : WAIT_NO_REASON, NULL);
-		if (j->priority && (!j->eligible_time || j->eligible_time > c->now))
-			j->eligible_time = j->rare->begin_time > c->now ? j->rare->begin_time : c->now;
-		job_dirty(c, j);
-		if (j->listed)
-			sched_job_changed(c, j);
-		c->wants_sched = true;
-		break;
-	case DEPEND_WAIT:
-		depend_link(c, j);      /* one that was over and starts again left the list */
-		show_again(c, j);
-		if (j->priority)
-			job_reason(c, j, WAIT_DEPENDENCY, NULL);
-		break;
-	case DEPEND_NEVER:
-		show_again(c, j);
-		if (j->reason != WAIT_DEP_INVALID && j->priority)
-			mail_event(c, j, MAIL_INVALID_DEPEND, out);
-		if (j->priority || kill_invalid(c, j))
-			job_reason(c, j, WAIT_DEP_INVALID, NULL);
-		if (kill_invalid(c, j))
-			job_end(c, j, JOB_CANCELLED, out);
-		break;
-	}
-}
-
-static void wake_one(struct core *c, struct job *o, struct effects *out)
-{
-	if (job_is_finished(o) || !job_str(o, JS_DEPENDENCY))
-		depend_unlink(c, o);
-	else
-		depend_refresh(c, o, out);
-}
-
-/* Those that wait for this job, array or name. */
-static void wake_waiting(struct core *c, uint64_t what, struct effects *out)
-{
-	uint32_t count, *id = depend_waiting(c, what, &count), kept = UINT32_MAX;
-
-	for (uint32_t i = 0; i < count; i++) {
-		struct job *o = job_find(c, id[i]);
-		bool named = what & DEPEND_BY_NAME;
-
-		if (!o || !o->ties->dep_listed || (named && depend_name(o) != what) || came_as(o) >= kept)
-			continue;
-		wake_one(c, o, out);
-		/* who keeps a job of that name back keeps all the later ones back as well */
-		if (named && job_is_pending(o) && depend_singleton(c, o) == DEPEND_WAIT)
-			kept = came_as(o);
-	}
-	free(id);
-}
-
-static void woken_add(struct core *c, uint64_t what)
-{
-	if (c->dep_woken_count && c->dep_woken[c->dep_woken_count - 1] == what)
-		return;
-	if (c->dep_woken_count == c->dep_woken_cap) {
-		c->dep_woken_cap = c->dep_woken_cap ? c->dep_woken_cap * 2 : 16;
-		c->dep_woken = mem_realloc(c->dep_woken, c->dep_woken_cap * sizeof(*c->dep_woken));
-	}
-	c->dep_woken[c->dep_woken_count++] = what;
-}
-
-/* The last of the list, down to so many.  Ending a job that can never run wakes others in
- * turn: they join it. */
-static void wake_run(struct core *c, uint32_t left, struct effects *out)
-{
-	if (c->dep_busy)
-		return;
-	c->dep_busy = true;
-	while (c->dep_woken_count > left)
-		wake_waiting(c, c->dep_woken[--c->dep_woken_count], out);
-	c->dep_busy = false;
-}
-
-void depend_wake_soon(struct core *c, const struct job *j)
-{
-	if (!c->started || !c->dep_first)
-		return;
-	if (c->singletons)
-		woken_add(c, depend_name(j));
-	woken_add(c, j->id);
-	if (j->array_job_id && j->array_job_id != j->id)
-		woken_add(c, j->array_job_id);
-	c->dep_later = c->wants_sched = true;
-}
-
-/* Whoever waits for an array looks at all of its tasks. */
-static bool array_is_long(const struct core *c, uint32_t array_job_id)
-{
-	uint32_t n = 0;
-
-	for (const struct job *t = job_array_first(c, array_job_id); t && n < WAKE_TASKS;
-	     t = job_array_next(t))
-		n++;
-	return n == WAKE_TASKS;
-}
-
-/* No longer than it is remembered. */
-static int64_t cancelled_pause(const struct core *c)
-{
-	int64_t age = c->conf->minjobage;
-
-	return age && age < CANCELLED_PAUSE_SEC ? age : CANCELLED_PAUSE_SEC;
-}
-
-/* Until when those that wait for a cancelled job are not looked at: counted from its end,
- * which a restart knows, too.  The clock may have been set back since. */
-static int64_t cancelled_until(const struct core *c, const struct job *j)
-{
-	return (j->run->end_time < c->now ? j->run->end_time : c->now) + cancelled_pause(c);
-}
-
-/* In order of time.  job_id 0: all that wait for others. */
-static void cancelled_put(struct core *c, uint32_t job_id, int64_t at)
-{
-	uint32_t i = c->dep_cancelled_count;
-
-	if (c->dep_cancelled_count == c->dep_cancelled_cap) {
-		c->dep_cancelled_cap = c->dep_cancelled_cap ? c->dep_cancelled_cap * 2 : 16;
-		c->dep_cancelled = mem_realloc(c->dep_cancelled, c->dep_cancelled_cap *
-					       sizeof(*c->dep_cancelled));
-	}
-	for (; i && c->dep_cancelled[i - 1].at > at; i--)
-		c->dep_cancelled[i] = c->dep_cancelled[i - 1];
-	c->dep_cancelled[i] = (struct core_timer){ at, job_id };
-	c->dep_cancelled_count++;
-}
-
-void depend_start(struct core *c, struct effects *out)
-{
-	int64_t at = 0;
-
-	for (const struct job *j = c->job_first; j; j = j->next)
-		if (job_base(j) == JOB_CANCELLED && cancelled_until(c, j) > at)
-			at = cancelled_until(c, j);
-	if (at > c->now)
-		cancelled_put(c, 0, at);
-	else
-		depend_wake_all(c, out);
-}
-
-int64_t depend_due(const struct core *c)
-{
-	return c->dep_cancelled_count ? c->dep_cancelled[0].at : NEVER;
-}
-
-void depend_run(struct core *c, struct effects *out)
-{
-	uint32_t n = 0;
-
-	bool all = false;
-
-	while (n < c->dep_cancelled_count && c->dep_cancelled[n].at <= c->now) {
-		uint32_t id = c->dep_cancelled[n++].job_id;
-		const struct job *j = id ? job_find(c, id) : NULL;
-
-		all |= !id;
-		if (j)
-			depend_wake_soon(c, j);
-	}
-	if (!n)
-		return;
-	c->dep_cancelled_count -= n;
-	memmove(c->dep_cancelled, c->dep_cancelled + n,
-		c->dep_cancelled_count * sizeof(*c->dep_cancelled));
-	if (all)
-		depend_wake_all(c, out);
-	depend_wake_late(c, out);
-}
-
-void depend_wake(struct core *c, const struct job *j, struct effects *out)
-{
-	uint32_t before = c->dep_woken_count;
-	bool later = c->dep_later;
-
-	if (!c->started || !c->dep_first)
-		return;
-	if (job_base(j) == JOB_CANCELLED && !c->dep_busy && cancelled_until(c, j) > c->now) {
-		cancelled_put(c, j->id, cancelled_until(c, j));
-		return;
-	}
-	depend_wake_soon(c, j);
-	if (c->dep_bytes > WAKE_AT_ONCE || c->dep_busy || array_is_long(c, j->array_job_id))
-		return;
-	wake_run(c, before, out);
-	c->dep_later = later || c->dep_woken_count;
-}
-
-static int what_cmp(const void *a, const void *b)
-{
-	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-	return (x > y) - (x < y);
-}
-
-void depend_wake_late(struct core *c, struct effects *out)
-{
-	uint32_t n = 0;
-
-	if (!c->dep_later)
-		return;
-	if (c->dep_woken_count)
-		qsort(c->dep_woken, c->dep_woken_count, sizeof(*c->dep_woken), what_cmp);
-	for (uint32_t i = 0; i < c->dep_woken_count; i++)
-		if (!n || c->dep_woken[n - 1] != c->dep_woken[i])
-			c->dep_woken[n++] = c->dep_woken[i];
-	c->dep_woken_count = n;
-	wake_run(c, 0, out);
-	c->dep_later = false;
-}
-
-void depend_wake_all(struct core *c, struct effects *out)
-{
-	struct job *next;
-
-	for (struct job *o = c->dep_first; o; o = next) {
-		next = o->ties->dep_next;
-		wake_one(c, o, out);
-	}
-	wake_run(c, 0, out);
-	c->dep_later = false;
 }

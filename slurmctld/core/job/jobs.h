@@ -275,6 +275,8 @@ enum depend_result depend_test(struct core *c, struct job *j);
 void depend_wake(struct core *c, const struct job *j, struct effects *out);
 /* The same before the next pass: it will have another name. */
 void depend_wake_soon(struct core *c, const struct job *j);
+/* The same for a task that has left the record of its array. */
+void depend_wake_task_soon(struct core *c, const struct job *j, uint32_t task);
 /* Before a pass: those for whom depend_wake has put it off. */
 void depend_wake_late(struct core *c, struct effects *out);
 /* After a restart: what those wait for may have ended meanwhile.  A pause that was under way goes on. */

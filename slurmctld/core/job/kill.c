@@ -145,7 +145,7 @@ enum err array_task_signal(struct core *c, const struct job_target *t, uint16_t 
 	}
 	bitset_clear(head->array->pending, t->task);
 	past_task_cancelled(c, head, t->task);
-	depend_wake_soon(c, head);
+	depend_wake_task_soon(c, head, t->task);
 	c->stats.canceled++;
 	job_dirty(c, head);
 	sched_job_changed(c, head);

@@ -57,7 +57,7 @@ void job_part_take(struct job *j)
 void job_move(struct core *c, struct job *j, uint32_t new_state)
 {
 	uint32_t from = job_base(j), to = new_state & JOB_STATE_BASE;
-	bool cleaning = job_is_completing(j);
+	bool cleaning = job_is_completing(j), had_licenses = licenses_are_out(j);
 
 	if (to != JOB_RUNNING)          /* suspending it stops it anyway, and it goes on as a whole */
 		new_state &= ~(uint32_t)JOB_STOPPED;
@@ -78,6 +78,8 @@ void job_move(struct core *c, struct job *j, uint32_t new_state)
 		licenses_started(c, j);
 	else
 		c->license_turn += from != to || cleaning != job_is_completing(j);
+	if (had_licenses && !licenses_are_out(j))
+		licenses_holder_gone(c, j);
 	if (c->placer && (from == JOB_SUSPENDED) != (to == JOB_SUSPENDED))      /* a step manager has none */
 		c->placer->stopped_valid = false;
 	job_queue_follow(c, j);

@@ -112,4 +112,5 @@ void aging_run(struct core *c)
 		aging_job(c, j, &s);
 	c->aging_next = j ? j->id : 0;
 	c->aging_at = j ? c->now : c->now + c->conf->prioritycalcperiod;
+	c->aging_rested = c->now + c->job_count / AGING_SLICE;  /* a slice a second, on average */
 }

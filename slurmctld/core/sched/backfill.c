@@ -299,7 +299,7 @@ static enum outcome make_room(struct core *c, struct backfill *b, const struct s
 	struct tree_node *n = &e->tree;
 	uint64_t work = c->placer->work;
 
-	while (n && !(b->turns && entry_of(n)->passed_over) && b->preempts < PREEMPTS_MAX && c->placer->work - work < SLICE_WORK) {
+	while (n && !(b->turns && turns_pass_over(entry_of(n))) && b->preempts < PREEMPTS_MAX && c->placer->work - work < SLICE_WORK) {
 		struct sched_key key = n->key;
 		struct job *j = entry_of(n)->job;
 		uint64_t before = c->placer->work;
@@ -526,12 +526,10 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->active = true;
 	b->dirty = false;
 	b->walk.last_set = false;
-	b->round_work = 0;
 	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
 	b->later_sorted = false;
-	b->turns = turns_give(c, part_refuses);
-	if (b->turns)
-		b->round_work = c->sched->ready;
+	b->round_work = turns_give(c, part_refuses);
+	b->turns = b->round_work;
 	b->parts = 0;
 	plan_clear(&b->plan);
 	rooms_promise(c, &b->plan);
@@ -745,7 +743,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		b->walk.last = e->tree.key;
 		b->walk.last_set = true;
 	}
-	if (b->turns && e->passed_over && !rooms_kept_for(c, j)) {      /* and so are those of its group behind it */
+	if (b->turns && turns_pass_over(e) && !rooms_kept_for(c, j)) {      /* and so are those of its group behind it */
 		walk_drop(&b->walk, g);
 		b->later_at += !in_order;
 		return;

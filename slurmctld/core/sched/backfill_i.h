@@ -74,10 +74,11 @@ struct backfill {
 	enum bf_order order;
 };
 
-/* Marks the jobs that this round does not look at (bf_max_job_user and the like).  False: it
- * looks at all, and no job was marked.  A job has no turn in a partition that `refuses` it. */
+/* Notes which jobs this round does not look at (bf_max_job_user and the like); returns how many it has counted for that.
+ * 0: the round looks at all, and nothing was noted.  A job has no turn in a partition that `refuses` it. */
 typedef uint32_t turn_refusal(const struct core *c, const struct job *j, const struct part *p);
-bool turns_give(struct core *c, turn_refusal *refuses);
+uint32_t turns_give(struct core *c, turn_refusal *refuses);
+bool turns_pass_over(const struct sched_entry *e);
 
 /* How far and how exactly to look ahead. */
 void plan_options(const struct core *c, struct plan *p);

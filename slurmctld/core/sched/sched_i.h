@@ -84,7 +84,6 @@ struct sched_entry {
 	uint8_t evicted_in_vain;        /* how often in a row that room went to jobs which had to leave in turn */
 	bool fresh;             /* no reason was noted since it came */
 	bool stops_soon;        /* backfill is to have others give way: its nodes are not clean yet, or are held back */
-	bool passed_over;       /* turns.c: not in this round, when it gives turns */
 };
 
 /* Pending jobs whose requests are equal: when one does not fit, none does. */
@@ -104,6 +103,8 @@ struct sched_group {
 	uint32_t starts;                /* how many jobs had been started then */
 	uint32_t first_at;              /* its place in sched->first and 1, or 0 */
 	uint32_t later;                 /* its place among those put aside (backfill.c), or 0 */
+	bool passed_over;               /* turns.c: a round that gives turns has none for its jobs ... */
+	struct sched_key passed_from;   /* ... from this one on */
 };
 
 /* Jobs of one partition (or of one list of partitions). */

@@ -52,13 +52,30 @@ static bool has_turn(struct turns *t, const struct job *j, uint64_t part)
 	return true;
 }
 
-static uint32_t gather(struct tree_node *k, struct sched_entry **all, uint32_t n)
+/* Appends the first jobs of a group, until there are `end`. */
+static uint32_t gather(struct tree_node *k, struct sched_entry **all, uint32_t n, uint32_t end)
 {
-	for (; k; k = k->right) {
-		n = gather(k->left, all, n);
-		all[n++] = entry_of(k);
+	for (; k && n < end; k = k->right) {
+		n = gather(k->left, all, n, end);
+		if (n < end)
+			all[n++] = entry_of(k);
 	}
 	return n;
+}
+
+/* How many jobs of a group are counted: those that could have a turn, and one more.  They are of one user and one
+ * association, so all behind the first that is passed over are passed over, too. */
+static uint32_t counted_of(const struct turns *t, const struct sched_group *g)
+{
+	uint64_t least = g->count;
+
+	for (uint32_t i = 0; i < OF_COUNT; i++) {
+		uint64_t most = (uint64_t)t->most[i] * g->queue->part_count + 1;
+
+		if (t->most[i] && (i != OF_ASSOC || entry_of(g->jobs)->job->assoc_id) && most < least)
+			least = most;
+	}
+	return (uint32_t)least;
 }
 
 static int entry_cmp(const void *a, const void *b)
@@ -68,7 +85,12 @@ static int entry_cmp(const void *a, const void *b)
 	return sched_key_compare(&(*x)->tree.key, &(*y)->tree.key);
 }
 
-bool turns_give(struct core *c, turn_refusal *refuses)
+bool turns_pass_over(const struct sched_entry *e)
+{
+	return e->group->passed_over && sched_key_compare(&e->tree.key, &e->group->passed_from) >= 0;
+}
+
+uint32_t turns_give(struct core *c, turn_refusal *refuses)
 {
 	const struct conf *f = c->conf;
 	struct sched *s = c->sched;
@@ -85,11 +107,12 @@ bool turns_give(struct core *c, turn_refusal *refuses)
 	if (t.most[OF_ASSOC])           /* as in stock */
 		t.most[OF_USER] = 0;
 	if (!t.most[OF_USER_PART] && !t.most[OF_PART] && !t.most[OF_ASSOC] && !t.most[OF_USER])
-		return false;
+		return 0;
 	all = mem_alloc((s->ready + 1) * sizeof(struct sched_entry *));
 	for (uint32_t i = 0; i < s->hash_size; i++)
 		for (struct sched_group *g = s->hash[i]; g; g = g->hash_next) {
-			n = gather(g->jobs, all, n);
+			n = gather(g->jobs, all, n, n + counted_of(&t, g));
+			g->passed_over = false;
 			/* a group has one user and one association */
 			room += 2 + 2 * g->queue->part_count;
 		}
@@ -99,18 +122,22 @@ bool turns_give(struct core *c, turn_refusal *refuses)
 	t.mask = size - 1;
 	qsort(all, n, sizeof(struct sched_entry *), entry_cmp);
 	for (uint32_t i = 0; i < n; i++) {
-		const struct part_queue *q = all[i]->group->queue;
+		struct sched_group *g = all[i]->group;
+		const struct part_queue *q = g->queue;
 		const struct job *j = all[i]->job;
 		bool could = false, has = false;
 
-		for (uint32_t k = 0; k < q->part_count && !array_is_full(c, j); k++)
+		for (uint32_t k = 0; k < q->part_count && !g->passed_over && !array_is_full(c, j); k++)
 			if (!refuses(c, j, q->part[k])) {
 				could = true;
 				has |= has_turn(&t, j, q->part[k]->index);
 			}
-		all[i]->passed_over = could && !has;    /* a job that cannot run takes nobody's turn, and is told why */
+		if (could && !has) {    /* a job that cannot run takes nobody's turn, and is told why */
+			g->passed_over = true;
+			g->passed_from = all[i]->tree.key;
+		}
 	}
 	free(t.seen);
 	free(all);
-	return true;
+	return n;
 }

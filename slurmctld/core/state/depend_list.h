@@ -24,14 +24,6 @@ typedef void depend_visit(void *arg, const struct cond *d, const char *from, con
 /* Calls visit for every condition; false on bad syntax.  *any: conditions are
  * separated by "?": one is enough. */
 bool depend_walk(const char *text, bool *any, depend_visit *visit, void *arg);
-/* Who waits for whom.  What a job waits for is a job's or an array's id, or for a singleton all
- * that have its user and name. */
-struct core;
-struct job;
-uint64_t depend_name(const struct job *j);
-#define DEPEND_BY_NAME (UINT64_C(1) << 63)      /* in what depend_name() says */
-/* Ids of those that may wait for it, ascending; some may have ceased to.  To be freed. */
-uint32_t *depend_waiting(const struct core *c, uint64_t what, uint32_t *count);
 /* "afterok" */
 const char *depend_kind_name(enum depend_kind kind);
 

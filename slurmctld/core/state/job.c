@@ -4,6 +4,8 @@
  * core/job/moves.c. */
 #include <stdlib.h>
 
+#include "slurmctld/core/state/depend_table.h"
+#include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/records.h"
 #include "wire/proto/state.h"
@@ -70,6 +72,7 @@ void job_add(struct core *c, struct job *j)
 	else
 		c->job_first = j;
 	c->job_count++;
+	namesake_add(c, j);
 	depend_link(c, j);
 	job_queue_follow(c, j);
 }
@@ -104,6 +107,7 @@ void job_remove(struct core *c, struct job *j)
 	het_unlink(c, j);
 	job_table_remove(c, j);
 	depend_unlink(c, j);
+	licenses_holder_gone(c, j);
 	*(j->prev ? &j->prev->next : &c->job_first) = j->next;
 	*(j->next ? &j->next->prev : &c->job_last) = j->prev;
 	c->job_count--;

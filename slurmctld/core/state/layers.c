@@ -130,13 +130,16 @@ uint64_t layer_used(const struct core *c, const struct layer *l, const struct wi
 {
 	struct layer *note = &c->layer[l - c->layer];
 	bool alone = !w || !w->count;
+	const struct job *const *holder;
+	uint32_t holders;
 	uint64_t n = 0;
 
 	if (alone && l->counted && l->turn == c->license_turn)
 		return l->used;
-	for (const struct job *j = c->job_first; j; j = j->next)
-		if (licenses_are_out(j) && j->alloc && !is_gone(j, w))
-			n += units_in(c, licenses_taken(j), l, j->alloc->nodes);
+	holder = licenses_holders(c, &holders);
+	for (uint32_t i = 0; i < holders; i++)
+		if (holder[i]->alloc && !is_gone(holder[i], w))
+			n += units_in(c, licenses_taken(holder[i]), l, holder[i]->alloc->nodes);
 	if (alone) {
 		note->counted = true;
 		note->turn = c->license_turn;

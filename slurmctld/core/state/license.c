@@ -283,10 +283,58 @@ uint64_t licenses_held(const struct job *j, const char *name)
 	return count_of(licenses_taken(j), name, strlen(name));
 }
 
+static bool has_any(const struct job *j)
+{
+	return job_str(j, JS_LICENSES) || job_str(j, JS_LICENSES_ALLOC);
+}
+
+static void holder_add(struct license_use *u, const struct job *j)
+{
+	if (!licenses_are_out(j) || !has_any(j))
+		return;
+	if (u->holders == u->room) {
+		u->room = u->room ? 2 * u->room : 16;
+		u->holder = mem_realloc(u->holder, u->room * sizeof(*u->holder));
+	}
+	u->holder[u->holders++] = j;
+}
+
+void licenses_holder_gone(struct core *c, const struct job *j)
+{
+	struct license_use *u = c->license_use;
+	uint32_t at = 0;
+
+	if (!u || !has_any(j))
+		return;
+	while (at < u->holders && u->holder[at] != j)
+		at++;
+	if (at < u->holders)
+		u->holder[at] = u->holder[--u->holders];
+}
+
+const struct job *const *licenses_holders(const struct core *c, uint32_t *count)
+{
+	struct license_use *u = c->license_use;
+
+	*count = 0;
+	if (!u)                         /* a step manager has none */
+		return NULL;
+	if (!u->listed) {
+		u->holders = 0;
+		for (const struct job *j = c->job_first; j; j = j->next)
+			holder_add(u, j);
+		u->listed = c->started;
+	}
+	*count = u->holders;
+	return u->holder;
+}
+
 /* Every waiting job asks, and no answer changes while none of them starts. */
 uint64_t licenses_in_use(const struct core *c, const char *name, size_t len)
 {
 	struct license_use *u = c->license_use;
+	const struct job *const *holder;
+	uint32_t holders;
 	uint64_t n = 0;
 
 	if (u && u->turn != c->license_turn)
@@ -294,9 +342,9 @@ uint64_t licenses_in_use(const struct core *c, const char *name, size_t len)
 	for (uint32_t i = 0; u && i < u->count; i++)
 		if (strncmp(u->v[i].name, name, len) == 0 && !u->v[i].name[len])
 			return u->v[i].in_use;
-	for (const struct job *j = c->job_first; j; j = j->next)
-		if (licenses_are_out(j))
-			n += count_of(licenses_taken(j), name, len);
+	holder = licenses_holders(c, &holders);
+	for (uint32_t i = 0; i < holders; i++)
+		n += count_of(licenses_taken(holder[i]), name, len);
 	if (u && u->count < LICENSES_NOTED && len < sizeof(u->v[0].name)) {
 		u->turn = c->license_turn;
 		(void)snprintf(u->v[u->count].name, sizeof(u->v[0].name), "%.*s", (int)len, name);
@@ -309,6 +357,8 @@ void licenses_started(struct core *c, const struct job *j)
 {
 	struct license_use *u = c->license_use;
 
+	if (u && u->listed)
+		holder_add(u, j);
 	if (u && u->turn == c->license_turn) {
 		for (uint32_t i = 0; i < u->count; i++)
 			u->v[i].in_use += licenses_held(j, u->v[i].name);
@@ -424,6 +474,8 @@ void licenses_take(struct core *c, struct job *j)
 	}
 	job_str_set(j, JS_LICENSES_ALLOC, b.len ? b.s : NULL);
 	c->license_turn += !job_is_pending(j);
+	if (c->license_use && !job_is_pending(j))
+		c->license_use->listed = false;
 	free(b.s);
 }
 

@@ -47,6 +47,10 @@ uint64_t licenses_deficit(const struct core *c, const char *name, size_t len);
 uint64_t licenses_in_use(const struct core *c, const char *name, size_t len);
 /* The job has just left the queue with what licenses_take() gave it: thousands may, and none has all counted anew. */
 void licenses_started(struct core *c, const struct job *j);
+/* The job's licenses are not out any more, or its record goes. */
+void licenses_holder_gone(struct core *c, const struct job *j);
+/* The jobs whose licenses are out, in no order. */
+const struct job *const *licenses_holders(const struct core *c, uint32_t *count);
 uint64_t licenses_reserved(const struct core *c, const char *name, size_t len);
 /* One item of a list of licenses: "matlab:4", "power(n[1-16]):30". */
 struct license_text {

@@ -81,6 +81,9 @@ struct license_use {
 		char name[64];
 		uint64_t in_use;
 	} v[LICENSES_NOTED];
+	const struct job **holder;      /* the jobs that have any license now */
+	uint32_t holders, room;
+	bool listed;                    /* holder is right; else the next who asks goes through all jobs */
 };
 
 /* AccountingStorageEnforce */
@@ -137,14 +140,24 @@ struct core {
 	struct bitset *touched;         /* nodes changed since the placer looked; NULL: it has not yet */
 	bool resv_look;                 /* nodes changed: some reservation may want others */
 	struct part *dirty_parts;
-	struct job *dep_first;          /* jobs with dependencies; depend.c */
-	struct depend_table {           /* what each of them waits for; depend_list.c */
+	struct job *dep_first;          /* jobs with dependencies; depend_table.c */
+	struct depend_table {           /* depend_table.c */
 		struct depend_entry {
 			uint64_t what;
 			uint32_t job_id, next;
 		} *v;                           /* from 1 on */
 		uint32_t count, cap, *bucket;
-	} depends;
+	} depends, namesakes;           /* what each of them waits for; all jobs by user and name */
+	struct array_sums {             /* how far arrays are, while many that wait for them are looked at; depend.c */
+		struct array_sum {
+			uint32_t job_id;        /* 0: free */
+			bool begun, ended, ok;  /* of all tasks */
+			int64_t last_start;
+		} v[4];
+		uint32_t next, keepers;
+		uint32_t tasks_of;              /* the array ... */
+		struct job_array *tasks;        /* ... that was submitted with these */
+	} dep_sums;
 	uint64_t *dep_woken;            /* what has begun or ended: those that wait for it are next */
 	uint32_t dep_woken_count, dep_woken_cap;
 	struct core_timer *dep_cancelled;       /* who waits for these is woken a little later */
@@ -212,6 +225,7 @@ struct core {
 	uint32_t health_part;
 	uint32_t looks;                 /* walks over jobs that mark those they met */
 	int64_t aging_at;               /* next look at priorities; aging.c */
+	int64_t aging_rested;           /* no earlier than this for a place among those that age: it walks the whole queue */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool features_changed;          /* since the last sweep: jobs that were held as impossible get another look */
 	bool topo_stale;                /* in this event: nodes went back to their configured places */

@@ -8,6 +8,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/place/extra.h"
+#include "slurmctld/core/state/depend_table.h"
 #include "slurmctld/core/submit/update_i.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
@@ -63,6 +64,7 @@ static void follow_name(struct core *c, struct job *j, const char *name)
 		return;
 	depend_wake_soon(c, j);
 	job_str_set(j, JS_NAME, name);
+	namesake_add(c, j);
 	if (!j->ties->dep_listed)
 		return;
 	depend_unlink(c, j);
