@@ -196,36 +196,61 @@ static int highest_id_first(const void *a, const void *b)
 	return by_number(&(*(struct job *const *)b)->id, &(*(struct job *const *)a)->id);
 }
 
-/* A job, or all records of an array or of a heterogeneous job. */
-static uint32_t records_of(const struct core *c, uint32_t id, struct job **v, uint32_t most)
+static int lowest_id_first(const void *a, const void *b)
+{
+	return highest_id_first(b, a);
+}
+
+/* The records that a question is about. */
+struct records {
+	struct arena *mem;
+	struct job **v;
+	uint32_t count, room;
+};
+
+static void record_add(struct records *l, struct job *j)
+{
+	if (l->count == l->room) {
+		struct job **more = arena_alloc(l->mem, (l->room = l->room ? 2 * l->room : 8) * sizeof(*more));
+
+		l->v = l->count ? memcpy(more, l->v, l->count * sizeof(*more)) : more;
+	}
+	l->v[l->count++] = j;
+}
+
+/* Adds a job, or all records of an array or of a heterogeneous job, that of the id first.  The own id of a task or of a
+ * later component names this one alone. */
+static void records_add(const struct core *c, uint32_t id, struct records *l)
 {
 	struct job *j = job_find(c, id);
+
+	if (j)
+		record_add(l, j);
+	for (struct job *k = j && j->rare->het_job_id == id ? j->ties->het_next : NULL; k; k = k->ties->het_next)
+		record_add(l, k);
+	for (struct job *k = job_array_first(c, id); k; k = job_array_next(k))
+		if (k != j)
+			record_add(l, k);
+}
+
+static void records_add_all(const struct core *c, struct records *l)
+{
+	l->v = arena_alloc(l->mem, (l->room = c->job_count + 1) * sizeof(*l->v));
+	for (struct job *j = c->job_first; j; j = j->next)
+		record_add(l, j);
+}
+
+/* In the order of their ids, and each once. */
+static void records_sort(struct records *l)
+{
 	uint32_t n = 0;
 
-	if (j && !j->array_job_id && !j->rare->het_job_id) {
-		v[n++] = j;
-		return n;
-	}
-	if (j && j->array_job_id && j->array_job_id != id) {    /* one task by its own id */
-		v[n++] = j;
-		return n;
-	}
-	if (j && !j->array_job_id && j->rare->het_job_id != id) {
-		v[n++] = j;
-		return n;
-	}
-	if (j)
-		v[n++] = j;
-	if (j && !j->array_job_id) {
-		for (struct job *k = j->ties->het_next; k && n < most; k = k->ties->het_next)
-			v[n++] = k;
-		return n;
-	}
-	for (struct job *k = job_array_first(c, id); k && n < most; k = job_array_next(k))
-		if (k != j)
-			v[n++] = k;
-	qsort(v + (j != NULL), n - (j != NULL), sizeof *v, highest_id_first);
-	return n;
+	if (l->count)
+		qsort(l->v, l->count, sizeof(*l->v), lowest_id_first);
+	for (uint32_t i = 0; i < l->count; i++)
+		if (!n || l->v[n - 1] != l->v[i])
+			l->v[n++] = l->v[i];
+	l->count = n;
 }
 
 /* The last task of an array has the id of all, but a SLUID of its own. */
@@ -237,22 +262,27 @@ static bool other_task(const struct job *j, const struct step_id_members *id)
 void rpc_q_job(struct ctld *c, struct request *r)
 {
 	const struct job_ready_msg *q = r->body;
-	uint32_t most = c->core->job_count + 1, n, shown = 0;
-	struct job **v = arena_alloc(&r->mem, most * sizeof *v);
+	struct records l = { .mem = &r->mem };
+	uint32_t shown = 0;
 	struct wanted w;
 
 	core_outlook(c->core, clock_wall_usec());
 	wanted_init(c, r, q->show_flags, &w);
 	w.hide_parts = false;
-	n = records_of(c->core, q->step_id.job_id, v, most);
-	for (uint32_t i = 0; i < n; i++)
-		if (!other_task(v[i], &q->step_id) && choose(c->core, v[i], &w) == VIEW_SHOW)
-			v[shown++] = v[i];
+	records_add(c->core, q->step_id.job_id, &l);
+	if (l.count && l.v[0]->array_job_id) {
+		uint32_t head = l.v[0]->id == q->step_id.job_id;
+
+		qsort(l.v + head, l.count - head, sizeof(*l.v), highest_id_first);
+	}
+	for (uint32_t i = 0; i < l.count; i++)
+		if (!other_task(l.v[i], &q->step_id) && choose(c->core, l.v[i], &w) == VIEW_SHOW)
+			l.v[shown++] = l.v[i];
 	if (!shown) {
 		rpc_answer_rc(c, r, E_INVALID_JOB_ID);
 		return;
 	}
-	answer_few(c, r, q->show_flags, v, shown);
+	answer_few(c, r, q->show_flags, l.v, shown);
 }
 
 /* ---- states only ------------------------------------------------------- */
@@ -314,17 +344,25 @@ static bool state_matches(const struct job *j, const struct job_state_request_ms
 void rpc_q_job_state(struct ctld *c, struct request *r)
 {
 	const struct job_state_request_msg *q = r->body;
+	struct records l = { .mem = &r->mem };
 	struct job_state_response_msg m;
 	struct wanted w;
 
 	wire_init(&job_state_response_msg_desc, &m);
 	wanted_init(c, r, SHOW_ALL, &w);
-	m.jobs = arena_zalloc(&r->mem, (c->core->job_count + 1) * sizeof *m.jobs);
-	if (q->count)
+	if (q->count) {
 		qsort(q->items, q->count, sizeof *q->items, item_cmp);
-	for (const struct job *j = c->core->job_first; j; j = j->next)
-		if (state_matches(j, q) && choose(c->core, j, &w) == VIEW_SHOW)
-			state_of(j, &m.jobs[m.jobs_count++]);
+		for (uint32_t i = 0; i < q->count; i++)
+			if (!i || q->items[i].job_id != q->items[i - 1].job_id)
+				records_add(c->core, q->items[i].job_id, &l);
+		records_sort(&l);
+	} else {
+		records_add_all(c->core, &l);
+	}
+	m.jobs = arena_zalloc(&r->mem, (l.count + 1) * sizeof *m.jobs);
+	for (uint32_t i = 0; i < l.count; i++)
+		if (state_matches(l.v[i], q) && choose(c->core, l.v[i], &w) == VIEW_SHOW)
+			state_of(l.v[i], &m.jobs[m.jobs_count++]);
 	rpc_answer(c, r, RESPONSE_JOB_STATE, &m);
 }
 
@@ -402,6 +440,7 @@ static void step_speaks(struct job_step_info_members *m, enum wire_version clien
 void rpc_q_steps(struct ctld *c, struct request *r)
 {
 	const struct job_step_info_req_msg *q = r->body;
+	struct records l = { .mem = &r->mem };
 	struct job_step_info_response_msg m;
 	struct wanted w;
 	uint32_t n = 0, managers = 0;
@@ -413,12 +452,20 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 	}
 	wire_init(&job_step_info_response_msg_desc, &m);
 	wanted_init(c, r, q->show_flags, &w);
+	if (q->step_id.job_id && q->step_id.job_id != NO_VAL) {
+		records_add(c->core, q->step_id.job_id, &l);
+		records_sort(&l);
+	} else {
+		records_add_all(c->core, &l);
+	}
 	for (int pass = 0; pass < 2; pass++) {
 		if (pass && managers)
 			m.stepmgr_jobs = arena_zalloc(&r->mem, managers * sizeof *m.stepmgr_jobs);
 		if (pass)
 			m.job_steps = arena_zalloc(&r->mem, (n + 1) * sizeof *m.job_steps);
-		for (const struct job *j = c->core->job_first; j; j = j->next) {
+		for (uint32_t i = 0; i < l.count; i++) {
+			const struct job *j = l.v[i];
+
 			if (!job_matches(j, &q->step_id))
 				continue;
 			known = true;

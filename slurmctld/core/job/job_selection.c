@@ -44,26 +44,6 @@ static enum err add_all(struct core *c, uint32_t id, struct arena *mem, struct j
 	return E_OK;
 }
 
-/* Where each of the array's tasks below bits is; NULL: nowhere.  One walk over its
- * records, however many tasks are named.  Heap. */
-static struct job **tasks_index(struct core *c, uint32_t id, uint32_t bits, uint64_t *walked)
-{
-	struct job **at = mem_zalloc(((size_t)bits + 1) * sizeof(*at));
-
-	for (struct job *j = job_array_first(c, id); j; j = job_array_next(j)) {
-		++*walked;
-		if (j->array_task_id < bits)
-			at[j->array_task_id] = j;
-		if (!j->array)
-			continue;
-		bitset_foreach(i, j->array->pending)
-			if (i < bits && !at[i])
-				at[i] = j;
-	}
-	*walked += bits;
-	return at;
-}
-
 /* Are all tasks that are still in the array's own record among these? */
 static bool names_all_of(const struct bitset *named, const struct job *j)
 {
@@ -81,15 +61,14 @@ static enum err add_tasks(struct core *c, uint32_t id, const char *text, struct 
 	const struct job *looked = NULL;
 	enum err rc = array_parse(text, array_room_of(c), &a);
 	bool whole = false;
-	struct job **at;
 
 	if (rc != E_OK)
 		return E_INVALID_JOB_ID;
 	t->array = true;
 	t->id = id;
-	at = tasks_index(c, id, a->pending->bits, &t->walked);
+	t->walked += a->pending->bits + a->total;
 	bitset_foreach(i, a->pending) {
-		struct job *j = at[i];
+		struct job *j = job_find_task(c, id, i);
 
 		if (j && j->array) {
 			bool first = looked != j;
@@ -111,7 +90,6 @@ static enum err add_tasks(struct core *c, uint32_t id, const char *text, struct 
 		}
 		bitset_set(t->missing, i);
 	}
-	free(at);
 	array_free(a);
 	return t->count ? E_OK : E_INVALID_JOB_ID;
 }

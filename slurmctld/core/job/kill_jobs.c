@@ -26,7 +26,7 @@ struct mark {
  * a second.  One that names more is refused before anything is signalled. */
 #define WORK_MAX (UINT64_C(1) << 22)
 #define WORK_BYTES 16                   /* of an answer for one unit */
-#define WORK_WALK 64                    /* records passed by for one unit */
+#define WORK_WALK 64                    /* numbers of tasks passed by for one unit */
 #define NAME_LONGEST 1024               /* of a filter, as of the job's member */
 
 struct sweep {

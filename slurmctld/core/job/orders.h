@@ -20,7 +20,7 @@ struct job_targets {
 	bool array;             /* an array or tasks of one were named, not a job */
 	uint32_t id;            /* ... the array's */
 	struct bitset *missing; /* ... tasks that do not exist; NULL none */
-	uint64_t walked;        /* records that finding them passed by: what it cost */
+	uint64_t walked;        /* numbers of tasks that finding them passed by: what it cost */
 };
 /* "12", "12_3", "12_[1-4]", "12+1".  E_INVALID_JOB_ID also when none of an
  * array's named tasks exists; t tells which those are then. */
