@@ -179,7 +179,8 @@ void het_pending_ended(struct core *c, struct job *j, uint32_t state, struct eff
 		if (k != j && job_is_pending(k)) {
 			job_run(k)->exit_code = j->run->exit_code;
 			job_run(k)->req_uid = j->run->req_uid;
-			job_reason(c, k, j->reason, job_str(j, JS_STATE_DESC));
+			if (state != JOB_CANCELLED || j->reason == WAIT_DEP_INVALID)    /* else each keeps what it waited for */
+				job_reason(c, k, j->reason, job_str(j, JS_STATE_DESC));
 			job_end(c, k, state, out);
 		}
 }

@@ -599,6 +599,20 @@ static enum err tasks_by_list(struct step_req *q, struct step *out, const uint32
 	return E_OK;
 }
 
+/* --ntasks-per-node holds where that leaves room for all tasks.  Else, as in Slurm, a node with CPUs for them may have
+ * that number times -c. */
+static void slots_limit(uint32_t *slots, const struct step *s, uint32_t per_node, uint32_t cpt)
+{
+	uint64_t room = 0, most = per_node;
+
+	for (uint32_t i = 0; i < s->node_count; i++)
+		room += slots[i] < most ? slots[i] : most;
+	if (room < s->num_tasks && cpt)
+		most *= cpt;
+	for (uint32_t i = 0; i < s->node_count; i++)
+		slots[i] = slots[i] < most ? slots[i] : (uint32_t)most;
+}
+
 static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t *share)
 {
 	uint32_t *slots = arena_zalloc(q->mem, (out->node_count + 1) * sizeof(*slots)), **tids;
@@ -618,10 +632,9 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 		slots[i] = q->usable[share[order[i]]] / task_cpus(q, share[order[i]], q->by_tasks ? 0 : per_core);
 		if (!slots[i])
 			slots[i] = 1;
-		/* with other distributions the plane is ntasks-per-node */
-		if (plane && !is_plane && slots[i] > plane)
-			slots[i] = plane;
 	}
+	if (plane && !is_plane)         /* with other distributions the plane is ntasks-per-node */
+		slots_limit(slots, out, plane, q->cpt);
 	layout_count(out->task_dist, plane,
 		     q->c->conf->selecttypeparameters & CONF_SELECT_PACK_NODES,
 		     out->node_count, slots, out->num_tasks, tasks);

@@ -129,6 +129,12 @@ static uint32_t too_few_nodes(struct err_text *desc)
 	return WAIT_RESOURCES;
 }
 
+/* The nodes are there, and kept for others.  Stock never blames nodes for that where the job is heterogeneous. */
+static uint32_t nodes_are_kept(const struct requirements *r, struct err_text *desc)
+{
+	return r->job->rare->het_job_id ? WAIT_RESOURCES : too_few_nodes(desc);
+}
+
 /* Are so many nodes of the partition kept that too few are left?  own: also for this job. */
 static bool kept_by_others(struct core *c, const struct requirements *r, bool own)
 {
@@ -230,7 +236,7 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 	if (reason)
 		return reason;
 	if (kept_by_others(c, r, false))
-		return too_few_nodes(desc);
+		return nodes_are_kept(r, desc);
 	if (only_on_kept(c, r)) {
 		*passed = true;
 		err_set(desc, E_OK, "%s", NODES_KEPT_TEXT);
@@ -241,5 +247,5 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 		return job_parts(c, r->job, part, JOB_PARTS_MAX) == 1 || no_such_node(c, r) ? FAIL_BAD_CONSTRAINTS :
 			WAIT_RESOURCES;
 	}
-	return kept_by_others(c, r, true) ? too_few_nodes(desc) : WAIT_RESOURCES;
+	return kept_by_others(c, r, true) ? nodes_are_kept(r, desc) : WAIT_RESOURCES;
 }

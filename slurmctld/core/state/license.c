@@ -265,7 +265,7 @@ const char *licenses_taken(const struct job *j)
 	const char *taken = job_str(j, JS_LICENSES_ALLOC), *asked = job_str(j, JS_LICENSES);
 	struct license_text t;
 
-	if (taken || !j->run->total_nodes || job_is_completing(j))
+	if (taken || !job_str(j, JS_NODES) || job_is_completing(j))
 		return taken;
 	for (const char *p = asked; license_next(&p, &t);)
 		if (t.count)
