@@ -44,3 +44,17 @@ def of_job(seen: Seen, job: str) -> set[str]:
 def of_stock_alone(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
     """Does a job differ in what it has, and is stock wrong about it in a way that ours is not?"""
     return bool(re.fullmatch(r"JobState|NodeList|AllocTRES|on \w+ CPUs", key[1])) and of_job(stock, key[0]) > of_job(ours, key[0])
+
+
+def gpus_of_node(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """Does a node differ in its GPUs in use, of which only ours shows as many as its running jobs have?"""
+    def gpus(text: str) -> int:
+        return sum(map(int, re.findall(r"gpu:(?:\w+:)?(\d+)\(", text)))
+
+    def adds_up(seen: Seen) -> bool:
+        return gpus(seen.get((key[0], "GresUsed"), "")) == sum(
+            gpus(had) for (job, field), had in seen.items() if field == f"on {key[0][5:]} GRES" and seen.get((job, "JobState")) == "RUNNING")
+
+    def without(seen: Seen) -> str:
+        return re.sub(r",gres/gpu\S*", "", seen.get(key, "")) * (key[1] == "AllocTRES")
+    return key[0].startswith("node ") and key[1] in ("GresUsed", "AllocTRES") and without(stock) == without(ours) and adds_up(ours) and not adds_up(stock)

@@ -333,7 +333,8 @@ TABLE: tuple[Known, ...] = (
           "no node has that much memory: stock hopes for one"),
     Known(ANY, r"-p learn.*--mem(-per-cpu)?=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemory(TRES|Node|CPU))$", r"\S*", r"\S*",
           "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING"),
-    Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ Priority$", r"\d+", r"\d+", "stock reckons priorities again in its next period", "PENDING"),
+    Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ Priority$", r"\d+", r"\d+", "stock reckons priorities again in its next period, so not of a job that has started by then"),
+    Known(ANY, r"(?i)priorityjobfactor=", "^queue order$", ".+", ".+", "the same"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ Priority$", "4294967294", r"\d+", "stock ends such a job before it has a priority", "CANCELLED"),
     Known("26.05", r"scontrol update jobid=\S+ QOS=", "^command (err|status)$", "|0", r"j\d+_\S+: Job is no longer pending execution|1",
           "stock gives the QOS to the first record of an array alone, and so has nothing to say of tasks that run"),
@@ -387,7 +388,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"srun .*--gpus=0", "^command out$", r".*gpus=0:[1-9].*", r"((?!gpus=\d*:[1-9]).)*",
           "where the job has memory by GPUs stock gives them to a step that wants none"),
     Known(ANY, r"modify qos \w+ set Priority=", r"^job \S+ Priority$", r"\d+", r"\d+",
-          "stock reckons again the priority of a job that may not begin yet only in its next period", "PENDING"),
+          "stock reckons priorities again in its next period, so not of a job that has started by then"),
     Known(ANY, r"scontrol (u?hold|release) ", "^command err$", r"Job has already finished.*", r"(Invalid job id.*)?",
           "stock keeps a record of some submissions that it refused"),
     Known(ANY, r"scontrol (u?hold|release) jobname=", "^command status$", "1", "0", "the same"),
@@ -538,7 +539,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min.* :", r"^job \S+\+\d+ TimeLimit$", r"\S+", r"\S+",
           "stock starts such a job with its least time; ours has all that it asked for"),
     Known(ANY, r"--prefer=", r"^job \S+ Features$", r"\S+", r"\S+", "ours shows what was asked for, not what was looked for last"),
-    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|None|Partition(TimeLimit|Config|Down)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
+    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|None|Licenses|Partition(TimeLimit|Config|Down)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
           "stock says so of each such job, whoever comes before it, and also where it waits for what another component lacks"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),
@@ -716,6 +717,17 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "select/linear", r"^job \S+ Exclusive$", "NODE", "NO", "stock goes on showing the whole nodes of a job's last run", "PENDING"),
     Known(ANY, r"sacctmgr .*(withcoord|dump)", "^command (out|err)$", r".*(\||Coordinator=')sub\b.*", r"((?!\bsub\b).)*",
           "stock goes on naming the coordinator of an account that was deleted"),
+    Known("26.05", "--reservation=", r"^job \S+ Reason$", "ReqNodeNotAvail,_Reserved_for_other_reservations", "ReqNodeNotAvail,_Reserved_for_maintenance",
+          "another reservation has the nodes of the job's own: ours keeps the words of earlier releases"),
+    Known(ANY, "show runawayjobs", "^command out$", ".*NOTE: Runaway jobs.*", ".*No runaway jobs found.*",
+          "stock's accounts have missed the end of a job of an earlier round"),
+    Known(ANY, "create reservationname=", "^command err$", ".*overlaps with another reservation", ".*Duplicate reservation name",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, "-t 0:30", "^sacct ", r"(\S+\|){2}RUNNING\|0:0\|.*", r"(\S+\|){2}(TIMEOUT\|0:0|CANCELLED\|0:15)\|.*", "stock looks at time limits every 30 s"),
+    Known(ANY, r"jobid=\S+ Licenses=", r"^job \S+ ReqTRES$", r"(?!.*license).*", r".*license/lic=\d",
+          "stock leaves the figures as they were where the partition has no room for the job's size", "PENDING"),
+    Known(ANY, r"sbatch.* -p \w+,(?!.*job\.sh)", "^command err$", ".*Immediate execution impossible, insufficient priority", ".*Requested nodes are busy",
+          "it cannot start at once for another reason in each partition: either is told"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -869,6 +881,8 @@ BETTER: tuple[Better, ...] = (
            "the step inherits its job's GPUs, and fits: stock puts tasks on nodes that have too few of them"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(--gpus-per-task|--ntasks-per-gpu)).*=plane=", "Requested node configuration is not available", r"\1",
            "stock wants room for whole planes on each node"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d)(?=.* -c\d).* -w", "Requested nodes are busy|Cancelled pending job step", r"\1",
+           "without -n stock counts a step's tasks by the nodes that it has not named, finds too few of these, and waits for ever"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -N[2-9])(?!.* -n\d)", "NumCPUs", "2", "[4-9]", "stock counts the CPUs of one task for all nodes together", updated="CPUsPerTask=2"),
@@ -939,6 +953,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "conf PartitionName=main ReqResv", "JobState", "PENDING", "RUNNING", "stock does not go on to its other partition"),
     Apart(ANY, "--deadline=", "JobState", "PENDING", "DEADLINE", "stock finds that out when its scheduler looks at the job", "TimeLimit="),
     Apart(ANY, r"--kill-on-invalid-dep=yes.* -H", "JobState", "PENDING", "CANCELLED", "stock looks once a minute at what a held job waits for"),
+    Apart(ANY, "--kill-on-invalid-dep=yes", "JobState", "PENDING", "CANCELLED", "the same of one that comes back held", "requeuehold "),
     Apart(ANY, "--kill-on-invalid-dep=yes", "JobState", "PENDING", "CANCELLED", "the same of one that was held later", waited=r"JobHeld\w+"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--gpus-per-socket", "JobState", "PENDING", "RUNNING", "stock takes such a job and never starts it"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "

@@ -124,7 +124,7 @@ class Pair:
         told = self.told() if found else []
         return {k: v for k, v in found.items()
                 if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[0] not in refused and
-                not known.reason(self.release, told, self.seen, k, v)}
+                not known.reason(self.release, told, self.seen, k, v) and not breaches.gpus_of_node(self.seen, self.ours, k)}
 
     def beside_newest(self, found: Differences, shown: sight.Seen | None = None) -> tuple[Differences, Differences]:
         """The differences that stay when the newest release has shown that, and the others."""

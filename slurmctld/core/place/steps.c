@@ -408,21 +408,32 @@ static enum err use_list(struct step_req *q)
 	return E_OK;
 }
 
-/* Without -n: as many tasks as the largest nodes hold. */
+static uint32_t cpus_for_default(const struct step_req *q, uint32_t k)
+{
+	return q->by_tasks ? q->usable[k] : q->alloc->share[k].cpus;
+}
+
+/* Without -n: as many tasks as the nodes hold that the step has named, and the largest of `set` that it may have beside
+ * them. */
 static enum err default_tasks(struct step_req *q, const bool *set)
 {
-	uint32_t cpt = q->cpt ? q->cpt : 1, n = 0, tasks = 0;
+	uint32_t cpt = q->cpt ? q->cpt : 1, n = 0, named = 0, tasks = 0, most;
 	struct weighed *v;
 
 	if (q->tasks != NO_VAL || q->external)
 		return E_OK;
 	v = arena_alloc(q->mem, q->n * sizeof(*v));
-	for (uint32_t k = 0; k < q->n; k++)
-		if (set[k])
-			v[n++] = (struct weighed){ UINT32_MAX - (q->by_tasks ? q->usable[k] : q->alloc->share[k].cpus), k };
+	for (uint32_t k = 0; k < q->n; k++) {
+		named += q->picked[k];
+		if (q->picked[k])
+			tasks += cpus_for_default(q, k) / cpt;
+		else if (set[k])
+			v[n++] = (struct weighed){ UINT32_MAX - cpus_for_default(q, k), k };
+	}
+	most = named ? nodes_or_all(q->msg->max_nodes, q->min_nodes) : q->max_nodes;
 	qsort(v, n, sizeof(*v), weighed_cmp);
-	for (uint32_t i = 0; i < n && i < q->max_nodes; i++)
-		tasks += (UINT32_MAX - (uint32_t)v[i].weight) / cpt;
+	for (uint32_t i = 0; i < n && named + i < most; i++)
+		tasks += cpus_for_default(q, v[i].node) / cpt;
 	if (!tasks)
 		return E_TOO_MANY_REQUESTED_CPUS;
 	q->tasks = tasks;
@@ -546,7 +557,7 @@ static enum err pick_nodes(struct step_req *q)
 
 		if (count(q, set) + count(q, q->picked) < q->min_nodes)
 			return E_NODES_BUSY;
-		e = default_tasks(q, count(q, q->picked) ? q->picked : set);
+		e = default_tasks(q, set);
 		if (e)
 			return e;
 	}

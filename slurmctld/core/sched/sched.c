@@ -245,7 +245,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			    uint32_t parts, struct gate_ask *t)
 {
 	enum err e = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-	const struct part *busy = NULL;         /* it waits for nodes there */
+	bool busy = false;              /* it waits for nodes in one of them */
 	bool looked = false;
 
 	t->reason = WAIT_PART_DOWN;
@@ -279,19 +279,18 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		if (t->desc)
 			t->desc->text[0] = '\0';
 		e = gate_place(c, &r, t);
-		if (e && t->reason == FAIL_BAD_CONSTRAINTS && busy &&
-		    bitset_count_and(part[i]->nodes, busy->nodes) == bitset_count(part[i]->nodes)) {
-			t->reason = WAIT_RESOURCES;     /* these nodes are some of those */
+		if (e && t->reason == FAIL_BAD_CONSTRAINTS && busy) {
+			t->reason = WAIT_RESOURCES;     /* nothing is bad: it will run in the other one */
 			e = E_NODES_BUSY;
 			if (t->desc)
 				t->desc->text[0] = '\0';
 		} else if (e == E_NODES_BUSY && t->reason == WAIT_RESOURCES) {
-			busy = part[i];
+			busy = true;
 		}
 	}
 	t->busy = e != E_OK && busy;
 	/* the job keeps its place where it can run, though it never could in another partition */
-	return t->busy && (t->reason == FAIL_BAD_CONSTRAINTS || t->reason == WAIT_RESOURCES || t->reason == WAIT_NODE_NOT_AVAIL) ?
+	return t->busy && (t->reason == WAIT_RESOURCES || t->reason == WAIT_NODE_NOT_AVAIL) ?
 		E_NODES_BUSY : e;
 }
 

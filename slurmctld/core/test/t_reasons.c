@@ -208,11 +208,33 @@ static void kept_nodes(void)
 	world_end(&W);
 }
 
+/* The node of its second partition lacks the disk, those of its first are busy. */
+static void busy_in_one(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		    "NodeName=c[1-2] CPUs=4 TmpDisk=100\nNodeName=c3 CPUs=4\n"
+		    "PartitionName=p Nodes=c[1-2] Default=YES\nPartitionName=other Nodes=c3\n");
+	register_all(&W);
+	run_helper(BUSY, "p", NULL, 2);
+	d = desc(&W, true);
+	d->partition = "p,other";
+	d->pn_min_tmp_disk = 50;
+	id = submit(&W, d);
+	sched(&W);
+	ok(job_find(W.c, id)->reason == WAIT_RESOURCES, "a job that will run in one of its partitions has no bad constraints: %s",
+	   job_reason_text(job_find(W.c, id)->reason));
+	world_end(&W);
+}
+
 int main(void)
 {
 	uint32_t bad = 0;
 
 	kept_nodes();
+	busy_in_one();
 
 	for (uint32_t o = 0; o < OBSTACLES; o++) {
 		const char *why = try_set(1u << o);
