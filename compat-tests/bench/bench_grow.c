@@ -7,6 +7,7 @@
 #include <math.h>
 
 #include "compat-tests/bench/cluster.h"
+#include "wire/base/strbuf.h"
 #include "wire/proto/step.h"
 
 /* One array of so many tasks, run and forgotten. */
@@ -226,6 +227,100 @@ static void shape_limits(uint32_t n)
 	run_out();
 }
 
+/* An array of so many tasks, all with records of their own; the id of which is returned. */
+static uint32_t array_apart(uint32_t n, const char *throttle, uint16_t mail)
+{
+	struct job_desc_msg *d = like(0);
+	uint32_t id = W.c->next_job_id;
+	char text[64];
+
+	snprintf(text, sizeof(text), "0-%u%s", n - 1, throttle);
+	d->array_inx = text;
+	d->mail_type = mail;
+	send(d);
+	for (uint32_t i = 0; i < n; i++) {
+		snprintf(text, sizeof(text), "%u_%u", id, i);
+		d = update_desc(&W, NO_VAL);
+		d->job_id_str = text;
+		d->comment = "apart";
+		rpc_as(&W, 0, REQUEST_UPDATE_JOB, d);
+	}
+	return id;
+}
+
+/* Each task of an array is updated; then they run, a hundred at a time, and one mail tells of all. */
+static void shape_apart(uint32_t n)
+{
+	array_apart(n, "%100", MAIL_BEGIN | MAIL_END | MAIL_FAIL);
+	run_out();
+}
+
+/* An array with a job behind each task is held, released and cancelled; those jobs go with it. */
+static void shape_cancel(uint32_t n)
+{
+	uint32_t id = array_apart(n, "", 0);
+	char text[64];
+
+	for (uint32_t i = 0; i < n; i++) {
+		struct job_desc_msg *d = like(0);
+
+		snprintf(text, sizeof(text), "afterok:%u_%u", id, i);
+		d->dependency = text;
+		send(d);
+	}
+	snprintf(text, sizeof(text), "%u", id);
+	for (uint32_t release = 0; release < 2; release++) {
+		struct job_desc_msg *d = update_desc(&W, NO_VAL);
+
+		d->job_id_str = text;
+		d->priority = release ? INFINITE : 0;
+		rpc_as(&W, 0, REQUEST_UPDATE_JOB, d);
+	}
+	world_cancel(&W, text);
+	tick(&W, 3);
+	run_out();
+}
+
+/* So many jobs wait for all of an array of as many tasks. */
+static void shape_behind(uint32_t n)
+{
+	struct job_desc_msg *d = like(0);
+	char text[64];
+
+	snprintf(text, sizeof(text), "0-%u", n - 1);
+	d->array_inx = text;
+	send(d);
+	for (uint32_t i = 0; i < n; i++) {
+		d = like(i);
+		d->dependency = "afterok:1";
+		send(d);
+	}
+	run_out();
+}
+
+/* One job waits for so many, which end one by one. */
+static void shape_gather(uint32_t n)
+{
+	struct strbuf all = { 0 };
+	struct job_desc_msg *d;
+
+	strbuf_add(&all, "afterok");
+	for (uint32_t i = 0; i < n; i++) {
+		strbuf_printf(&all, ":%u", W.c->next_job_id);
+		send(like(0));
+	}
+	d = like(0);
+	d->dependency = all.s;
+	send(d);
+	strbuf_fini(&all);
+	passes();
+	for (uint32_t id = 1; id <= n; id++) {
+		end_job(id);
+		passes();
+	}
+	run_out();
+}
+
 #define TWO_PARTS "PartitionName=q Nodes=n[1-100] DefMemPerCPU=100 PriorityTier=2\n"
 
 static const struct shape {
@@ -238,6 +333,10 @@ static const struct shape {
 	{ "chain", shape_chain, 2500, 100, "" },
 	{ "fan", shape_fan, 10000, 1000, "" },
 	{ "singleton", shape_singleton, 2500, 1000, "" },
+	{ "behind", shape_behind, 5000, 1000, "" },
+	{ "gather", shape_gather, 1000, 1000, "" },
+	{ "apart", shape_apart, 5000, 100, "MailProg=/bin/true\n" },
+	{ "cancel", shape_cancel, 5000, 100, "DependencyParameters=kill_invalid_depend\n" },
 	{ "mixed", shape_mixed, 10000, 1000, TWO_PARTS },
 	{ "licenses", shape_licenses, 2500, 1000, "Licenses=mat:100\n" },
 	{ "reservations", shape_resv, 250, 100, "" },

@@ -337,13 +337,7 @@ static void event_hold(uint32_t i)
 
 static void event_cancel(uint32_t i)
 {
-	struct job_step_kill_msg m;
-
-	wire_init(&job_step_kill_msg_desc, &m);
-	m.sjob_id = TEXT("%u", some_job(i));
-	m.step_id.job_id = m.step_id.step_id = NO_VAL;
-	m.signal = 9;
-	rpc_as(&W, 0, REQUEST_KILL_JOB, &m);
+	world_cancel(&W, TEXT("%u", some_job(i)));
 }
 
 static void event_drain(uint32_t i)

@@ -67,6 +67,7 @@ __attribute__((unused)) static void run_out(void)
 		passes();
 	} while (end_all());
 	tick(&W, 61);
+	tick(&W, 61);           /* the first record of an array goes after the others */
 	if (W.c->job_count)
 		printf("# %u jobs are left\n", W.c->job_count);
 }

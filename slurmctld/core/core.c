@@ -184,8 +184,8 @@ static void job_settle(struct core *c, struct job *j)
 		job_dirty(c, j);
 	}
 	head = array_head(c, j);
-	if (head && head != j && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
-		head->array->running++;
+	if (head && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
+		job_ties(head)->tasks_running++;
 	if (job_memory_due(j) <= c->now)        /* what it uses now says nothing of that time */
 		j->alloc->mem_looked = true;
 	if ((j->sluid & SLUID_TIME) > c->next_sluid)

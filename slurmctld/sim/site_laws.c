@@ -302,8 +302,8 @@ static void check_array(struct vcluster *v, const struct job *head)
 
 	for (const struct job *t = job_array_first(v->w.c, head->array_job_id); t; t = job_array_next(t))
 		running += holds(t) || t->keeps_turn;
-	if (running != head->array->running)
-		vcluster_fault(v, "array %u counts %u tasks as running, and has %u", head->id, head->array->running, running);
+	if (running != head->ties->tasks_running)
+		vcluster_fault(v, "array %u counts %u tasks as running, and has %u", head->id, head->ties->tasks_running, running);
 }
 
 void site_check_books(struct vcluster *v)

@@ -534,3 +534,53 @@ void depend_show_again(struct core *c, struct job *j)
 	}
 	free(now);
 }
+
+#define LONG_LIST 1024          /* bytes */
+
+/* The next condition in the text, from `at` on, that has this ":12" or ":12_3" in it.  *end: behind its comma. */
+static const char *cond_naming(const char *text, const char *at, const char *name, const char **end)
+{
+	size_t len = strlen(name);
+
+	while ((at = strstr(at, name)) && at[len] >= '0' && at[len] <= '9')
+		at += len;
+	if (!at)
+		return NULL;
+	*end = at + strcspn(at, ",");
+	*end += **end == ',';
+	while (at > text && at[-1] != ',')
+		at--;
+	return at;
+}
+
+bool depend_strike(struct core *c, struct job *j, uint32_t job_id, uint32_t task)
+{
+	const char *text = job_str(j, JS_DEPENDENCY), *rest = text, *from, *to;
+	struct check k = { .c = c, .j = j };
+	struct strbuf left = { 0 };
+	char name[32], one[80];
+	bool any, done;
+
+	if (!text || j->ties->dep_bytes < LONG_LIST || strchr(text, '?') || strstr(text, "aftercorr"))
+		return false;
+	snprintf(name, sizeof(name), task == NO_VAL ? ":%u" : ":%u_%u", job_id, task);
+	for (const char *at = text; (from = cond_naming(text, at, name, &to)); at = to) {
+		snprintf(one, sizeof(one), "%.*s", (int)strcspn(from, ","), from);
+		k.met = false;
+		k.never |= !depend_walk(one, &any, visit_test, &k);
+		if (k.met) {
+			strbuf_addn(&left, rest, (size_t)(from - rest));
+			rest = to;
+		}
+	}
+	strbuf_add(&left, rest);
+	done = !k.never && left.len;
+	if (done && rest != text) {
+		left.s[left.len - (left.s[left.len - 1] == ',')] = '\0';
+		job_str_set(j, JS_DEPENDENCY, left.s);
+		depend_link(c, j);
+		job_dirty(c, j);
+	}
+	strbuf_fini(&left);
+	return done;
+}

@@ -21,6 +21,9 @@ bool depend_may_be_met(struct core *c, enum depend_of of, uint32_t job_id);
 void depend_sums_keep(struct core *c, bool keep);
 /* A task of that array has ended meanwhile. */
 void depend_sum_forget(struct core *c, uint32_t array_job_id);
+/* A long list of which all must be met is not gone through for one job or task (NO_VAL: none) that it names: the
+ * conditions about that one leave it if they are met.  False: the job needs depend_refresh(). */
+bool depend_strike(struct core *c, struct job *j, uint32_t job_id, uint32_t task);
 /* What is met leaves the text of a job that waits on. */
 void depend_show_again(struct core *c, struct job *j);
 

@@ -186,7 +186,9 @@ static void wake_waiting(struct core *c, uint64_t what, uint32_t task, struct ef
 
 		if (!o || !o->ties->dep_listed || came_as(o) >= kept || (named && depend_name(o) != what))
 			continue;
-		wake_one(c, o, task, out);
+		if (named || !job_is_pending(o) ||
+		    !depend_strike(c, o, (uint32_t)what, depend_key_of(what) == DEPEND_TASK ? depend_key_task(what) : NO_VAL))
+			wake_one(c, o, task, out);
 		/* who keeps a job of that name back keeps all the later ones back as well */
 		if (named && job_is_pending(o) && depend_singleton(c, o) == DEPEND_WAIT)
 			kept = came_as(o);

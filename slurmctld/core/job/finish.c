@@ -176,8 +176,10 @@ void array_task_ended(struct core *c, struct job *j)
 
 	j->keeps_turn = false;
 	c->wants_sched = true;
-	if (head && head != j && head->array->running) {
-		head->array->running--;
+	if (!head || !head->ties->tasks_running)
+		return;
+	job_ties(head)->tasks_running--;
+	if (head->array) {
 		job_touch(c, head);
 		sched_job_changed(c, head);
 	}

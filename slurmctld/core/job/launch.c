@@ -488,8 +488,8 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	manager_choose(c, j, out);
 	ports_give(c, j, p);
 	head = array_head(c, j);
-	if (head && head != j)
-		head->array->running++;
+	if (head)
+		job_ties(head)->tasks_running++;
 	c->stats.started++;
 	histogram_add(&c->stats.wait, c->now_usec - j->eligible_time * 1000000);
 	mail_started(c, j, out);

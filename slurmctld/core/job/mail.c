@@ -258,7 +258,7 @@ static const struct job *speaker(const struct core *c, const struct job *j)
 
 void mail_started(struct core *c, const struct job *j, struct effects *out)
 {
-	if (!(j->rare->mail_type & MAIL_BEGIN))
+	if (!(j->rare->mail_type & MAIL_BEGIN) || (as_array(j) && speaker(c, j)->ties->tasks_running > 1))
 		return;
 	if (as_array(j))
 		for (const struct job *t = job_array_first(c, j->array_job_id); t;

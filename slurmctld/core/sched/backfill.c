@@ -284,8 +284,8 @@ static bool is_promised(const struct plan *p, const struct job *j)
 	const struct job_array *a = j->array;
 	uint32_t want = a ? bitset_count(a->pending) : 1;
 
-	if (a && a->max_running && a->max_running - a->running < want)
-		want = a->max_running - a->running;
+	if (a && a->max_running && a->max_running - j->ties->tasks_running < want)
+		want = a->max_running - j->ties->tasks_running;
 	return promises_of(p, j, want) == want;
 }
 

@@ -109,12 +109,12 @@ static bool outlook_job(struct core *c, struct plan *p, const struct sched_ops *
 static void outlook_tasks(struct core *c, struct plan *p, struct sched_entry *e, uint64_t work_most)
 {
 	const struct job_array *a = e->job->array;
-	uint32_t n = a ? bitset_count(a->pending) : 1;
+	uint32_t n = a ? bitset_count(a->pending) : 1, running = e->job->ties->tasks_running;
 	struct part_queue *q = e->group->queue;
 	struct plan_answer at;
 
-	if (a && a->max_running && a->max_running < n + a->running)
-		n = a->max_running > a->running ? a->max_running - a->running : 0;
+	if (a && a->max_running && a->max_running < n + running)
+		n = a->max_running > running ? a->max_running - running : 0;
 	p->preempts = false;
 	for (uint32_t i = 1; i < n && i < ARRAY_TASKS && c->placer->work < work_most; i++) {
 		arena_reset(&p->place);

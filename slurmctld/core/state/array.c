@@ -149,9 +149,7 @@ const char *array_mask(const struct job_array *a, struct arena *mem)
 
 struct job *array_head(const struct core *c, const struct job *j)
 {
-	struct job *h = j->array_job_id ? job_find(c, j->array_job_id) : NULL;
-
-	return h && h->array ? h : NULL;
+	return j->array_job_id ? job_find(c, j->array_job_id) : NULL;
 }
 
 uint32_t array_most_running(const struct job *head)
@@ -164,18 +162,10 @@ uint32_t array_most_running(const struct job *head)
 
 bool array_is_full(const struct core *c, const struct job *j)
 {
-	const struct job *head = j->array ? j : j->array_job_id ? job_find(c, j->array_job_id) : NULL;
-	uint32_t most = head ? array_most_running(head) : 0, running = 0;
+	const struct job *head = array_head(c, j);
+	uint32_t most = head ? array_most_running(head) : 0;
 
-	if (!most)
-		return false;
-	if (head->array)
-		return head->array->running >= most;
-	/* no task waits in the head any more, which counted them */
-	for (const struct job *t = job_array_first(c, j->array_job_id); t && running < most;
-	     t = job_array_next(t))
-		running += job_is_running(t) || job_base(t) == JOB_SUSPENDED || t->keeps_turn;
-	return running >= most;
+	return most && head->ties->tasks_running >= most;
 }
 
 static struct job *copy_of(struct core *c, const struct job *head)

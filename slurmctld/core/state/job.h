@@ -121,7 +121,6 @@ struct job_array {
 	struct bitset *pending;         /* task ids still in this record */
 	uint32_t total;                 /* tasks at submission */
 	uint32_t max_running;           /* %N, 0 no limit */
-	uint32_t running;               /* of this array, counted at its head */
 };
 
 /* What is noted of a waiting job as it is looked at; the scheduler's. */
@@ -164,6 +163,7 @@ struct job_ties {
 	struct job *het_next;           /* next component of a heterogeneous job */
 	struct job *dep_prev, *dep_next;/* those that wait for others */
 	uint32_t dep_bytes;             /* of its text, as counted in core->dep_bytes */
+	uint32_t tasks_running;         /* of an array, in the record with its id: those that count against its throttle */
 	bool dep_listed;                /* among those that wait for others */
 };
 

@@ -203,7 +203,7 @@ void array_free(struct job_array *a);
 struct job *array_split(struct core *c, struct job *head, uint32_t task);
 /* The tasks that still wait, as clients expect them: a hexadecimal mask. */
 const char *array_mask(const struct job_array *a, struct arena *mem);
-/* The record that stands for the tasks not started yet; NULL: there is none. */
+/* The record with the id of the job's array: it has the throttle, and the tasks without a record.  NULL: no array. */
 struct job *array_head(const struct core *c, const struct job *j);
 /* "1-100%5": so many tasks may run at a time; 0 all. */
 uint32_t array_most_running(const struct job *head);

@@ -106,12 +106,12 @@ static void throttle_and_nodes(void)
 	ok(job_is_completing(job_find(w.c, first)) && task_runs(id, 2), "a node that takes long holds nobody up");
 	clean(&w, first);
 	sched(&w);
-	ok(job_find(w.c, id)->array->running == 1 && !task_runs(id, 3), "and one task runs at a time");
+	ok(job_find(w.c, id)->ties->tasks_running == 1 && !task_runs(id, 3), "and one task runs at a time");
 	batch_complete(&w, job_find_task(w.c, id, 2)->id, 0);
 	world_restart(&w);
 	register_all(&w);
 	sched(&w);
-	ok(job_find(w.c, id)->array->running == 1 && task_runs(id, 3), "after a restart, too");
+	ok(job_find(w.c, id)->ties->tasks_running == 1 && task_runs(id, 3), "after a restart, too");
 }
 
 int main(void)

@@ -11,7 +11,7 @@
 #define TASKS 14                /* of an array: more than wait with records of their own */
 
 static struct world w;
-static uint32_t seed, freed, waited;
+static uint32_t seed, freed, waited, long_lists;
 static char text[80];
 
 #define TEXT(...) (snprintf(text, sizeof(text), __VA_ARGS__), text)
@@ -54,18 +54,35 @@ static uint32_t whole_id(const struct job *j)
 	return j->array_job_id ? j->array_job_id : j->id;
 }
 
+/* A list that is too long to be gone through at each end. */
+static const char *long_list(void)
+{
+	static char list[4096];
+	char *at = list;
+
+	for (uint32_t i = 0; i < 80; i++) {
+		const struct job *o = some_job(is_live);
+
+		at += sprintf(at, "%s%s:%u", i ? "," : "", (const char *[]){ "after", "afterany", "afterok" }[i % 40 ? rnd(2) : 2], whole_id(o));
+		if (o->array_job_id && rnd(8))
+			at += sprintf(at, "_%u", o->array ? bitset_last(o->array->pending) - rnd(3) : o->array_task_id);
+	}
+	return list;
+}
+
 static const char *some_dependency(void)
 {
 	static const char *const kind[] = { "after", "afterany", "afterok", "afternotok", "aftercorr", "aftercorr" };
 	const struct job *o = some_job(is_live), *second = some_job(is_live);
 	const char *how = kind[rnd(6)];
 
-	switch (o ? rnd(7) : 0) {
+	switch (o ? rnd(8) : 0) {
 	case 0: return NULL;
 	case 1: return "singleton";
 	case 2: return TEXT("%s:%u_%u", how, whole_id(o), rnd(TASKS));
 	case 3: return TEXT("%s:%u", how, o->id);
 	case 4: return TEXT("%s:%u%cafterany:%u", how, whole_id(o), ",?"[rnd(2)], whole_id(second));
+	case 5: return long_list();
 	default: return TEXT("%s:%u", how, whole_id(o));
 	}
 }
@@ -87,17 +104,6 @@ static void submit_some(void)
 	if (!rnd(6))
 		d->bitflags |= KILL_INV_DEP;
 	submit(&w, d);
-}
-
-static void cancel(const char *which)
-{
-	struct job_step_kill_msg m;
-
-	wire_init(&job_step_kill_msg_desc, &m);
-	m.sjob_id = which;
-	m.step_id.job_id = m.step_id.step_id = NO_VAL;
-	m.signal = 9;
-	rpc_as(&w, 0, REQUEST_KILL_JOB, &m);
 }
 
 static void update(const struct job *j)
@@ -134,9 +140,9 @@ static void happen(void)
 		for (uint32_t n = 1 + rnd(6); n-- && (j = some_job(is_running));)
 			batch_complete(&w, j->id, rnd(8) ? 0 : 256);
 	else if (what < 25)
-		cancel(TEXT("%u_%u", whole_id(j), rnd(TASKS)));
+		world_cancel(&w, TEXT("%u_%u", whole_id(j), rnd(TASKS)));
 	else if (what < 28)
-		cancel(TEXT("%u", j->id));
+		world_cancel(&w, TEXT("%u", j->id));
 	else if (what < 37)
 		update(j);
 	else if (what == 37)
@@ -169,6 +175,22 @@ static bool namesake_in_the_way(const struct job *j)
 	return false;
 }
 
+static bool some_is_met(struct job *j)
+{
+	char *all = mem_strdup(job_str(j, JS_DEPENDENCY)), *any = mem_strdup(all);
+	bool met;
+
+	for (char *p = any; (p = strchr(p, ','));)
+		*p = '?';
+	job_str_set(j, JS_DEPENDENCY, any);
+	met = depend_test(w.c, j) == DEPEND_MET;
+	job_str_set(j, JS_DEPENDENCY, all);
+	long_lists += strlen(all) > 1024;
+	free(all);
+	free(any);
+	return met;
+}
+
 /* What is wrong with a job that has a dependency; NULL: nothing. */
 static const char *wrong_with(struct job *j)
 {
@@ -179,6 +201,8 @@ static const char *wrong_with(struct job *j)
 		return NULL;
 	if (r == DEPEND_MET)
 		return "waits for what has come";
+	if (!j->array && some_is_met(j))
+		return "is shown a condition that is met";
 	if (r == DEPEND_NEVER && !strstr(on, "(failed)"))
 		return "is not told that it waits in vain";
 	if (j->priority && streq(on, "singleton(unfulfilled)") && !namesake_in_the_way(j))
@@ -308,7 +332,7 @@ int main(int argc, char **argv)
 		bad += i < EVENTS;
 		world_end(&w);
 	}
-	ok(!bad && freed && waited, "%u rounds: nobody waits for what has come, and licenses add up", rounds);
+	ok(!bad && freed && waited && long_lists, "%u rounds: nobody waits for what has come, and licenses add up", rounds);
 	free(conf);
 	return tap_done();
 }

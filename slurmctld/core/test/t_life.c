@@ -251,7 +251,7 @@ static void arrays(void)
 	ok(job_find(w.c, id)->array && bitset_count(job_find(w.c, id)->array->pending) == 3,
 	   "three wait");
 	world_restart(&w);
-	ok(job_find(w.c, id)->array->running == 2, "counted again after a restart");
+	ok(job_find(w.c, id)->ties->tasks_running == 2, "counted again after a restart");
 	register_all(&w);
 	t = job_find_task(w.c, id, 1);
 	batch_complete(&w, t->id, 0);

@@ -324,6 +324,18 @@ __attribute__((unused)) static struct job_desc_msg *update_desc(struct world *w,
 	return d;
 }
 
+/* scancel by root, of "12" or "12_3". */
+__attribute__((unused)) static void world_cancel(struct world *w, const char *which)
+{
+	struct job_step_kill_msg m;
+
+	wire_init(&job_step_kill_msg_desc, &m);
+	m.sjob_id = which;
+	m.step_id.job_id = m.step_id.step_id = NO_VAL;
+	m.signal = 9;
+	rpc_as(w, 0, REQUEST_KILL_JOB, &m);
+}
+
 /* The accounts have all records. */
 __attribute__((unused)) static void acknowledge(struct world *w)
 {
