@@ -175,7 +175,7 @@ static void wake_one(struct core *c, struct job *o, uint32_t task, struct effect
 		depend_unlink(c, o);
 }
 
-/* Those that wait under this key.  task: see depend_refresh_task(). */
+/* Looks at the jobs that wait under this key.  task: see depend_refresh_task(). */
 static void wake_waiting(struct core *c, uint64_t what, uint32_t task, struct effects *out)
 {
 	uint32_t count, *id = depend_waiting(c, what, &count), kept = UINT32_MAX;

@@ -311,12 +311,43 @@ static void late_followers(const char *conf)
 	world_end(&w);
 }
 
+/* A job that takes the name of a singleton is in its way from then on, and no longer when it gives the name up. */
+static void renamed(const char *conf)
+{
+	uint32_t other, first, next;
+	struct job_desc_msg *d;
+
+	world_begin(&w, conf);
+	register_all(&w);
+	d = desc(&w, true);
+	d->time_limit = 600;
+	d->name = "other";
+	other = submit(&w, d);
+	d->name = "chain";
+	d->dependency = "singleton";
+	first = submit(&w, d);
+	next = submit(&w, d);
+	settle();
+	d = update_desc(&w, other);
+	d->name = "chain";
+	rpc_as(&w, 0, REQUEST_UPDATE_JOB, d);
+	batch_complete(&w, first, 0);
+	settle();
+	ok(job_is_finished(job_find(w.c, first)) && job_is_pending(job_find(w.c, next)), "a singleton waits for a job that took its name");
+	d->name = "other";
+	rpc_as(&w, 0, REQUEST_UPDATE_JOB, d);
+	settle();
+	ok(job_is_running(job_find(w.c, next)), "and starts when that has another again");
+	world_end(&w);
+}
+
 int main(int argc, char **argv)
 {
 	uint32_t first = argc > 1 ? (uint32_t)atoi(argv[1]) : 1, rounds = argc > 2 ? (uint32_t)atoi(argv[2]) : 150, bad = 0;
 	char *conf = mem_printf("%sLicenses=lic:9\nSlurmdTimeout=0\nBatchStartTimeout=60000\n", world_conf);
 
 	late_followers(conf);
+	renamed(conf);
 	for (uint32_t round = first; round < first + rounds; round++) {
 		uint32_t i = 0;
 
