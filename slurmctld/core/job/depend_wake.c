@@ -242,7 +242,7 @@ void depend_wake_task_soon(struct core *c, const struct job *j, uint32_t task)
 {
 	if (!c->started || !c->dep_first)
 		return;
-	if (c->singletons)
+	if (c->singletons && !job_is_running(j))        /* else it is in the way of all that have its name */
 		woken_add(c, depend_name(j));
 	woken_add(c, depend_key(DEPEND_ENDED, j->id, 0));
 	if (j->array_job_id) {
@@ -253,9 +253,17 @@ void depend_wake_task_soon(struct core *c, const struct job *j, uint32_t task)
 	c->dep_later = c->wants_sched = true;
 }
 
-void depend_wake_soon(struct core *c, const struct job *j)
+static void depend_wake_soon(struct core *c, const struct job *j)
 {
 	depend_wake_task_soon(c, j, j->array ? NO_VAL : j->array_task_id);
+}
+
+void depend_wake_name_soon(struct core *c, const struct job *j)
+{
+	if (!c->started || !c->singletons)
+		return;
+	woken_add(c, depend_name(j));
+	c->dep_later = c->wants_sched = true;
 }
 
 /* No longer than it is remembered. */

@@ -273,9 +273,9 @@ enum depend_result { DEPEND_MET, DEPEND_WAIT, DEPEND_NEVER };
 enum depend_result depend_test(struct core *c, struct job *j);
 /* Job j started or ended: look at those that wait for it, after a pause when it was cancelled. */
 void depend_wake(struct core *c, const struct job *j, struct effects *out);
-/* The same before the next pass: it will have another name. */
-void depend_wake_soon(struct core *c, const struct job *j);
-/* The same for a task that has left the record of its array. */
+/* The singletons of its name are looked at before the next pass: it will have another. */
+void depend_wake_name_soon(struct core *c, const struct job *j);
+/* As depend_wake(), but before the next pass, for a task that has left the record of its array. */
 void depend_wake_task_soon(struct core *c, const struct job *j, uint32_t task);
 /* Before a pass: those for whom depend_wake has put it off. */
 void depend_wake_late(struct core *c, struct effects *out);

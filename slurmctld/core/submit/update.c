@@ -62,7 +62,7 @@ static void follow_name(struct core *c, struct job *j, const char *name)
 {
 	if (!name || streq(name, job_str(j, JS_NAME)))
 		return;
-	depend_wake_soon(c, j);
+	depend_wake_name_soon(c, j);
 	job_str_set(j, JS_NAME, name);
 	namesake_add(c, j);
 	if (!j->ties->dep_listed)
