@@ -180,6 +180,10 @@ def steps():
     r = run(["salloc", "-w", "c1", "--gres=gpu:tesla:2", "sh", "-c", inner], c)
     same(sorted(r.out.splitlines()), ["all 0,1", "none", "one 0", "two 0,1"],
          "steps have what they name, or all", r)
+    if VER >= (23, 11) or OURS:         # stock 22.05 refuses the step
+        idle()
+        r = run(["salloc", "-w", "c2", "--gpus-per-node=2", "srun", "--gres=none", "sh", "-c", "echo none $CUDA_VISIBLE_DEVICES"], c)
+        same(r.out.split(), ["none"], "--gres=none holds against a --gpus-per-node that the step inherits", r)
     flag = shared("both", c)
     body = (f"echo $CUDA_VISIBLE_DEVICES; touch {flag}.$SLURM_STEP_ID; "
             f"for i in $(seq 200); do [ $(ls {flag}.* | wc -l) -lt 2 ] || break; sleep 0.1; done")

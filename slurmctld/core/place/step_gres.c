@@ -8,6 +8,7 @@
 
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/step_i.h"
+#include "slurmctld/core/place/steps.h"
 #include "wire/proto/step.h"
 
 static bool counted(const struct gres_need *g)
@@ -21,6 +22,13 @@ static bool is_gpu(const struct step_req *q, uint32_t t)
 }
 
 /* ---- the request ------------------------------------------------------- */
+
+bool step_wants_no_gres(const struct job_step_create_request_msg *m)
+{
+	const char *comma = m->tres_per_node ? strrchr(m->tres_per_node, ',') : NULL;
+
+	return m->tres_per_node && strcasecmp(comma ? comma + 1 : m->tres_per_node, "none") == 0;
+}
 
 static bool says_gres(const char *text)
 {
@@ -162,7 +170,7 @@ enum err step_gres_parse(struct step_req *q, struct err_text *why)
 	};
 	enum err e = E_OK;
 
-	if (m->tres_per_node && strcasecmp(m->tres_per_node, "NONE") == 0) {
+	if (step_wants_no_gres(m)) {
 		if (m->cpus_per_tres && q->cpus && q->tasks != NO_VAL)  /* srun has counted those of the job's GPUs */
 			q->cpus = q->tasks * (q->cpt ? q->cpt : 1);
 		return E_OK;

@@ -17,6 +17,8 @@ enum err step_place(struct core *c, const struct job *j,
 		    struct err_text *why);
 /* Place the shell of salloc: one task on the job's first node. */
 enum err step_place_interactive(struct core *c, const struct job *j, struct step *out);
+/* --gres=none.  The srun of 22.05 writes that behind the --gpus-per-node that it has inherited. */
+bool step_wants_no_gres(const struct job_step_create_request_msg *m);
 /* Ports for a step that was placed (ports.c), so many as asked; NO_VAL16: as many as it
  * needs where there are any.  E_PORTS_BUSY: srun tries again; E_PORTS_INVALID: more than
  * there are. */

@@ -2,7 +2,6 @@
  *
  * Job steps: created on srun's request, completed by ranges of ranks. */
 #include <stdlib.h>
-#include <strings.h>
 
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/place/steps.h"
@@ -109,7 +108,7 @@ static void tres_copy(struct step *s, const struct job *j,
 		{ &s->tres_per_socket, m->tres_per_socket, JS_TRES_PER_SOCKET },
 		{ &s->tres_per_task, m->tres_per_task, JS_TRES_PER_TASK },
 	};
-	bool none = m->tres_per_node && strcasecmp(m->tres_per_node, "NONE") == 0;
+	bool none = step_wants_no_gres(m);
 	bool own = false;
 
 	for (size_t i = 0; i < 4; i++)
