@@ -224,7 +224,7 @@ static void kind_users(uint32_t i)
 	send(d);
 }
 
-/* Of each user's jobs only some gain age (MaxJobsAccrue). */
+/* MaxJobsAccrue lets only some jobs of each user gain age. */
 static void kind_accrue(uint32_t i)
 {
 	struct job_desc_msg *d = plain();

@@ -19,7 +19,7 @@ static bool depend_ended(const struct job *j)
 	return job_is_finished(j) && !job_is_completing(j);
 }
 
-/* Its nodes are there. */
+/* A job has begun when it has started and its nodes are up. */
 static bool depend_begun(const struct job *j)
 {
 	return !job_is_pending(j) && !(job_is_running(j) && j->state & JOB_CONFIGURING);

@@ -71,7 +71,7 @@ static void refresh_task(struct core *c, struct job *head, uint32_t task, struct
 		depend_refresh(c, j, out);
 }
 
-/* Its tasks follow those of another array one by one.  only: the task to look at; NO_VAL all. */
+/* aftercorr: the tasks in `head` follow those of another array one by one.  only: the task to look at; NO_VAL: all. */
 static void refresh_tasks(struct core *c, struct job *head, uint32_t only, struct effects *out)
 {
 	if (only != NO_VAL) {
