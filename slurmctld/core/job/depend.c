@@ -106,7 +106,7 @@ static bool array_had(struct core *c, uint32_t array_job_id, uint32_t task)
 		if (!head || array_parse(job_str(head, JS_ARRAY_INX), array_room_of(c), &s->tasks) != E_OK)
 			s->tasks = NULL;
 	}
-	had = s->tasks && task < s->tasks->pending->bits && bitset_test(s->tasks->pending, task);
+	had = s->tasks && bitset_test(s->tasks->pending, task);
 	depend_sums_keep(c, false);
 	return had;
 }

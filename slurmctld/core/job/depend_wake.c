@@ -75,7 +75,7 @@ static void refresh_task(struct core *c, struct job *head, uint32_t task, struct
 static void refresh_tasks(struct core *c, struct job *head, uint32_t only, struct effects *out)
 {
 	if (only != NO_VAL) {
-		if (only < head->array->pending->bits && bitset_test(head->array->pending, only))
+		if (bitset_test(head->array->pending, only))
 			refresh_task(c, head, only, out);
 		return;
 	}
