@@ -417,6 +417,32 @@ static void view_offer(struct core *c, const struct offer *o, struct core_view *
 	v->used_cores = bitset_count(used);
 }
 
+/* Leaves the offer the restricted cores of as many GPUs as the node is going to give.  Returns how many of these CPUs
+ * are left, or 0 when they are too few: the next choice of nodes knows better then. */
+static uint32_t share_restrict(const struct core *c, const struct requirements *r, struct offers *of, struct job_share s,
+			       uint32_t cpus, const uint64_t *left, uint32_t later)
+{
+	const struct node *n = c->node[s.node];
+	struct offer *o = of->now[s.node];
+	uint32_t had = bitset_count(o->cores), cores = had, least = s.cpus > r->mem_cpus ? s.cpus : r->mem_cpus, with_gpus = 0;
+	uint64_t *units = arena_alloc(&c->placer->mem, of->count * sizeof(*units));
+
+	s.cpus = (uint16_t)cpus;
+	for (uint32_t k = 0; k < of->count; k++) {
+		units[k] = gres_on_node(&of->need[k], s.tasks, n->sockets);
+		units[k] = units[k] ? units[k] : part_of_job(of, k, &s, left[k], later);
+		with_gpus += (uint32_t)units[k] * of->cpus[k];
+		cores = restricted_limit(of, o, k, units[k], NULL);
+	}
+	if (cores >= had || cores >= cores_for_cpus(r, n, cpus))
+		return cpus;
+	cpus = cores * core_cpus(r, n);
+	if (cpus >= least && cpus >= with_gpus)
+		return cpus;
+	restricted_learn(c, of, s.node, units);
+	return 0;
+}
+
 /* CPUs to take of a node. */
 static uint32_t share_cpus(const struct requirements *r, const struct offers *of,
 			   const struct job_share *s, uint32_t cap)
@@ -457,7 +483,7 @@ static uint32_t sockets_closed(const struct node *n, const struct job_share *s, 
 
 /* Cores and gres of one node.  False: there are not so many cores, or whole sockets reach into what is promised to others. */
 static bool share_fill(struct core *c, struct requirements *r, enum fit_view view,
-		       const struct offers *of, struct job_share *s, uint64_t *left, uint32_t later,
+		       struct offers *of, struct job_share *s, uint64_t *left, uint32_t later,
 		       struct arena *mem, struct placement *out)
 {
 	const struct node *n = c->node[s->node];
@@ -466,6 +492,8 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 
 	node_view(c, r, n, view, &v);
 	used = v.used_cores;
+	if (v.gpu_of && !(cpus = share_restrict(c, r, of, *s, cpus, left, later)))
+		return false;
 	if (of && !r->whole)
 		view_offer(c, of->now[s->node], &v);
 	s->cpus = (uint16_t)cores_pick(r, n, &v, cpus, out->cores, s->core_off);
@@ -498,7 +526,7 @@ static void share_repeat(struct job_share *s, struct bitset *cores)
 
 /* Cores and gres of all nodes. */
 static bool shares_fill(struct core *c, struct requirements *r, enum fit_view view,
-			const struct offers *of, struct job_share *share, uint32_t count, uint64_t *left,
+			struct offers *of, struct job_share *share, uint32_t count, uint64_t *left,
 			struct arena *mem, struct placement *out)
 {
 	uint32_t charged = 0;
@@ -546,12 +574,14 @@ static bool share_finish(struct core *c, struct requirements *r, enum fit_view v
 	node_view(c, r, n, view, &v);
 	if ((of || r->whole) && (view == FIT_NOW || r->by_number) && !devices_number(c, r, &v.gres, out->cores, s))
 		return false;
+	if (v.gpu_of && (view == FIT_NOW || r->by_number) && !restricted_devices(c, of, out->cores, s))
+		return false;
 	s->mem_mb = share_mem(c, r, of, n, s);
 	return share_enough(c, r, of, s, &v);
 }
 
 enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
-		  const struct offers *of, const struct bitset *nodes, struct arena *mem,
+		  struct offers *of, const struct bitset *nodes, struct arena *mem,
 		  struct placement *out)
 {
 	uint32_t count = bitset_count(nodes), at = 0, off = 0;

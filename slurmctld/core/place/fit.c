@@ -267,12 +267,15 @@ static enum err fit_among(struct core *c, struct requirements *r, enum fit_view 
 			  const struct bitset *among, struct offers *of, struct arena *mem,
 			  struct placement *out)
 {
-	for (uint32_t choice = 1; look_at_nodes(c, r, view, among, of) >= r->min_nodes; choice++) {
+	for (uint32_t choice = 0; look_at_nodes(c, r, view, among, of) >= r->min_nodes; ) {
 		const struct bitset *nodes = choose_among(c, r, view, of);
+		uint32_t lessons = of ? of->lessons : 0;
 
 		if (nodes && place_on(c, r, view, of, nodes, mem, out) == E_OK)
 			return E_OK;
-		among = nodes && choice < CHOICES_MOST ?
+		if (of && of->lessons > lessons && of->lessons < CHOICES_MOST)
+			continue;
+		among = nodes && ++choice < CHOICES_MOST ?
 			without_smallest(c, r, of, nodes, c->placer->looked, 2 * choice > CHOICES_MOST) : NULL;
 		if (!among)
 			break;

@@ -220,37 +220,3 @@ bool gres_has_sockets(const struct node *n, const struct gres_place *p)
 		near += gres_near(n, p, k);
 	return near && near < n->sockets;
 }
-
-/* GPUs that a node may have to give for t, at the most. */
-static uint64_t gpus_most(const struct requirements *r, uint32_t t)
-{
-	const struct gres_need *g = &r->gres[t];
-
-	return g->node ? g->node : g->task ? g->task * (r->tasks ? r->tasks : 1) :
-	       g->socket ? UINT64_MAX : g->job;
-}
-
-uint64_t gres_gpus_for(const struct core *c, const struct requirements *r, const struct node *n,
-		       const struct core_view *v, const uint8_t *gpu_of)
-{
-	uint64_t mine = 0, busy = 0;
-
-	for (uint32_t k = 0; v->used && k < n->cores; k++)
-		if (gpu_of[k] != GPU_CORE_FREE && bitset_test(v->used, k))
-			busy |= UINT64_C(1) << gpu_of[k];
-	for (uint32_t t = 0; r->any_gres && t < c->gres_type_count; t++) {
-		uint64_t most = gpus_most(r, t);
-
-		if (most && conf_gres_shared(c->gres_name[t]))
-			return UINT64_MAX;      /* parts: as stock, those of every GPU */
-		for (uint32_t i = 0; streq(c->gres_name[t], "gpu") && i < n->devices->place_count; i++) {
-			const struct gres_place *p = &n->devices->place[i];
-			uint64_t open = gres_asked_by(c, p->type, t) ? p->devs & ~mine & ~busy &
-				gres_open(c, n, p->type, &v->gres) : 0;
-
-			for (; open && most; open &= open - 1, most--)
-				mine |= open & (~open + 1);
-		}
-	}
-	return mine;
-}

@@ -169,10 +169,11 @@ static void view_gres(struct core *c, const struct requirements *r, const struct
 	v->gres.used = used;
 }
 
-/* Of the cores kept for jobs with GPUs this one has those of as many GPUs as it may get. */
+/* Restricted cores of GPUs that the job cannot get are as good as used. */
 static void view_gpu_cores(struct core *c, const struct requirements *r, const struct node *n,
 			   enum fit_view view, struct core_view *v)
 {
+	bool counted = view == FIT_LOAD && v->used_cores;       /* which cores a load has is not known */
 	struct bitset *used;
 	uint8_t *gpu_of;
 	uint64_t mine;
@@ -182,20 +183,21 @@ static void view_gpu_cores(struct core *c, const struct requirements *r, const s
 	gpu_of = arena_alloc(&c->placer->mem, n->cores + 1);
 	if (!gpu_cores(c, n, gpu_of))
 		return;
-	mine = gres_gpus_for(c, r, n, v, gpu_of);
+	mine = restricted_open(c, r, n, &v->gres, counted);
 	used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
 	bitset_init(used, n->cores);
-	if (v->used)
-		bitset_copy(used, v->used);
+	if (v->used || v->spec)
+		bitset_copy(used, v->used ? v->used : v->spec);
 	for (uint32_t k = 0; k < n->cores; k++) {
 		if (gpu_of[k] == GPU_CORE_FREE || mine >> gpu_of[k] & 1)
 			continue;
-		if (view == FIT_LOAD)           /* knows numbers of cores only */
-			v->spec_cores++;
+		v->spec_cores += counted;
 		bitset_set(used, k);
 	}
-	if (view != FIT_LOAD)
-		v->used = used;
+	if (counted)
+		return;
+	v->used = used;
+	v->gpu_of = mine && mine != RESTRICTED_ALL ? gpu_of : NULL;
 }
 
 void node_view(struct core *c, const struct requirements *r, const struct node *n,

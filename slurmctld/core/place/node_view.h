@@ -26,6 +26,7 @@ struct core_view {
 	uint32_t spec_cores, spec_threads;      /* their number; CPUs kept free beside them */
 	const struct bitset *part_used; /* cores used by jobs of the same partition, where it
 					 * limits them; NULL: none, or it does not */
+	const uint8_t *gpu_of;          /* gpu_cores(), where the request's cores and GPUs must match; else NULL */
 };
 /* Memory that jobs may have of the node. */
 uint64_t node_memory(const struct node *n);
@@ -64,9 +65,6 @@ void gres_close(const struct core *c, uint32_t t, uint64_t devs, uint64_t *close
 /* Units that so many tasks have on one node, with so many of its sockets (0: one).  What is
  * asked for each node says it, where it is given beside the others. */
 uint64_t gres_on_node(const struct gres_need *g, uint32_t tasks, uint32_t sockets);
-/* The GPUs whose cores (gpu_cores()) the request may use there, by number. */
-uint64_t gres_gpus_for(const struct core *c, const struct requirements *r, const struct node *n,
-		       const struct core_view *v, const uint8_t *gpu_of);
 /* May a job have parts of several devices of the node? */
 bool gres_may_split(const struct core *c, const struct node *n, uint32_t t);
 /* Are these devices near some sockets, and far from others? */
@@ -81,6 +79,13 @@ void gres_add_twins(const struct core *c, const struct node *n, const uint64_t *
 /* So many units of t's type, of those that are not in use. */
 void gres_take(const struct core *c, const struct node *n, uint32_t t, uint64_t want,
 	       const struct gres_view *v, uint64_t *out);
+
+/* ---- restricted.c ------------------------------------------------------ */
+
+#define RESTRICTED_ALL UINT64_MAX       /* those of every GPU, whichever the job gets */
+/* The GPUs whose restricted cores the request may choose from.  counted: no more of them than it can get there. */
+uint64_t restricted_open(const struct core *c, const struct requirements *r, const struct node *n,
+			 const struct gres_view *v, bool counted);
 
 /* ---- devices.c --------------------------------------------------------- */
 

@@ -223,6 +223,32 @@ static void limit_most(struct offer_gres *x, uint64_t v)
 		x->most = v;
 }
 
+/* --gpus-per-socket: each socket where the job has a core brings GPUs, and these their memory.  It gets cores of so many
+ * sockets alone: of those with GPUs, the ones with the most. */
+static void limit_sockets(const struct requirements *r, const struct node *n, uint64_t most, struct offer *o, struct offer_gres *x)
+{
+	for (;;) {
+		uint32_t open = 0, worst = 0, least = UINT32_MAX;
+
+		for (uint32_t k = 0; k < n->sockets; k++) {
+			uint32_t worth = o->sock[k] + (x->near[k] ? n->cores : 0);
+
+			open += o->sock[k] != 0;
+			if (o->sock[k] && worth < least) {
+				least = worth;
+				worst = k;
+			}
+		}
+		if (open <= most)
+			return;
+		for (uint32_t k = 0; k < n->cores_per_socket; k++)
+			bitset_clear(o->cores, worst * n->cores_per_socket + k);
+		o->sock[worst] = 0;
+		x->near[worst] = 0;
+		o->cpus = (uint32_t)least64(o->cpus, bitset_count(o->cores) * core_cpus(r, n));
+	}
+}
+
 static bool offer_limits(const struct core *c, const struct offers *of,
 			 const struct requirements *r, const struct node *n,
 			 const struct core_view *v, uint32_t i, struct offer *o)
@@ -240,6 +266,8 @@ static bool offer_limits(const struct core *c, const struct offers *of,
 	if (g->mem_per && r->mem_counts) {
 		if (g->mem_per > free_mb)
 			return false;
+		if (g->socket && !g->node && x->placed && !r->whole && gres_free(c, n, of->type[i], &v->gres) > free_mb / g->mem_per)
+			limit_sockets(r, n, free_mb / g->mem_per / g->socket, o, x);
 		limit_most(x, free_mb / g->mem_per);
 		x->units = least64(x->units, free_mb / g->mem_per);
 	}
@@ -295,6 +323,8 @@ struct offer *offer_new(struct core *c, const struct offers *of, const struct re
 	o->cpus = cpus;
 	o->tasks = ANY_TASKS;
 	cores_open(r, n, v, o->cores, o->sock);
+	if (v->gpu_of)
+		restricted_begin(c, of, n, v, o);
 	for (uint32_t i = 0; i < of->count; i++)
 		if (!offer_units(c, of, r, n, v, i, o))
 			return NULL;
@@ -376,6 +406,15 @@ static void cores_drop(struct fitting *f, uint32_t socket, uint32_t *count, uint
 	}
 	for (uint32_t k = socket * cps; !f->o->sock[socket] && k < (socket + 1) * cps; k++)
 		bitset_clear(f->o->cores, k);
+}
+
+/* The job gets no more than so many units there, and restricted cores only with them. */
+static void cores_follow_units(struct fitting *f, uint32_t t, uint64_t units)
+{
+	if (!f->o->restricted)
+		return;
+	f->left = restricted_limit(f->of, f->o, t, units, f->needed);
+	cpus_follow(f, f->left);
 }
 
 /* How many tasks the request puts on a node. */
@@ -577,6 +616,7 @@ static uint32_t cores_for_tasks(struct fitting *f, uint32_t t, uint64_t *units)
 			*units = least64(*units, f->most * g->task);
 		else if (!g->node && shares_gpu(f, t))
 			*units = least64(*units, f->most / f->of->tasks_per_gpu);
+		cores_follow_units(f, t, *units);
 	}
 	return cores;
 }
@@ -653,6 +693,7 @@ static bool fit_one(struct fitting *f, uint32_t t, struct offer_gres *x)
 	     k++)
 		if (!f->needed[k])
 			cores_drop(f, k, &f->left, 0);
+	cores_follow_units(f, t, units);
 	if (f->most == ANY_TASKS) {
 		if (per)
 			x->units = least64(x->units, (f->o->cpus - others) / per);

@@ -17,6 +17,14 @@ struct offer_gres {
 	bool placed;                    /* they are devices, and not only a number */
 };
 
+/* A node with RestrictedCoresPerGPU, as the request has found it. */
+struct restricted {
+	const struct node *node;
+	const uint8_t *gpu_of;          /* gpu_cores() */
+	const struct bitset *used;      /* cores that it cannot have */
+	uint64_t gpus[];                /* that it could get, by kind */
+};
+
 struct offer {
 	uint32_t cpus;                  /* 0: the node gives nothing */
 	uint32_t tasks;                 /* that find their gres there; NO_VAL any number */
@@ -27,6 +35,7 @@ struct offer {
 	uint16_t *sock;                 /* ... but no more than so many of each socket */
 	uint32_t sockets;
 	struct offer_gres *gres;        /* of each kind that is asked for */
+	const struct restricted *restricted;    /* NULL: its cores do not depend on its GPUs */
 };
 
 /* The size of a node for a request: CPUs, times the GPUs of the offer where there is one. */
@@ -46,6 +55,8 @@ struct offers {
 	uint32_t node_cpus, job_cpus;   /* least with all units of a node, and of the job */
 	struct offer **node;            /* by node, what it gives; NULL nothing */
 	struct offer **now;             /* the same in the attempt that goes on, or succeeded */
+	const uint64_t **gave;          /* by node and kind: see restricted_learn(); NULL nothing is known */
+	uint32_t lessons;               /* how often that was called */
 };
 
 /* What has been taken of other nodes. */
@@ -72,6 +83,17 @@ bool offer_take(const struct offers *of, const struct requirements *r, struct of
 /* Cores of the node beyond what the offer says of each socket are not for the job.  CPUs left. */
 uint32_t offer_settle(const struct requirements *r, const struct node *n, struct offer *o);
 
+/* restricted.c: sets o->restricted, for a view that has gpu_of. */
+void restricted_begin(struct core *c, const struct offers *of, const struct node *n, const struct core_view *v, struct offer *o);
+/* Leaves the offer the restricted cores of `units` GPUs of a kind, of the wanted sockets first (NULL: all are).  Returns
+ * how many cores it still has. */
+uint32_t restricted_limit(const struct offers *of, struct offer *o, uint32_t kind, uint64_t units, const bool *wanted);
+/* A choice of nodes has counted on the cores of more GPUs than it left to that node.  The next one counts on no more
+ * than these units of each kind. */
+void restricted_learn(const struct core *c, struct offers *of, uint32_t node, const uint64_t *units);
+/* Exchanges GPUs of a share for those whose restricted cores it has.  False: it has too few for that. */
+bool restricted_devices(const struct core *c, const struct offers *of, const struct bitset *cores, struct job_share *s);
+
 /* Units in v, which is per type, that a request for type t may count as its own. */
 uint64_t gres_asked_sum(const struct core *c, uint32_t t, const uint64_t *v);
 /* cores.c: CPUs that the request uses of each core. */
@@ -88,7 +110,7 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 			    struct offers *of);
 /* allot.c: fill in what the chosen nodes give. */
 enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
-		  const struct offers *of, const struct bitset *nodes, struct arena *mem,
+		  struct offers *of, const struct bitset *nodes, struct arena *mem,
 		  struct placement *out);
 /* How many of its node's cores a share has. */
 uint32_t share_cores(const struct job_share *s, const struct bitset *cores);
