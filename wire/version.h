@@ -39,6 +39,7 @@ enum wire_version {
 	VS23,           /* nodes: the PowerAction of an order that waits */
 	VS24,           /* jobs: what they asked for before MaxMemPerCPU; nodes: gres that an update has set */
 	VS25,           /* nodes: the line of one that was made at run time */
+	VS26,           /* steps that run side by side, in rows of their own */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

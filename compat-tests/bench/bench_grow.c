@@ -179,7 +179,8 @@ static void shape_wide(uint32_t n)
 	run_out();
 }
 
-/* One job over so many nodes, in which four steps of one task for each node run side by side. */
+/* One job over so many nodes, in which four steps of one task for each node run side by side.  Rows are made
+ * for every tenth request. */
 static void shape_steps(uint32_t n)
 {
 	struct job_desc_msg *d = like(0);
@@ -203,14 +204,20 @@ static void shape_steps(uint32_t n)
 	m.task_dist = DIST_BLOCK;
 	m.plane_size = m.relative = m.resv_port_cnt = m.ntasks_per_tres = m.threads_per_core = NO_VAL16;
 	m.ntasks_per_core = INFINITE16;
-	for (uint32_t i = 0; i < 4 * n; i++)
+	for (uint32_t i = 0; i < 4 * n; i++) {
 		rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, &m);
+		if (i % 10 == 0)
+			core_save(W.c, &W.out);
+	}
 	if (!reply(&W, RESPONSE_JOB_STEP_CREATE))
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
 	wire_init(&step_complete_msg_desc, &over);
 	over.step_id.job_id = id;
-	for (over.step_id.step_id = 0; over.step_id.step_id < 4 * n; over.step_id.step_id++)
+	for (over.step_id.step_id = 0; over.step_id.step_id < 4 * n; over.step_id.step_id++) {
 		rpc_as(&W, 0, REQUEST_STEP_COMPLETE, &over);
+		if (over.step_id.step_id % 10 == 0)
+			core_save(W.c, &W.out);
+	}
 	run_out();
 }
 

@@ -228,9 +228,9 @@ def start_three() -> Group:
     return g
 
 
-def check_history(g: Group, load: Load) -> None:
+def check_history(g: Group, load: Load, stays: str = "") -> None:
     same(len(set(load.ids)), len(load.ids), "no id was given out twice")
-    ok(wait_for(lambda: not run("squeue -h", c=g.c).out, 180, 1), "all jobs end", run("squeue", c=g.c).out)
+    ok(wait_for(lambda: run("squeue -h -o %i", c=g.c).out.strip() == stays, 180, 1), "all jobs end", run("squeue", c=g.c).out)
     ran = [int(x) for x in slurp(shared("ran", g.c)).split()]
     same(sorted(set(load.ids) - set(ran)), [], "every acknowledged job ran")
     same(sorted({x for x in ran if ran.count(x) > 1}), [], "none ran twice")

@@ -33,7 +33,11 @@ def command(c, *args):
 
 
 def jobs(c):
-    return {j: (state(j, c=c), job(j, c).get("NodeList"), job(j, c).get("JobName")) for j in ids}
+    return {j: (state(j, c=c), job(j, c).get("NodeList"), job(j, c).get("JobName"), steps(c, j)) for j in ids}
+
+
+def steps(c, j):
+    return re.findall(r"(?m)^\d+\.\d+ .*", run(["squeue", "-hs", "-j", j, "-o", "%i %j %N %S"], c=c).out)
 
 
 if STOCK:
@@ -48,6 +52,9 @@ ids = [run(["sbatch", "--parsable", "-o", "/dev/null", *a, "--wrap", wait], c=c)
        for a in (["-p", "normal", "-J", "one"], ["--gres=qpu:1", "-J", "two"], ["-H", "-J", "held"])]
 for j in ids[:2]:
     wait_state(j, "RUNNING", c=c)
+ids.insert(0, sbatch("-p normal -n3 --mem=100 -o /dev/null", c=c,
+                     wrap=f"for i in a b c; do srun -J $i -n1 --exact --mem=10 sh -c '{wait}' & done; wait"))
+ok(wait_for(lambda: len(steps(c, ids[0])) == 3, 30), "three steps run side by side", steps(c, ids[0]))
 before = jobs(c)
 rc, text = command(c, "--layout", "12")
 ok(rc == 1 and "stop it first" in text, "the state of a slurmctld that serves is left alone", rc, text)
@@ -71,5 +78,5 @@ for n in ("c1", "q1"):
     c.kill(n)
     c.start_node(n)
 open(end, "w").close()
-same([wait_state(j, "COMPLETED", c=c) for j in ids[:2]], ["COMPLETED"] * 2, "the jobs end well")
+same([wait_state(j, "COMPLETED", c=c) for j in ids[:3]], ["COMPLETED"] * 3, "the jobs end well")
 done()

@@ -73,6 +73,13 @@ def up_to_date(g: Group, name: str) -> bool:
     return bool(wait_for(lambda: entry() > before, 60, 1))
 
 
+def more_steps(g: Group, farm: str, count: int) -> None:
+    """The job begins steps until so many run side by side."""
+    with open(g.c.path("shared", "steps"), "w") as f:
+        f.write(str(count))
+    ok(wait_for(lambda: len(re.findall(r"\.\d", run(f"squeue -hs -j {farm} -o %i", c=g.c).out)) == count, 60), f"{count} steps run")
+
+
 def upgrade() -> None:
     if STOCK:
         return skip("controllers without a shared disk", "stock has none")
@@ -80,11 +87,18 @@ def upgrade() -> None:
         return skip("an upgrade", f"this checkout does not have {BEFORE}")
     g, old, layouts = begin()
     kept = sbatch("-p normal -H -o none", wrap="true", c=g.c)
+    farm = sbatch("-p normal --mem=10 -o none", c=g.c, wrap=f"n=0; while sleep .5; do [ $n -lt 0$(cat {g.c.path('shared', 'steps')}) ] || continue; "
+                  "n=$((n + 1)); srun --overlap sleep 900 & done")
+    more_steps(g, farm, 2)
     load = Load(g)
     load.start()
     try:
         ok(load.more(3), "jobs are submitted", load.refused)
         replace(g, load, list(g.names[:2]), None)
+        if g.leader() == g.names[2]:
+            g.take_over(but=g.names[2])
+            g.wait_leader(but=g.names[2])
+        more_steps(g, farm, 4)
         replace(g, load, list(g.names[:2]), old)
         replace(g, load, list(g.names), None)
     finally:
@@ -94,8 +108,10 @@ def upgrade() -> None:
     if layouts[0] != layouts[1]:
         ok(wait_for(lambda: any("the state is rewritten" in g.log(n) for n in g.names), 60),
            "when all are newer, the state is, too", *(g.log(n)[-3000:] for n in g.names))
-    check_history(g, load)
+    check_history(g, load, farm)
+    more_steps(g, farm, 6)
     back(g, old, {int(kept), *load.ids})
+    more_steps(g, farm, 7)
 
 
 def back(g: Group, old: str, ids: set[int]) -> None:

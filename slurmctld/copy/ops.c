@@ -193,15 +193,17 @@ void store_gather_op(const struct entry_op *op, struct entry_ops *l)
 static bool as_older(struct store *st, struct effect *e, struct arena *mem)
 {
 	const struct core_image row = { e->key, e->image, e->image_len, STATE_LAYOUT_NEWEST };
-	bool known = core_row_known(e->table, st->layout);
+	bool known = store_has(st, e->table);
 	struct err_text why = { "" };
 	struct wire_out out = { 0 };
 	enum err rc;
 
 	if (e->kind != EFF_PUT)
 		return known || e->kind != EFF_DEL;
+	if (!known && e->table == TAB_STEP)
+		log_fatal("a step's row was made for a layout without any");
 	rc = known ? core_row_convert(e->table, e->key, row.layout, st->layout, row.p, row.len, &out,
-				      &why) : store_merge(st, &row, &out, &why);
+				      &why) : store_merge(st, e->table, &row, 1, &out, &why);
 	if (rc)
 		log_fatal("a row that was just made: %s", why.text);
 	if (!known)

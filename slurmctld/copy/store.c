@@ -18,7 +18,7 @@
 /* A table is made for each the core has. */
 const char *const store_table[TAB_COUNT] = { "meta", "job", "node", "part", "resv", "trigger",
 					     "crontab", "sackd", "record", "accounts",
-					     "past", "progress" };
+					     "past", "progress", "step" };
 
 static const char schema[] =
 	"CREATE TABLE IF NOT EXISTS script(job_id INTEGER PRIMARY KEY, script INTEGER, env INTEGER);"

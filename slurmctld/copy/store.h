@@ -31,6 +31,8 @@ bool store_is_unused(struct store *st);
 /* Delete all rows, within a transaction. */
 enum err store_clear(struct store *st, struct err_text *why);
 
+/* Does the file's layout have rows of this table? */
+bool store_has(const struct store *st, enum journal_table t);
 /* Rewrite all rows in the layout of this number, which an older slurmctld reads. */
 enum err store_layout(struct store *st, unsigned number, struct err_text *why);
 

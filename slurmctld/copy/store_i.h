@@ -82,10 +82,10 @@ enum err store_empty(struct store *st, int t, struct err_text *why);
 /* ---- store_rows.c ---------------------------------------------------------- */
 /* Rewrite all rows within a transaction. */
 enum err store_rewrite(struct store *st, unsigned number, struct err_text *why);
-/* The job's row as it is in the file, with what that row of TAB_PROGRESS says, appended to *out.
+/* The job's row as it is in the file, with its row of TAB_PROGRESS or its rows of TAB_STEP in it, appended to *out.
  * Without that job nothing is. */
-enum err store_merge(struct store *st, const struct core_image *progress, struct wire_out *out,
-		     struct err_text *why);
+enum err store_merge(struct store *st, enum journal_table t, const struct core_image *row, uint32_t count,
+		     struct wire_out *out, struct err_text *why);
 
 /* ---- copy.c ------------------------------------------------------------------ */
 enum err mark_read(struct store *st, struct err_text *why);

@@ -68,68 +68,91 @@ static enum err convert_table(struct store *st, int t, enum wire_version to, boo
 	return e || rc == SQLITE_OK || rc == SQLITE_DONE ? e : store_fail(st, rc, why);
 }
 
-enum err store_merge(struct store *st, const struct core_image *progress, struct wire_out *out,
-		     struct err_text *why)
+bool store_has(const struct store *st, enum journal_table t)
 {
-	struct core_image job = { .key = progress->key, .layout = st->layout };
-	enum err e = E_OK;
-	sqlite3_stmt *s;
-	int rc = sqlite3_prepare_v2(st->db, "SELECT image FROM job WHERE id = ?1", -1, &s, NULL);
+	return core_row_known(t, st->layout);
+}
 
-	if (!rc) {
-		sqlite3_bind_int64(s, 1, (int64_t)job.key);
-		rc = sqlite3_step(s);
-	}
-	if (rc == SQLITE_ROW) {
-		job.p = sqlite3_column_blob(s, 0);
-		job.len = (size_t)sqlite3_column_bytes(s, 0);
-		e = core_row_merge(&job, progress, out, why);
-	} else if (rc != SQLITE_DONE) {
-		e = store_fail(st, rc, why);
+struct images {
+	struct arena mem;
+	struct core_image *v;
+	uint32_t count, room;
+};
+
+/* Adds the rows of a table with keys from..to to l. */
+static enum err images_read(struct store *st, enum journal_table t, uint64_t from, uint64_t to, struct images *l,
+			    struct err_text *why)
+{
+	sqlite3_stmt *s;
+	char sql[96];
+	int rc;
+
+	snprintf(sql, sizeof sql, "SELECT id, image FROM %s WHERE id BETWEEN ?1 AND ?2 ORDER BY id", store_table[t]);
+	rc = sqlite3_prepare_v2(st->db, sql, -1, &s, NULL);
+	if (rc)
+		return store_fail(st, rc, why);
+	sqlite3_bind_int64(s, 1, (int64_t)from);
+	sqlite3_bind_int64(s, 2, (int64_t)to);
+	while ((rc = sqlite3_step(s)) == SQLITE_ROW) {
+		const void *bytes = sqlite3_column_blob(s, 1);
+		size_t len = (size_t)sqlite3_column_bytes(s, 1);
+
+		if (l->count == l->room) {
+			l->room = 2 * l->room + 1;
+			l->v = mem_realloc(l->v, l->room * sizeof *l->v);
+		}
+		l->v[l->count++] = (struct core_image){ (uint64_t)sqlite3_column_int64(s, 0),
+			memcpy(arena_alloc(&l->mem, len + 1), bytes ? bytes : "", len), len, st->layout };
 	}
 	sqlite3_finalize(s);
+	return rc == SQLITE_DONE ? E_OK : store_fail(st, rc, why);
+}
+
+static void images_fini(struct images *l)
+{
+	free(l->v);
+	arena_fini(&l->mem);
+}
+
+/* The job that a row of TAB_PROGRESS or TAB_STEP belongs to. */
+static uint64_t job_of(enum journal_table t, const struct core_image *row)
+{
+	return t == TAB_STEP ? row->key / step_row_key(1, 0) : row->key;
+}
+
+enum err store_merge(struct store *st, enum journal_table t, const struct core_image *row, uint32_t count,
+		     struct wire_out *out, struct err_text *why)
+{
+	struct images job = { 0 };
+	enum err e = images_read(st, TAB_JOB, job_of(t, row), job_of(t, row), &job, why);
+
+	if (!e && job.count)
+		e = t == TAB_STEP ? core_steps_merge(job.v, row, count, out, why) : core_row_merge(job.v, row, out, why);
+	images_fini(&job);
 	return e;
 }
 
-/* The first row of TAB_PROGRESS goes into its job's; *more: there was one. */
-static enum err merge_first(struct store *st, bool *more, struct err_text *why)
+/* For a layout that has no such table: its rows go into those of their jobs. */
+static enum err merge_all(struct store *st, enum journal_table t, struct err_text *why)
 {
-	struct core_image p = { .layout = st->layout };
 	struct wire_out out = { 0 };
-	enum err e = E_OK;
-	sqlite3_stmt *s;
-	int rc = sqlite3_prepare_v2(st->db, "SELECT id, image FROM progress LIMIT 1", -1, &s, NULL);
+	struct images l = { 0 };
+	enum err e = images_read(st, t, 0, INT64_MAX, &l, why);
 
-	if (!rc)
-		rc = sqlite3_step(s);
-	*more = rc == SQLITE_ROW;
-	if (*more) {
-		p.key = (uint64_t)sqlite3_column_int64(s, 0);
-		p.p = sqlite3_column_blob(s, 1);
-		p.len = (size_t)sqlite3_column_bytes(s, 1);
-		e = store_merge(st, &p, &out, why);
-	} else if (rc != SQLITE_DONE) {
-		e = store_fail(st, rc, why);
+	for (uint32_t from = 0, to = 0; from < l.count && !e; from = to) {
+		uint64_t job = job_of(t, &l.v[from]);
+
+		while (to < l.count && job_of(t, &l.v[to]) == job)
+			to++;
+		out.len = 0;
+		e = store_merge(st, t, &l.v[from], to - from, &out, why);
+		if (!e && out.len)
+			e = store_op(st, &(struct entry_op){ .kind = ENTRY_PUT, .table = TAB_JOB, .key = job,
+							     .bytes = { out.base, (uint32_t)out.len } }, why);
 	}
-	sqlite3_finalize(s);
-	if (!e && out.len)
-		e = store_op(st, &(struct entry_op){ .kind = ENTRY_PUT, .table = TAB_JOB, .key = p.key,
-						     .bytes = { out.base, (uint32_t)out.len } }, why);
-	if (!e && *more)
-		e = store_op(st, &(struct entry_op){ .kind = ENTRY_DEL, .table = TAB_PROGRESS,
-						     .key = p.key }, why);
+	images_fini(&l);
 	wire_out_fini(&out);
-	return e;
-}
-
-/* For a layout that has no such rows. */
-static enum err merge_all(struct store *st, struct err_text *why)
-{
-	enum err e = E_OK;
-
-	for (bool more = true; more && !e;)
-		e = merge_first(st, &more, why);
-	return e;
+	return e ? e : store_empty(st, t, why);
 }
 
 static enum err rewrite(struct store *st, enum wire_version to, bool ignore, struct err_text *why)
@@ -137,8 +160,9 @@ static enum err rewrite(struct store *st, enum wire_version to, bool ignore, str
 	enum err e = E_OK;
 	uint32_t rows = 0;
 
-	if (!core_row_known(TAB_PROGRESS, to))
-		e = merge_all(st, why);
+	for (enum journal_table t = 0; t < TAB_COUNT && !e; t++)
+		if (!core_row_known(t, to))
+			e = merge_all(st, t, why);
 	for (int t = 0; t < TAB_COUNT && !e; t++)
 		e = convert_table(st, t, to, ignore, &rows, why);
 	if (!e)

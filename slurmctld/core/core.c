@@ -244,6 +244,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	layers_build(c);
 	het_link_all(c);
 	progress_settle(c);
+	step_rows_settle(c);
 	job_ids_settle(c);
 	again = arena_alloc(&out->mem, (c->job_count + 1) * sizeof(struct job *));
 	for (struct job *j = c->job_first; j; j = j->next) {
@@ -383,6 +384,7 @@ void core_free(struct core *c)
 	accounts_free(c);
 	past_free_all(c);
 	progress_free(c);
+	step_rows_free(c);
 	arena_fini(&c->record_mem);
 	arena_fini(&c->scratch);
 	wire_out_fini(&c->pack);
@@ -414,6 +416,7 @@ void core_save(struct core *c, struct effects *out)
 		if (!j || !j->unsaved)  /* gone, and its row with it; or its id came round again */
 			continue;
 		if (j->unsaved == JOB_ROWS_ALL) {
+			step_rows_put(c, j, out);
 			image_put_job(c, out, j);
 			progress_drop(j, out);
 		} else {

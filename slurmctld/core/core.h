@@ -12,7 +12,7 @@
  * the loading (recomputes everything derived, asks nodes to register). */
 enum err core_new(struct conf *conf, int64_t now, uint64_t seed, struct core **out,
 		  struct err_text *why);
-/* Feed one journal row (any order). E_FAIL: the image is damaged (*why). */
+/* Feed one journal row: in any order, but those of steps before their job's. E_FAIL: the image is damaged (*why). */
 enum err core_load(struct core *c, enum journal_table t, uint64_t key, const uint8_t *image,
 		   size_t len, struct err_text *why);
 struct core_image {
@@ -31,6 +31,9 @@ bool core_row_known(enum journal_table t, enum wire_version layout);
  * layouts of their own. */
 enum err core_row_merge(const struct core_image *job, const struct core_image *progress,
 			struct wire_out *out, struct err_text *why);
+/* A job's row with these rows of TAB_STEP in it, for layouts without that table. */
+enum err core_steps_merge(const struct core_image *job, const struct core_image *step, uint32_t count,
+			  struct wire_out *out, struct err_text *why);
 void core_start(struct core *c, int64_t now, struct effects *out);
 void core_free(struct core *c);
 

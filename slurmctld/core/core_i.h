@@ -29,7 +29,9 @@ void clock_went_back(struct core *c, int64_t now);
 
 /* ---- rows.c: an object as a row of the journal ------------------------------- */
 
+/* With those of its steps that have no rows of their own. */
 void image_put_job(struct core *c, struct effects *out, const struct job *j);
+void image_put_step(struct core *c, struct effects *out, const struct job *j, const struct step *s);
 void image_put_node(struct core *c, struct effects *out, const struct node *n);
 void image_put_part(struct core *c, struct effects *out, const struct part *p);
 /* Next ids, and what else belongs to no object. */
@@ -47,12 +49,32 @@ enum err image_load(struct core *c, enum journal_table t, uint64_t key, const ui
 /* A row of the journal, added to *out. */
 void row_put(struct core *c, struct effects *out, enum journal_table t, uint64_t key,
 	     const struct wire_desc *d, const void *row);
+/* False: it is damaged. */
+bool row_unpack(const struct core_image *m, const struct wire_desc *d, void *row,
+		struct arena *mem, struct err_text *why);
 
 /* ---- rows_job.c, rows_conf.c: the larger objects, for image_load() -------------- */
 
 enum err image_load_job(struct core *c, struct wire_in *in, uint64_t key, struct err_text *why);
 enum err image_load_node(struct core *c, struct wire_in *in, uint64_t key, struct err_text *why);
 enum err image_load_part(struct core *c, struct wire_in *in, uint64_t key, struct err_text *why);
+
+/* ---- rows_step.c: steps in rows of their own ------------------------------------ */
+
+/* Writes the steps that are new or have changed.  Call it before image_put_job(), which takes the rest. */
+void step_rows_put(struct core *c, struct job *j, struct effects *out);
+/* A row that was read, and waits for its job's. */
+struct step_row {
+	uint64_t key;
+	const struct step_state *state;
+	bool taken;
+};
+enum err step_row_load(struct core *c, uint64_t key, const uint8_t *image, size_t len, struct err_text *why);
+/* Returns how many rows of that job were read; they begin at *first. */
+uint32_t step_rows_of(struct core *c, uint32_t job_id, struct step_row **first);
+/* Loading is over: deletes the rows that no job has taken. */
+void step_rows_settle(struct core *c);
+void step_rows_free(struct core *c);
 
 /* ---- progress.c: what a job's nodes have reported, beside its row --------------- */
 

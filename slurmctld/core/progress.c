@@ -113,23 +113,6 @@ void progress_free(struct core *c)
 
 /* ---- layouts without that row ------------------------------------------------------ */
 
-bool core_row_known(enum journal_table t, enum wire_version layout)
-{
-	return t != TAB_PROGRESS || wire_version_in(layout, SINCE(S20));
-}
-
-static bool image_unpack(const struct core_image *m, const struct wire_desc *d, void *row,
-			 struct arena *mem, struct err_text *why)
-{
-	struct wire_in in = { .p = m->p, .end = m->p + m->len, .mem = mem };
-
-	wire_unpack(&in, d, row, m->layout);
-	if (!in.failed && in.p == in.end)
-		return true;
-	err_set(why, E_FAIL, "%s %llu is damaged", d->name, (unsigned long long)m->key);
-	return false;
-}
-
 enum err core_row_merge(const struct core_image *job, const struct core_image *progress,
 			struct wire_out *out, struct err_text *why)
 {
@@ -138,8 +121,8 @@ enum err core_row_merge(const struct core_image *job, const struct core_image *p
 	struct arena mem = { 0 };
 	enum err rc = E_FAIL;
 
-	if (image_unpack(job, &job_state_row_desc, &r, &mem, why) &&
-	    image_unpack(progress, &job_progress_row_desc, &p, &mem, why)) {
+	if (row_unpack(job, &job_state_row_desc, &r, &mem, why) &&
+	    row_unpack(progress, &job_progress_row_desc, &p, &mem, why)) {
 		r.alloc.completing = p.completing;
 		r.alloc.prolog = p.prolog;
 		wire_pack(out, &job_state_row_desc, &r, job->layout);

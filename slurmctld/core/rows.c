@@ -280,6 +280,7 @@ enum err image_load(struct core *c, enum journal_table t, uint64_t key, const ui
 	case TAB_ACCOUNTS: rc = accounts_load_row(c, key, image, len, why); break;
 	case TAB_PAST: rc = load_past(c, &in, key, why); break;
 	case TAB_PROGRESS: rc = progress_load(c, &in, key, why); break;
+	case TAB_STEP: rc = step_row_load(c, key, image, len, why); break;
 	case TAB_COUNT: break;
 	}
 	arena_reset(&c->scratch);
@@ -294,7 +295,25 @@ static const struct wire_desc *const row_desc[TAB_COUNT] = {
 	[TAB_RESV] = &resv_state_row_desc, [TAB_TRIGGER] = &trigger_state_row_desc,
 	[TAB_CRONTAB] = &crontab_state_row_desc, [TAB_SACKD] = &sackd_state_row_desc,
 	[TAB_PAST] = &past_state_row_desc, [TAB_PROGRESS] = &job_progress_row_desc,
+	[TAB_STEP] = &step_state_desc,
 };
+
+bool core_row_known(enum journal_table t, enum wire_version layout)
+{
+	return wire_version_in(layout, t == TAB_PROGRESS ? SINCE(S20) : t == TAB_STEP ? SINCE(S26) : ALL);
+}
+
+bool row_unpack(const struct core_image *m, const struct wire_desc *d, void *row,
+		struct arena *mem, struct err_text *why)
+{
+	struct wire_in in = { .p = m->p, .end = m->p + m->len, .mem = mem };
+
+	wire_unpack(&in, d, row, m->layout);
+	if (!in.failed && in.p == in.end)
+		return true;
+	err_set(why, E_FAIL, "%s %llu is damaged", d->name, (unsigned long long)m->key);
+	return false;
+}
 
 /* Amounts of gres had 16 bits once. */
 static void units_renew(struct arena *mem, const uint16_t *was, uint32_t count, uint64_t **units,

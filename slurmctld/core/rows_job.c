@@ -227,6 +227,14 @@ static void step_to_row(struct core *c, const struct job *j, const struct step *
 		r->usage = *s->usage;
 }
 
+void image_put_step(struct core *c, struct effects *out, const struct job *j, const struct step *s)
+{
+	struct step_state r;
+
+	step_to_row(c, j, s, &r);
+	row_put(c, out, TAB_STEP, step_row_key(j->id, s->row), &step_state_desc, &r);
+}
+
 /* A row has the nodes of a step by their places in the job; those that the job has given up since are found by
  * name.  Returns their number, or 0 when one is there no more. */
 static uint32_t step_nodes_from_row(struct core *c, const struct job *j, const struct step_state *r, uint32_t *node)
@@ -251,8 +259,9 @@ static uint32_t step_nodes_from_row(struct core *c, const struct job *j, const s
 	return r->nodes_count;
 }
 
-static void step_from_row(struct core *c, struct job *j, const struct job_state_row *jr,
-			  const struct step_state *r)
+/* row: as in struct step.  False: the step is left out. */
+static bool step_from_row(struct core *c, struct job *j, const struct job_state_row *jr,
+			  const struct step_state *r, uint32_t row)
 {
 	struct step *s = step_new();
 	uint32_t n;
@@ -271,7 +280,7 @@ static void step_from_row(struct core *c, struct job *j, const struct job_state_
 	s->node_count = n = step_nodes_from_row(c, j, r, s->node);
 	if (r->nodes_count && !n) {     /* a node that it had lost is not in slurm.conf any more: its end could not be counted */
 		step_free(s);
-		return;
+		return false;
 	}
 	if (n && r->tasks_count == n) {
 		s->tasks = mem_dup(r->tasks, n * sizeof(*s->tasks));
@@ -301,8 +310,21 @@ static void step_from_row(struct core *c, struct job *j, const struct job_state_
 	s->recorded = r->recorded;
 	if (r->usage.present)
 		step_usage_add(&s->usage, &r->usage);
+	s->row = row;
 	step_add(j, s);
 	step_use(c, j, s, true);
+	return true;
+}
+
+static void steps_from_rows(struct core *c, struct job *j, const struct job_state_row *jr)
+{
+	struct step_row *own = NULL;
+	uint32_t count = step_rows_of(c, j->id, &own);
+
+	for (uint32_t i = 0; i < jr->steps_count; i++)
+		(void)step_from_row(c, j, jr, &jr->steps[i], 0);
+	for (uint32_t i = 0; i < count; i++)
+		own[i].taken = step_from_row(c, j, jr, own[i].state, (uint32_t)own[i].key);
 }
 
 /* ---- jobs -------------------------------------------------------------- */
@@ -343,10 +365,11 @@ void image_put_job(struct core *c, struct effects *out, const struct job *j)
 		alloc_to_row(c, j->alloc ? j->alloc : j->run->past, &r.alloc);
 	}
 	for (const struct step *s = j->steps; s; s = s->next)
-		n++;
+		n += !s->row;
 	r.steps = arena_alloc(&c->scratch, n * sizeof(*r.steps) + 1);
-	for (const struct step *s = j->steps; s; s = s->next)
-		step_to_row(c, j, s, &r.steps[r.steps_count++]);
+	for (const struct step *s = j->steps; r.steps_count < n; s = s->next)
+		if (!s->row)
+			step_to_row(c, j, s, &r.steps[r.steps_count++]);
 	row_put(c, out, TAB_JOB, j->id, &job_state_row_desc, &r);
 }
 
@@ -389,8 +412,8 @@ enum err image_load_job(struct core *c, struct wire_in *in, uint64_t key, struct
 	}
 	if (r.has_alloc)
 		j->alloc = alloc_from_row(c, &r.alloc);
-	for (uint32_t i = 0; j->alloc && i < r.steps_count; i++)
-		step_from_row(c, j, &r, &r.steps[i]);
+	if (j->alloc)
+		steps_from_rows(c, j, &r);
 	if (r.has_alloc && !j->alloc && (job_is_running(j) || job_base(j) == JOB_SUSPENDED || job_is_completing(j)))
 		j->alloc = alloc_hollow(c, &r.alloc);
 	j->last_sched_eval = j->start_time ? j->start_time : j->submit_time;

@@ -309,6 +309,7 @@ static void rows_gather(struct commit_queue *s)
 	if (!are_rows_due(s))
 		return;
 	o = commit_begin(s);
+	s->ctld->core->no_step_rows = !journal_takes_steps(s->ctld->journal);
 	core_save(s->ctld->core, &o->eff);
 	for (uint32_t i = 0; i < o->eff.count; i++)
 		bytes += (int64_t)o->eff.v[i].image_len;

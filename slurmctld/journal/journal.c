@@ -79,6 +79,7 @@ struct journal {
 	int64_t room_at;                /* this thread's: the disk was full, look again; 0: not */
 	int64_t complained;
 	atomic_bool stuck;
+	atomic_bool step_rows;          /* the file's layout has them */
 	atomic_bool touched;            /* an empty entry waits already */
 };
 
@@ -317,6 +318,7 @@ static void shared_upkeep(struct journal *j)
 		well_again(j);
 		apply_entry(j);
 	}
+	atomic_store(&j->step_rows, store_has(j->store, TAB_STEP));
 }
 
 /* The disk was full: is it still?  New work is taken again when it is not. */
@@ -633,11 +635,17 @@ enum err journal_load(struct journal *j, struct core *core, bool ignore, struct 
 
 	if (e)
 		return e;
+	atomic_store(&j->step_rows, store_has(j->store, TAB_STEP));
 	rc = thread_start(&j->thread, "ctld-journal", journal_main, j);
 	if (rc)
 		return err_set(why, E_FAIL, "cannot start a thread: %s", strerror(rc));
 	j->running = true;
 	return E_OK;
+}
+
+bool journal_takes_steps(const struct journal *j)
+{
+	return !j || atomic_load(&j->step_rows);
 }
 
 bool journal_stuck(const struct journal *j)

@@ -44,6 +44,8 @@ void journal_touch(struct journal *j);
  * not.  bare: see store_copy_begin. */
 void journal_copy(struct journal *j, const char *path, bool bare,
 		  void (*done)(void *arg, enum err e, const char *why), void *arg);
+/* May it be given rows of TAB_STEP?  Not while a controller that shares its log reads none.  Once true it stays so. */
+bool journal_takes_steps(const struct journal *j);
 /* The disk has not taken a record for some time. */
 bool journal_stuck(const struct journal *j);
 /* Count up in the lease that often, for those who watch it. */

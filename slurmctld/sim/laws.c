@@ -461,6 +461,33 @@ static void check_node(struct vcluster *v, struct node *n)
 	bitset_free(used);
 }
 
+/* The rows of steps are exactly those that have one, each as it would be written now. */
+static void check_step_rows(struct vcluster *v)
+{
+	struct effects now = { 0 };
+	uint32_t left = 0;
+
+	for (const struct job *j = v->w.c->job_first; j; j = j->next)
+		for (const struct step *s = j->steps; s; s = s->next)
+			left += s->row != 0;
+	for (const struct row *r = v->w.row; r < v->w.row + v->w.rows; r++) {
+		const struct job *j = r->table == TAB_STEP ? job_find(v->w.c, (uint32_t)(r->key / step_row_key(1, 0))) : NULL;
+
+		left -= r->table == TAB_STEP;
+		for (const struct step *s = j && j->steps_saved ? j->steps : NULL; s; s = s->next) {
+			if (step_row_key(j->id, s->row) != r->key)
+				continue;
+			effects_reset(&now);
+			image_put_step(v->w.c, &now, j, s);
+			if (now.v[0].image_len != r->len || memcmp(now.v[0].image, r->image, r->len) != 0)
+				vcluster_fault(v, "the row of step %u.%u is out of date", j->id, s->id);
+		}
+	}
+	if (left)
+		vcluster_fault(v, "steps lack their rows, or rows their steps");
+	effects_fini(&now);
+}
+
 void laws_check(struct vcluster *v)
 {
 	for (struct job *j = v->w.c->job_first; j; j = j->next) {
@@ -490,6 +517,7 @@ void laws_check(struct vcluster *v)
 		check_reserved_twice(v, r);
 	for (uint32_t i = 0; i < v->w.c->node_count; i++)
 		check_node(v, v->w.c->node[i]);
+	check_step_rows(v);
 	/* Rows are exactly the jobs. */
 	for (uint32_t i = 0; i < v->w.rows; i++)
 		if (v->w.row[i].table == TAB_JOB && !job_find(v->w.c, (uint32_t)v->w.row[i].key))

@@ -47,6 +47,7 @@ static const uint64_t sums[] = {
 	0xd37449993e7fbe53,
 	0xf9ce2465330a3b66,
 	0xc00f0a3ec4c55fa2,
+	0x9f032f518ca44365,
 };
 
 static const struct { const struct wire_desc *row; enum wire_version since; } rows[] = {
@@ -56,6 +57,7 @@ static const struct { const struct wire_desc *row; enum wire_version since; } ro
 	{ &sackd_state_row_desc, VS10 },
 	{ &past_state_row_desc, VS19 },
 	{ &job_progress_row_desc, VS20 },
+	{ &step_state_desc, VS26 },
 };
 
 static void mix(uint64_t *h, uint64_t v)

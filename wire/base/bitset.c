@@ -145,6 +145,20 @@ uint32_t bitset_count_below(const struct bitset *b, uint32_t i)
 	return n;
 }
 
+uint32_t bitset_count_range(const struct bitset *b, uint32_t first, uint32_t n)
+{
+	uint32_t count = 0;
+
+	while (n && first < b->bits) {
+		uint32_t room = 64 - first % 64, now = n < room ? n : room;
+
+		count += (uint32_t)__builtin_popcountll(b->word[first / 64] >> first % 64 << (64 - now));
+		first += now;
+		n -= now;
+	}
+	return count;
+}
+
 uint32_t bitset_last(const struct bitset *b)
 {
 	for (uint32_t w = bitset_words(b->bits); w-- > 0;)

@@ -48,6 +48,8 @@ bool bitset_subset(const struct bitset *small, const struct bitset *big);
 uint32_t bitset_count(const struct bitset *b);
 uint32_t bitset_count_and(const struct bitset *a, const struct bitset *b);
 uint32_t bitset_count_below(const struct bitset *b, uint32_t i);
+/* Members among the n numbers from first on. */
+uint32_t bitset_count_range(const struct bitset *b, uint32_t first, uint32_t n);
 /* Lowest member at or after i, or UINT32_MAX. */
 static inline uint32_t bitset_next(const struct bitset *b, uint32_t i)
 {

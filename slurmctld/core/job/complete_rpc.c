@@ -196,7 +196,7 @@ void rpc_complete_prolog(struct core *c, const struct core_event *ev, struct eff
 	bitset_clear(j->alloc->prolog, k);
 	job_progress(c, j);
 	if (job_is_managed(c, j) && !manager_starts(c, j))
-		steps_wake(j, out);
+		steps_wake(c, j, out);
 	if (bitset_next(j->alloc->prolog, 0) == UINT32_MAX)
 		job_prolog_done(c, j, out);
 }

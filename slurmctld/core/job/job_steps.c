@@ -8,7 +8,7 @@
 #include "wire/proto/step.h"
 
 /* An srun that found no room waits at its port to be told to ask again: so many are, and all that wait since old. */
-static void steps_wake_some(struct job *j, int64_t count, int64_t old, struct effects *out)
+static void steps_wake_some(struct core *c, struct job *j, int64_t count, int64_t old, struct effects *out)
 {
 	struct step **p = &j->steps;
 
@@ -24,13 +24,14 @@ static void steps_wake_some(struct job *j, int64_t count, int64_t old, struct ef
 		step_id_fill(j, s->id, &m->step_id);
 		step_tell_srun(j, s, SRUN_STEP_SIGNAL, m, out);
 		*p = s->next;
+		step_row_drop(c, j, s);
 		step_free(s);
 	}
 }
 
-void steps_wake(struct job *j, struct effects *out)
+void steps_wake(struct core *c, struct job *j, struct effects *out)
 {
-	steps_wake_some(j, INT64_MAX, 0, out);
+	steps_wake_some(c, j, INT64_MAX, 0, out);
 }
 
 void step_ended(struct core *c, struct job *j, struct step *s, struct effects *out)
@@ -43,7 +44,7 @@ void step_ended(struct core *c, struct job *j, struct step *s, struct effects *o
 	j->time_last_active = c->now;
 	step_remove(c, j, s);
 	/* thousands may wait, and each would ask again at every end */
-	steps_wake_some(j, count, c->now - conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_time)), out);
+	steps_wake_some(c, j, count, c->now - conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_time)), out);
 }
 
 static void step_limit_kill(struct core *c, struct job *j, struct step *s, struct effects *out)
@@ -67,12 +68,12 @@ static void step_limit_kill(struct core *c, struct job *j, struct step *s, struc
 	e->step_id = s->id;
 }
 
-void steps_go_on(const struct core *c, struct job *j, struct effects *out)
+void steps_go_on(struct core *c, struct job *j, struct effects *out)
 {
 	for (struct step *s = j->steps; s; s = s->next)
 		if (s->kill_time)
 			step_limit_follow(c, j, s);
-	steps_wake(j, out);
+	steps_wake(c, j, out);
 }
 
 void steps_time_limits(struct core *c, struct job *j, struct effects *out)
@@ -83,7 +84,7 @@ void steps_time_limits(struct core *c, struct job *j, struct effects *out)
 		if (!time_due(s->kill_time, c->now))
 			continue;
 		s->kill_time = 0;
-		job_dirty(c, j);
+		step_dirty(c, j, s);
 		m = effects_body(out, SRUN_TIMEOUT);
 		step_id_fill(j, s->id, &m->step_id);
 		m->timeout = c->now;

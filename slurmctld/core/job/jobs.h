@@ -142,14 +142,14 @@ void prep_restart(struct core *c, struct job *j, struct effects *out);
  * are woken. */
 void step_ended(struct core *c, struct job *j, struct step *s, struct effects *out);
 /* Those that wait for room, or for the job to go on, are to ask again. */
-void steps_wake(struct job *j, struct effects *out);
+void steps_wake(struct core *c, struct job *j, struct effects *out);
 /* Seconds that a step has run: not those in which its job was suspended. */
 int64_t step_ran(const struct core *c, const struct job *j, const struct step *s);
 /* Set when the step's time is over, by its limit and what it has run. */
 void step_limit_follow(const struct core *c, const struct job *j, struct step *s);
 /* The job still runs and is about to be suspended; and it runs again, since run->suspend_time. */
 void steps_stop_clocks(const struct core *c, struct job *j);
-void steps_go_on(const struct core *c, struct job *j, struct effects *out);
+void steps_go_on(struct core *c, struct job *j, struct effects *out);
 /* End the steps whose time is over. */
 void steps_time_limits(struct core *c, struct job *j, struct effects *out);
 /* Tell the job's clients that they lost this node. */

@@ -256,7 +256,7 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 			/* The first counts: its srun cancels it once more.  What is passed on to a step manager is root's. */
 			if (s->req_uid == UINT32_MAX)
 				s->req_uid = c->stepmgr && uid == c->conf->slurm_uid ? 0 : uid;
-			job_dirty(c, j);
+			step_dirty(c, j, s);
 			step_tell_over(j, s, out);
 		}
 		if (s->node_count)

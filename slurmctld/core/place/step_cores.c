@@ -7,11 +7,8 @@
 static uint32_t cores_alloc(const struct step_req *q, uint32_t k)
 {
 	const struct job_share *s = &q->alloc->share[k];
-	uint32_t n = 0;
 
-	for (uint32_t i = 0; i < s->cores; i++)
-		n += bitset_test(q->alloc->cores, s->core_off + i);
-	return n;
+	return bitset_count_range(q->alloc->cores, s->core_off, s->cores);
 }
 
 uint32_t step_core_cpus(const struct step_req *q, uint32_t k)
@@ -24,11 +21,8 @@ uint32_t step_core_cpus(const struct step_req *q, uint32_t k)
 uint32_t step_cores_used(const struct step_req *q, uint32_t k)
 {
 	const struct job_share *s = &q->alloc->share[k];
-	uint32_t n = 0;
 
-	for (uint32_t i = 0; i < s->cores; i++)
-		n += bitset_test(q->alloc->cores_step, s->core_off + i);
-	return n;
+	return bitset_count_range(q->alloc->cores_step, s->core_off, s->cores);
 }
 
 static bool core_open(const struct step_req *q, const struct job_share *s, uint32_t core, bool all, const struct bitset *out)

@@ -255,17 +255,14 @@ static enum err look_at_nodes(struct step_req *q)
 /* Nodes where no step runs that counts. */
 static void mark_idle(struct step_req *q)
 {
-	memcpy(q->idle, q->avail, q->n);
-	for (const struct step *s = q->job->steps; s; s = s->next) {
-		if (s->id >= STEP_MAX_NORMAL || s->external)
-			continue;
-		for (uint32_t i = 0; i < s->node_count; i++) {
-			uint32_t k = alloc_find(q->alloc, s->node[i]);
+	struct bitset *busy = arena_alloc(q->mem, bitset_sizeof(q->c->node_count));
 
-			if (k < q->n)
-				q->idle[k] = false;
-		}
-	}
+	bitset_init(busy, q->c->node_count);
+	for (const struct step *s = q->job->steps; s && s->id < STEP_MAX_NORMAL; s = s->next)
+		for (uint32_t i = 0; !s->external && i < s->node_count; i++)
+			bitset_set(busy, s->node[i]);
+	for (uint32_t k = 0; k < q->n; k++)
+		q->idle[k] = q->avail[k] && !bitset_test(busy, q->alloc->share[k].node);
 }
 
 static uint32_t count(const struct step_req *q, const bool *set)

@@ -132,7 +132,14 @@ enum effect_kind {
 };
 
 enum journal_table { TAB_META, TAB_JOB, TAB_NODE, TAB_PART, TAB_RESV, TAB_TRIGGER, TAB_CRONTAB,
-		     TAB_SACKD, TAB_RECORD, TAB_ACCOUNTS, TAB_PAST, TAB_PROGRESS, TAB_COUNT };
+		     TAB_SACKD, TAB_RECORD, TAB_ACCOUNTS, TAB_PAST, TAB_PROGRESS, TAB_STEP, TAB_COUNT };
+
+/* The rows of a job's steps are numbered from 1, and lie together. */
+static inline uint64_t step_row_key(uint32_t job_id, uint32_t number)
+{
+	return (uint64_t)job_id << 32 | number;
+}
+
 
 struct effect {
 	enum effect_kind kind;

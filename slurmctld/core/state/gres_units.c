@@ -101,6 +101,7 @@ void job_gres_retype(const struct core *c, struct job *j)
 		gres_retype(c, c->node[s->node], s->gres, s->devs);
 		gres_retype(c, c->node[s->node], s->gres_step, s->devs_step);
 	}
+	j->steps_saved = false;
 	for (struct step *s = j->steps; s; s = s->next)
 		for (uint32_t i = 0; s->gres && s->devs && i < s->node_count; i++)
 			gres_retype(c, c->node[s->node[i]], s->gres[i], s->devs[i]);
@@ -115,6 +116,7 @@ void gres_types_grown(struct core *c, uint32_t was)
 	for (struct job *j = c->job_first; j; j = j->next) {
 		alloc_widen(j->alloc, was, is);
 		alloc_widen(j->run->past, was, is);
+		j->steps_saved = false;
 		for (struct step *s = j->steps; s; s = s->next)
 			step_widen(s, was, is);
 	}

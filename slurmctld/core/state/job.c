@@ -114,6 +114,8 @@ void job_remove(struct core *c, struct job *j)
 	if (j->id + 1 >= c->next_job_id || (j->sluid & SLUID_TIME) >= c->next_sluid)
 		c->dirty_meta = true;   /* the row that told a restart goes */
 	core_row_gone(c, TAB_JOB, j->id);
+	for (const struct step *s = j->steps; s; s = s->next)
+		step_row_drop(c, j, s);
 	if (j->has_progress)
 		core_row_gone(c, TAB_PROGRESS, j->id);
 	c->last_job_update = c->now;
@@ -130,6 +132,14 @@ void job_touch(struct core *c, struct job *j)
 
 void job_dirty(struct core *c, struct job *j)
 {
+	j->steps_saved = false;
+	step_dirty(c, j, NULL);
+}
+
+void step_dirty(struct core *c, struct job *j, struct step *s)
+{
+	if (s)
+		s->saved = false;
 	job_touch(c, j);
 	if (j->dirty)
 		return;

@@ -211,6 +211,7 @@ struct job {
 	bool dirty;                     /* in core->dirty of this event */
 	uint8_t unsaved;                /* enum job_rows; any: in core->unsaved_job */
 	bool has_progress;              /* the journal has a row of its progress */
+	bool steps_saved;               /* false: all rows of its steps are out of date, whatever step.saved says */
 	bool sent;                      /* batch launch went out in this life of the core */
 	bool listed;                    /* in the scheduler's queue */
 	bool keeps_turn;                /* a task that has ended: the next one waits for its nodes a little */
@@ -228,6 +229,8 @@ void job_str_set(struct job *j, enum job_string s, const char *value);  /* copie
 
 void job_reason(struct core *c, struct job *j, uint32_t reason, const char *desc);
 void job_dirty(struct core *c, struct job *j);
+/* As job_dirty(), where no step but s (NULL: none) has changed and the job has the same nodes: the others are not written again. */
+void step_dirty(struct core *c, struct job *j, struct step *s);
 /* Only what its nodes have reported changed (job_alloc.completing, .prolog). */
 void job_progress(struct core *c, struct job *j);
 /* Which of its rows core_save() has to make. */
@@ -311,6 +314,8 @@ struct step {
 	struct bitset *done;            /* ranks that reported completion */
 	bool overlap, external, whole;
 	bool recorded;                  /* its start was told to the accounting service */
+	bool saved;                     /* its own row is up to date */
+	uint32_t row;                   /* the number of that; 0: its job's row holds it */
 	struct jobacctinfo *usage;      /* sum of what its nodes reported; NULL nothing yet */
 	struct step_order *order;       /* of a waiting step of srun --async; else NULL */
 	struct wire_addr peer;

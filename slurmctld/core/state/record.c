@@ -475,6 +475,7 @@ void record_step_start(struct core *c, struct job *j, struct step *s)
 	m.tres_alloc_str = tres_text(c, s->tres_alloc);
 	step_start_put(c, j, &m);
 	s->recorded = true;
+	s->saved = false;
 }
 
 /* A job has taken what its steps have, the script not counted, for it runs beside them; where it has an extern step,
@@ -490,7 +491,7 @@ static void energy_charge(struct core *c, struct job *j, const struct dbd_step_c
 	tres_parse(c, job_str(j, JS_TRES_ALLOC), 0, v);
 	v[TRES_ENERGY] += joules;
 	job_str_set(j, JS_TRES_ALLOC, tres_show(c, v, &c->record_mem));
-	job_dirty(c, j);
+	step_dirty(c, j, NULL);
 	arena_reset(&c->record_mem);
 	if (job_is_finished(j))         /* its own end was told without */
 		record_job_end(c, j, job_base(j), j->run->end_time);

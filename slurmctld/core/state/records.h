@@ -271,6 +271,8 @@ struct step *step_new(void);
 void step_free(struct step *s);
 /* Into the job's list, which has it from now on. */
 void step_add(struct job *j, struct step *s);
+/* The step leaves its job: its own row, if it has one, is deleted. */
+void step_row_drop(struct core *c, const struct job *j, const struct step *s);
 /* Resources of a step that ended go back to its job; unlinked and freed. */
 void step_remove(struct core *c, struct job *j, struct step *s);
 /* Take the step's resources from its job's, or give them back (add false). */

@@ -130,6 +130,12 @@ void step_use(struct core *c, struct job *j, struct step *s, bool add)
 		gres_charge(c, j, s, add);
 }
 
+void step_row_drop(struct core *c, const struct job *j, const struct step *s)
+{
+	if (s->row)
+		core_row_gone(c, TAB_STEP, step_row_key(j->id, s->row));
+}
+
 void step_remove(struct core *c, struct job *j, struct step *s)
 {
 	struct step **p = &j->steps;
@@ -140,8 +146,9 @@ void step_remove(struct core *c, struct job *j, struct step *s)
 	if (*p)
 		*p = s->next;
 	step_use(c, j, s, false);
+	step_row_drop(c, j, s);
 	step_free(s);
-	job_dirty(c, j);
+	step_dirty(c, j, NULL);
 }
 
 void steps_remove_all(struct core *c, struct job *j)

@@ -352,7 +352,7 @@ static void step_wait(struct core *c, const struct core_event *ev, struct job *j
 	if (known)
 		return;
 	step_add(j, step_waiting(c, ev, j));
-	job_dirty(c, j);
+	step_dirty(c, j, NULL);
 }
 
 /* Steps of all components are numbered together, so that one over several has
@@ -365,7 +365,7 @@ uint32_t step_next_id(struct core *c, struct job *j)
 	if (!l)
 		return job_run(j)->next_step_id++;
 	id = job_run(l)->next_step_id++;
-	job_dirty(c, l);
+	step_dirty(c, l, NULL);
 	if (j->run->next_step_id <= id)
 		job_run(j)->next_step_id = id + 1;
 	return id;
@@ -378,7 +378,7 @@ static void step_start(struct core *c, struct job *j, struct step *s)
 	step_add(j, s);
 	step_use(c, j, s, true);
 	record_step_start(c, j, s);
-	job_dirty(c, j);
+	step_dirty(c, j, s);
 }
 
 void step_begin(struct core *c, struct job *j, struct step *s)
@@ -475,7 +475,7 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 		step_wait(c, ev, j);
 	if (rc == E_INSUFFICIENT_GRES && m->step_id.step_id == NO_VAL) {        /* Slurm has numbered it by then */
 		(void)step_next_id(c, j);
-		job_dirty(c, j);
+		step_dirty(c, j, NULL);
 	}
 	if (rc == E_PROTOCOL_VERSION_ERROR)
 		effect_log(out, 3, "%s", why.text);
@@ -536,7 +536,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	if (m->step_id.step_id < STEP_MAX_NORMAL && (m->step_rc & 0xff) == SIG_OOM &&
 	    (job_is_running(j) || job_base(j) == JOB_SUSPENDED)) {
 		job_run(j)->out_of_memory = true;
-		job_dirty(c, j);
+		step_dirty(c, j, NULL);
 	}
 	if (m->range_first > m->range_last) {           /* no rank has ended: slurmstepd only tells of an OOM kill */
 		effect_reply_rc(out, ev, E_OK);
@@ -555,12 +555,12 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	effect_reply_rc(out, ev, E_OK);
 	if (step_rpc_worse(m->step_rc, s->exit_code))
 		s->exit_code = m->step_rc;
+	step_dirty(c, j, s);
 	if (m->range_first >= s->node_count)
 		return;
 	step_usage_add(&s->usage, &m->jobacct);
 	bitset_set_range(s->done, m->range_first,
 			 m->range_last < s->node_count ? m->range_last : s->node_count - 1);
-	job_dirty(c, j);
 	if (bitset_count(s->done) < s->node_count)
 		return;
 	job_used_step(j, s);

@@ -242,6 +242,53 @@ static void test_other_cores(void)
 	world_end(&w);
 }
 
+static uint32_t steps_of(const struct world *w, uint32_t id)
+{
+	uint32_t n = 0;
+
+	for (const struct step *s = job_find(w->c, id)->steps; s; s = s->next)
+		n++;
+	return n;
+}
+
+/* Bytes in the rows that the last event has made. */
+static size_t written(const struct world *w)
+{
+	size_t bytes = 0;
+
+	rows_in(&w->out, TAB_JOB, &bytes);
+	rows_in(&w->out, TAB_STEP, &bytes);
+	return bytes;
+}
+
+static void test_steps(void)
+{
+	struct step_complete_msg over;
+	size_t second = 0;
+	struct world w;
+	uint32_t id;
+
+	begin_wide(&w, "");
+	id = wide_job(&w);
+	for (uint32_t i = 0; i < NODES; i++) {
+		rpc_as(&w, w.uid, REQUEST_JOB_STEP_CREATE, step_desc(&w, id));
+		second = i == 1 ? written(&w) : second;
+	}
+	ok(steps_of(&w, id) == NODES && written(&w) < second + 8, "the last of %u steps writes as much as the second", NODES);
+	wire_init(&step_complete_msg_desc, &over);
+	over.step_id.job_id = id;
+	over.step_id.step_id = 7;
+	rpc_as(&w, 0, REQUEST_STEP_COMPLETE, &over);
+	ok(written(&w) < second && kept(&w, TAB_STEP) == NODES - 2, "the end of one writes less, and deletes its row");
+	world_restart(&w);
+	ok(steps_of(&w, id) == NODES - 1 && bitset_count(job_find(w.c, id)->alloc->cores_step) == NODES - 1,
+	   "the others have their cores after a restart");
+	world_edit(&w, mem_strdup("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=n1 CPUs=4\n"
+				  "PartitionName=p Nodes=ALL\n"), true);
+	ok(!steps_of(&w, id) && !kept(&w, TAB_STEP), "steps whose nodes were taken out of slurm.conf leave no rows");
+	world_end(&w);
+}
+
 int main(void)
 {
 	test_one_row();
@@ -249,5 +296,6 @@ int main(void)
 	test_task();
 	test_gone();
 	test_other_cores();
+	test_steps();
 	return tap_done();
 }

@@ -146,12 +146,14 @@ static void core_begin(struct world *w)
 		printf("Bail out! core_new: %s\n", why.text);
 		exit(1);
 	}
-	for (uint32_t i = 0; i < w->rows; i++)
-		if (core_load(w->c, w->row[i].table, w->row[i].key, w->row[i].image,
-			      w->row[i].len, &why) != E_OK) {
+	for (uint32_t i = 0; i < 2 * w->rows; i++) {    /* steps first */
+		const struct row *r = &w->row[i % w->rows];
+
+		if ((r->table == TAB_STEP) == (i < w->rows) && core_load(w->c, r->table, r->key, r->image, r->len, &why) != E_OK) {
 			printf("Bail out! core_load: %s\n", why.text);
 			exit(1);
 		}
+	}
 	effects_reset(&w->out);
 	core_start(w->c, w->now, &w->out);
 	core_save(w->c, &w->out);
