@@ -978,8 +978,6 @@ APART: tuple[Apart, ...] = (
           "whether their nodes are clean by then is a matter of time", "^end|requeue|scancel"),
     Apart(ANY, r"(?=.* -p \w+,).*--time-min", "Partition", r"\w+", r"\w+", "stock's backfill takes the first partition, with "
           "less time; its other scheduler, as ours, one that gives all: which of them comes first is chance"),
-    Apart(ANY, r"(?=.* -n\d).*--ntasks-per-node=", "NumCPUs", r"\d+", r"\d+",
-          "stock gives the last node CPUs for as many tasks as the others, though fewer are left"),
     Apart(ANY, r"(?=.* -c\d)(?!.* -n\d).*--mincpus=", "NumCPUs", r"\d+", r"\d+",
           "stock gives fewer CPUs than --mincpus where these are no whole number of tasks"),
     Apart(ANY, r"(?=.* -O )(?=.*( -c\d|--cpus-per-gpu))", "JobState", "PENDING", "RUNNING|",
@@ -1012,9 +1010,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
-    Apart(ANY, "conf .*CR_Socket", r"on \w+ Mem", r"\d+", r"\d+", "stock gives a job a socket of which another partition's has cores, and memory for the others alone"),
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
-    Apart(ANY, "conf .*CR_Socket", r"on \w+ GRES", ".+", ".+", "with whole sockets and CPUs by GPUs stock lays as many tasks on each node, ours fills the first"),
     Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", " away"),
     Apart(ANY, "--time-min", "TimeLimit", "03:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
     Apart(ANY, "prolog_slurmd", "JobState", "RUNNING", "FAILED", "a signal for a script that has not begun: ours sends it then, stock never", r"rm .*on\.wait"),

@@ -372,6 +372,17 @@ static uint64_t units_with_room(const struct core *c, const struct requirements 
 	return v->mem_total > used ? (v->mem_total - used) / of->need[k].mem_per : 0;
 }
 
+/* How many more units of a kind the job has the CPUs for on that node (--cpus-per-gpu). */
+static uint64_t units_with_cpus(const struct core *c, const struct requirements *r, const struct offers *of, uint32_t k,
+				const struct job_share *s)
+{
+	uint64_t has = gres_asked_sum(c, of->type[k], s->gres);
+
+	if (!of->by_user || !of->cpus[k] || r->overcommit || (r->tpcore && !r->all_threads))
+		return UINT64_MAX;
+	return s->cpus / of->cpus[k] > has ? s->cpus / of->cpus[k] - has : 0;
+}
+
 /* What one node could not have beside its cores another one gives, whatever its cores are. */
 static void share_rest(struct core *c, struct requirements *r, const struct offers *of,
 		       enum fit_view view, const struct bitset *cores, struct job_share *share,
@@ -380,12 +391,14 @@ static void share_rest(struct core *c, struct requirements *r, const struct offe
 	for (uint32_t k = 0; of && k < of->count; k++)
 		for (uint32_t i = 0; i < count && left[k] && !of->need[k].task; i++) {
 			struct core_view v;
-			uint64_t want, got;
+			uint64_t want, most, got;
 
 			if (comes_with_node(c, r, &share[i], of->type[k]))
 				continue;
 			node_view(c, r, c->node[share[i].node], view, &v);
 			want = units_with_room(c, r, of, k, &v, &share[i]);
+			most = units_with_cpus(c, r, of, k, &share[i]);
+			want = want < most ? want : most;
 			got = gres_give(c, r, of, k, want < left[k] ? want : left[k], &v.gres, cores, &share[i], true);
 			left[k] -= got < left[k] ? got : left[k];
 		}
@@ -406,7 +419,7 @@ static bool share_enough(const struct core *c, const struct requirements *r, con
 }
 
 /* Only the cores of the offer are to be had. */
-static void view_offer(struct core *c, const struct offer *o, struct core_view *v)
+static void view_offer(struct core *c, const struct requirements *r, const struct offer *o, struct core_view *v)
 {
 	struct bitset *used = arena_alloc(&c->placer->mem, bitset_sizeof(o->cores->bits));
 
@@ -415,6 +428,7 @@ static void view_offer(struct core *c, const struct offer *o, struct core_view *
 	bitset_and_not(used, o->cores);
 	v->used = used;
 	v->used_cores = bitset_count(used);
+	v->bound = o->least && gres_bound(c, r->job);
 }
 
 /* Leaves the offer the restricted cores of as many GPUs as the node is going to give.  Returns how many of these CPUs
@@ -452,6 +466,9 @@ static uint32_t share_cpus(const struct requirements *r, const struct offers *of
 	/* --mincpus says which nodes will do; tasks say how much is taken of them */
 	if (r->tasks_set)
 		floor = r->mem_cpus > r->cpt ? r->mem_cpus : r->cpt;
+	/* each node has room for all of --ntasks-per-node, also where -n leaves it fewer */
+	if (!of && !r->overcommit && floor < r->tpn * r->cpt && r->tpn * r->cpt <= cap)
+		floor = r->tpn * r->cpt;
 	if (of && s->cpus && (!r->mem_cpus || floor < of->now[s->node]->least))
 		floor = of->now[s->node]->least < cap ? of->now[s->node]->least : cap;
 	if (cpus < floor)
@@ -470,7 +487,7 @@ uint32_t share_cores(const struct job_share *s, const struct bitset *cores)
 	return n;
 }
 
-/* CR_Socket: the cores of all sockets where the job or another has one.  A job with GPUs may leave some of them idle. */
+/* CR_Socket: the cores of all sockets where the job or another has one. */
 static uint32_t sockets_closed(const struct node *n, const struct job_share *s, const struct bitset *cores)
 {
 	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, closed = 0;
@@ -481,22 +498,34 @@ static uint32_t sockets_closed(const struct node *n, const struct job_share *s, 
 	return closed;
 }
 
+/* CR_Socket: a job has all free cores of its sockets, also those that its offer had no use for.  Returns their CPUs. */
+static uint16_t sockets_fill(const struct node *n, const struct bitset *used, const struct job_share *s, struct bitset *cores)
+{
+	for (uint32_t k = 0; k < n->cores; k++)
+		if (!(used && bitset_test(used, k)) &&
+		    bitset_count_range(cores, s->core_off + k - k % n->cores_per_socket, n->cores_per_socket))
+			bitset_set(cores, s->core_off + k);
+	return (uint16_t)(share_cores(s, cores) * node_tpc(n));
+}
+
 /* Cores and gres of one node.  False: there are not so many cores, or whole sockets reach into what is promised to others. */
 static bool share_fill(struct core *c, struct requirements *r, enum fit_view view,
 		       struct offers *of, struct job_share *s, uint64_t *left, uint32_t later,
 		       struct arena *mem, struct placement *out)
 {
 	const struct node *n = c->node[s->node];
-	uint32_t cpus = share_cpus(r, of, s, c->placer->cand[s->node].cap), used;
-	struct core_view v;
+	uint32_t cpus = share_cpus(r, of, s, c->placer->cand[s->node].cap);
+	struct core_view v, whole;
 
 	node_view(c, r, n, view, &v);
-	used = v.used_cores;
+	whole = v;
 	if (v.gpu_of && !(cpus = share_restrict(c, r, of, *s, cpus, left, later)))
 		return false;
 	if (of && !r->whole)
-		view_offer(c, of->now[s->node], &v);
+		view_offer(c, r, of->now[s->node], &v);
 	s->cpus = (uint16_t)cores_pick(r, n, &v, cpus, out->cores, s->core_off);
+	if (of && !r->whole && r->cr_type & CR_SOCKET && n->cpus >= n->cores)
+		s->cpus = sockets_fill(n, whole.used, s, out->cores);
 	/* charged are whole cores, and what it leaves of whole nodes */
 	out->total_cpus += r->whole ? core_spec_cpus_left(n) : s->cpus;
 	s->cpus = threads_used(r, n, s->cpus);
@@ -504,7 +533,7 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	if (v.reserved_cpus && r->cr_type & CR_SOCKET && sockets_closed(n, s, out->cores) * node_tpc(n) + v.reserved_cpus > n->cpus)
 		return false;
 	cpus = share_cores(s, out->cores) * node_tpc(n);
-	return cpus && cpus >= s->cpus && (!v.reserved_cpus || used * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
+	return cpus && cpus >= s->cpus && (!v.reserved_cpus || whole.used_cores * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
 }
 
 /* Can this node give the same cores as the node before it?  Most nodes of a wide job can.  cpus: what

@@ -485,8 +485,8 @@ static bool spreads_over_sockets(const struct requirements *r, const struct node
 			return false;
 		cores += free;
 	}
-	return r->cyclic && v->used && !r->any_gres && r->max_cpus_node == INFINITE &&
-		!(r->mem_counts && r->mem_per_cpu && v->mem_used + r->mem * cores * node_tpc(n) > v->mem_total);
+	return r->cyclic && v->used && r->max_cpus_node == INFINITE &&
+		!(r->mem_counts && r->mem_per_cpu && !r->mem_by_gres && v->mem_used + r->mem * cores * node_tpc(n) > v->mem_total);
 }
 
 /* open: the view without the cores that the job's tasks cannot use. */
@@ -495,8 +495,10 @@ static uint32_t pick_sockets(const struct requirements *r, const struct core_vie
 {
 	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, got = 0;
 
+	if (v->bound && cores > 1)      /* the sockets that its offer has left are those of its devices */
+		return pick_block(v, n, cores * cps, taken, off);
 	if (!spreads_over_sockets(r, n, v))
-		return pick_block(v, n, (cores + cps - 1) / cps * cps, taken, off);
+		return pick_block(v, n, r->any_gres ? cores : (cores + cps - 1) / cps * cps, taken, off);      /* allot.c fills up */
 	pick_cyclic(r, open, n, cores, taken, off);
 	for (uint32_t first = off; first < off + n->cores; first += cps) {
 		if (bitset_next(taken, first) >= first + cps)

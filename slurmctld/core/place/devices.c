@@ -220,7 +220,7 @@ static uint64_t for_sockets(struct choice *x, uint64_t each)
 
 	for (uint32_t k = 0; k < x->sockets; k++)
 		have += x->cores[k] != 0;
-	if (x->r->cfg_sockets > have)
+	if (x->r->cfg_sockets > have && !x->bound)
 		more_sockets(x, have, each);
 	for (uint32_t k = 0; k < x->sockets; k++) {
 		if (!x->cores[k])

@@ -26,6 +26,7 @@ struct core_view {
 	uint32_t spec_cores, spec_threads;      /* their number; CPUs kept free beside them */
 	const struct bitset *part_used; /* cores used by jobs of the same partition, where it
 					 * limits them; NULL: none, or it does not */
+	bool bound;                     /* of an offer to a job that has to be near its devices */
 	const uint8_t *gpu_of;          /* gpu_cores(), where the request's cores and GPUs must match; else NULL */
 };
 /* Memory that jobs may have of the node. */

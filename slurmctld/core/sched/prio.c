@@ -158,7 +158,7 @@ static uint32_t cluster_cpus(const struct core *c)
 		s->cpus_gen = c->node_gen;
 		for (uint32_t i = 0; i < c->node_count; i++)
 			if (!c->node[i]->keep) {        /* not deleted */
-				s->cpus += c->node[i]->cpus;
+				s->cpus += core_spec_cpus_left(c->node[i]);
 				s->nodes++;
 			}
 	}

@@ -160,11 +160,20 @@ static enum err limits_allow(struct core *c, const struct job *j, const struct c
 
 /* ---- partition and nodes ----------------------------------------------- */
 
-/* Does Partition=names leave the job as it is?  For a job that has started, the first name must be where it runs. */
+/* Does Partition=names leave the job as it is?  A job that has started names where it runs first, then its others. */
 static bool names_own_parts(const struct core *c, const struct job *j, const char *names)
 {
-	return streq(names, job_str(j, job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION)) &&
-	       (job_is_pending(j) || part_next_named(c, &names) == j->part);
+	const char *own = job_str(j, JS_PARTITIONS);
+	const struct part *p;
+
+	if (!own)
+		return streq(names, job_str(j, JS_PARTITION));
+	if (part_next_named(c, &names) != j->part)
+		return false;
+	while ((p = part_next_named(c, &own)))
+		if (p != j->part && part_next_named(c, &names) != p)
+			return false;
+	return !names || !*names;
 }
 
 /* With another account or QOS of its user's choice a job has to meet EnforcePartLimits again. */

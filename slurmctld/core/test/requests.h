@@ -211,6 +211,28 @@ static inline void job_gone(uint32_t id)
 		epilog_complete(&W, id, nodes_of(1u << i));
 }
 
+/* Submits the request and lets the scheduler look.  Returns the job, or NULL when it was refused. */
+static inline const struct job *submit_and_look(struct job_desc_msg d)
+{
+	const struct job *j = job_find(W.c, submit(&W, &d));
+
+	sched(&W);
+	return j;
+}
+
+/* Ends the job in *slot, and tries a new request; *slot has its id if it starts.  Returns as submit_and_look(). */
+static inline const struct job *next_job(uint32_t *slot, struct request *q)
+{
+	const struct job *j;
+
+	if (*slot)
+		job_gone(*slot);
+	draw(q);
+	j = submit_and_look(q->d);
+	*slot = j && j->alloc ? j->id : 0;
+	return j;
+}
+
 /* The nodes that a waiting job would start on, a bit for each. */
 static inline uint32_t would_get(const struct job *j)
 {

@@ -42,15 +42,6 @@ static bool lacks_cpus(const struct job *j, const struct job_desc_msg *d)
 	return d->num_tasks != NO_VAL && d->ntasks_per_tres == NO_VAL16 && j->alloc->total_cpus < d->min_cpus;
 }
 
-/* Submits the request and lets the scheduler look.  Returns the job, or NULL when it was refused. */
-static const struct job *tried(struct job_desc_msg d)
-{
-	const struct job *j = job_find(W.c, submit(&W, &d));
-
-	sched(&W);
-	return j;
-}
-
 static struct job_desc_msg on_node(const char *node, const char *gpus, uint32_t tasks)
 {
 	struct job_desc_msg d = *desc(&W, true);
@@ -66,7 +57,7 @@ static struct job_desc_msg on_node(const char *node, const char *gpus, uint32_t 
 
 static bool starts(struct job_desc_msg d)
 {
-	const struct job *j = tried(d);
+	const struct job *j = submit_and_look(d);
 	bool runs = j && j->alloc;
 
 	if (j)
@@ -93,11 +84,7 @@ static void random_jobs(const char *select, uint16_t each, uint32_t slots, uint3
 		const struct job *j;
 		struct request q;
 
-		if (*slot)
-			job_gone(*slot);
-		draw(&q);
-		j = tried(q.d);
-		*slot = j && j->alloc ? j->id : 0;
+		j = next_job(slot, &q);
 		started += *slot != 0;
 		if (*slot ? has_others_cores(j) || lacks_cpus(j, &q.d) : j && slots == 1 && j->reason != FAIL_BAD_CONSTRAINTS) {
 			printf("# %s: %s", q.words.s, *slot ? "wrong cores" : job_reason_text(j->reason));
@@ -125,7 +112,7 @@ static void by_sockets(void)
 	d = on_node("n6", "gres/gpu:1", 4);
 	d.ntasks_per_socket = 2;
 	ok(starts(d), "--ntasks-per-socket finds cores behind the restricted ones");
-	ok(starts(on_node("n6", "gres/gpu:1", 13)) && !tried(on_node("n6", "gres/gpu:1", 14)), "one GPU adds one core to the twelve for all");
+	ok(starts(on_node("n6", "gres/gpu:1", 13)) && !submit_and_look(on_node("n6", "gres/gpu:1", 14)), "one GPU adds one core to the twelve for all");
 	world_end(&W);
 	begin_restricted("CR_Socket_Memory", 1);
 	ok(starts(on_node("n6", "gres/gpu:1", 1)), "CR_Socket: one GPU is enough for a socket that has two");

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * What a job has, counted from its cores and devices, against what its options ask for and its partition allows.  And a
+ * job that was taken does not wait for resources on the idle cluster.  Sites, requests and loads are drawn at random.
+ * What is left out here is as in Slurm, and stands in docs/limits.md.
+ *
+ *   t_granted [SEED [SITES]] */
+#include "slurmctld/core/test/requests.h"
+
+#define JOBS 200                        /* of a site */
+#define RUNNING_MOST 6
+#define SOCKETS_MOST 2
+#define ANY(...) ((const char *const[]){ __VA_ARGS__ })[rnd(sizeof((const char *const[]){ __VA_ARGS__ }) / sizeof(char *))]
+
+enum law { STARTS, NODE_COUNT, TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES, SOCKETS, NODE_LIMIT, SOCKET_LIMIT, LAWS };
+static const char *const law_text[LAWS] = {
+	"a start on the idle cluster", "its number of nodes", "CPUs for its tasks", "its GPUs", "--cpus-per-gpu", "--gpus-per-socket",
+	"enforce-binding", "its memory", "CoreSpecCount", "CR_Socket", "MaxCPUsPerNode", "MaxCPUsPerSocket",
+};
+static uint32_t looked[LAWS], broken[LAWS];
+static char site[256];
+static bool gpus_near;
+
+static void site_begin(void)
+{
+	const char *select = ANY("CR_Core_Memory", "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory",
+				 "CR_Core_Memory,CR_ONE_TASK_PER_CORE", "CR_Core_Memory,CR_CORE_DEFAULT_DIST_BLOCK", "CR_Core_Memory,CR_LLN");
+	const char *node = ANY("TmpDisk=0", "TmpDisk=0", "CoreSpecCount=1", "MemSpecLimit=3000");
+	const char *part = ANY("State=UP", "State=UP", "MaxCPUsPerNode=6", "MaxCPUsPerSocket=4", "DefCpuPerGPU=3", "DefMemPerGPU=6000");
+	char *lines = mem_printf("%s\nNodeName=DEFAULT %s\nPartitionName=DEFAULT %s", select, node, part);
+
+	gpus_near = chance(60);
+	snprintf(site, sizeof site, "%s %s %s%s", select, node, part, gpus_near ? " near" : "");
+	begin(lines, chance(50), gpus_near);
+	free(lines);
+}
+
+static void holds(enum law law, bool good, const struct request *q)
+{
+	looked[law]++;
+	if (good)
+		return;
+	broken[law]++;
+	printf("# %s: %s: %s", law_text[law], site, q->words.s);
+	tell_load();
+}
+
+/* The number at the end of "gres/gpu:a:2"; 0 for NULL. */
+static uint32_t count_of(const char *tres)
+{
+	return tres ? (uint32_t)atoi(strrchr(tres, ':') + 1) : 0;
+}
+
+/* What a job has of a node. */
+struct had {
+	uint32_t gpus, tasks;                   /* tasks: that find their CPUs and GPUs */
+	uint32_t cores[SOCKETS_MOST], near[SOCKETS_MOST];
+};
+
+static struct had had_of(const struct job *j, const struct job_share *s, const struct job_desc_msg *d)
+{
+	const struct node *n = W.c->node[s->node];
+	struct had h = { .tasks = s->cpus / value_or16(d->cpus_per_task, 1) };
+
+	for (uint32_t k = 0; k < n->sockets; k++)
+		h.cores[k] = bitset_count_range(j->alloc->cores, s->core_off + k * n->cores_per_socket, n->cores_per_socket);
+	for (uint32_t t = 0; s->devs && t < W.c->gres_type_count; t++) {
+		h.gpus += bits_count(s->devs[t]);
+		h.near[0] += bits_count(s->devs[t] & 3);
+		h.near[1] += bits_count(s->devs[t] & 12);
+	}
+	if (d->tres_per_task && h.tasks > h.gpus / count_of(d->tres_per_task))
+		h.tasks = h.gpus / count_of(d->tres_per_task);
+	return h;
+}
+
+static void node_holds(const struct job *j, const struct job_share *s, const struct had *h, const struct request *q)
+{
+	const struct job_desc_msg *d = &q->d;
+	const struct node *n = W.c->node[s->node];
+	uint32_t threads = d->threads_per_core == 1 ? 1 : node_tpc(n);
+	bool whole = j->alloc->whole_node;
+
+	holds(GPUS, h->gpus >= count_of(d->tres_per_node), q);
+	if (d->cpus_per_tres && !whole && !d->tres_per_socket && d->ntasks_per_core == NO_VAL16)
+		holds(GPU_CPUS, s->cpus >= h->gpus * count_of(d->cpus_per_tres), q);
+	if (d->tres_per_socket)
+		holds(SOCKET_GPUS, h->gpus >= count_of(d->tres_per_socket), q);
+	if (d->bitflags & GRES_ENFORCE_BIND && gpus_near)
+		holds(BOUND, (h->cores[0] || !h->near[0]) && (h->cores[1] || !h->near[1]), q);
+	if (d->pn_min_memory != NO_VAL64)
+		holds(MEMORY, s->mem_mb >= (d->pn_min_memory & ~MEM_PER_CPU) * (d->pn_min_memory & MEM_PER_CPU ? s->cpus : 1), q);
+	holds(MEMORY, s->mem_mb >= (uint64_t)h->gpus * count_of(d->mem_per_tres) &&
+	      (whole || n->mem_alloc_mb + n->mem_spec_limit_mb <= n->real_memory_mb), q);
+	if (n->conf->core_spec_cnt)
+		holds(SYSTEM_CORES, !bitset_test(j->alloc->cores, s->core_off + n->cores - 1), q);
+	for (uint32_t k = 0; !whole && W.conf->selecttypeparameters & CR_SOCKET && k < n->sockets; k++)
+		holds(SOCKETS, h->cores[k] % n->cores_per_socket == 0, q);
+	if (whole || W.conf->selecttypeparameters & CR_SOCKET)
+		return;
+	if (j->part->max_cpus_per_node != INFINITE && d->ntasks_per_core == NO_VAL16 && !strstr(site, "ONE_TASK"))
+		holds(NODE_LIMIT, s->cpus <= j->part->max_cpus_per_node, q);
+	for (uint32_t k = 0; j->part->max_cpus_per_socket != INFINITE && k < n->sockets; k++)
+		holds(SOCKET_LIMIT, h->cores[k] * threads <= j->part->max_cpus_per_socket, q);
+}
+
+static void job_holds(const struct job *j, const struct request *q)
+{
+	const struct job_desc_msg *d = &q->d;
+	uint32_t nodes = j->alloc->node_count, tasks = 0, gpus = 0;
+
+	for (uint32_t i = 0; i < nodes; i++) {
+		struct had h = had_of(j, &j->alloc->share[i], d);
+
+		node_holds(j, &j->alloc->share[i], &h, q);
+		tasks += h.tasks;
+		gpus += h.gpus;
+	}
+	holds(GPUS, gpus >= count_of(d->tres_per_job), q);
+	holds(NODE_COUNT, nodes >= value_or(d->min_nodes, 1) && nodes <= d->max_nodes, q);
+	if (d->ntasks_per_tres == NO_VAL16)
+		holds(TASKS, tasks >= value_or(d->num_tasks, nodes * value_or16(d->ntasks_per_node, 1)), q);
+}
+
+static void site_run(uint32_t slots)
+{
+	uint32_t running[RUNNING_MOST] = { 0 };
+
+	site_begin();
+	for (uint32_t i = 0; i < JOBS; i++) {
+		uint32_t *slot = &running[rnd(slots)];
+		const struct job *j;
+		struct request q;
+
+		j = next_job(slot, &q);
+		if (j && slots == 1)
+			holds(STARTS, j->alloc || j->reason != WAIT_RESOURCES, &q);
+		if (*slot)
+			job_holds(j, &q);
+		else if (j)
+			job_gone(j->id);
+		strbuf_fini(&q.words);
+	}
+	world_end(&W);
+}
+
+int main(int argc, char **argv)
+{
+	seed = argc > 1 ? (uint32_t)atoi(argv[1]) : 1;
+	for (int sites = argc > 2 ? atoi(argv[2]) : 300; sites > 0; sites--)
+		site_run(sites % 2 ? 1 : RUNNING_MOST);
+	for (enum law law = 0; law < LAWS; law++)
+		ok(looked[law] && !broken[law], "%s: wrong %u times in %u", law_text[law], broken[law], looked[law]);
+	return tap_done();
+}
