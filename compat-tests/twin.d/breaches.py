@@ -5,6 +5,7 @@ Where stock breaks one of these and ours does not, ours is not to follow it.  Th
 import re
 
 from sight import Seen, node_names
+from site_of_both import NAMES
 
 
 def number(pattern: str, text: str) -> int:
@@ -27,12 +28,15 @@ def of_job(seen: Seen, job: str) -> set[str]:
     nodes, each = [f"node {node}" for node in node_names(seen[job, "NodeList"])], cpus_by_node(seen, job)
     gpus, cpus, tasks = of("AllocTRES", r"gres/gpu=(\d+)"), of("AllocTRES", r"^cpu=(\d+)"), of("env SLURM_NTASKS")
     limit = of("MaxCPUsPerNode", name=f"partition {seen[job, 'Partition']}")
+    places = [at for at, name in enumerate(NAMES) if f"node {name}" in nodes]
     wrong = {
         "fewer GPUs than asked for": gpus < of("ReqTRES", r"gres/gpu=(\d+)"),
+        "fewer GPUs than asked for each node": gpus < len(nodes) * of("TresPerNode", r"gpu:(?:\w+:)?(\d+)"),
         "fewer CPUs than come with its GPUs": cpus < gpus * of("CpusPerTres", r"gpu:(\d+)"),
         "fewer CPUs than its tasks need": bool(each) and not of("env SLURM_OVERCOMMIT") and
         sum(n // max(of("env SLURM_CPUS_PER_TASK"), of("TresPerTask", r"cpu=(\d+)"), 1) for n in each.values()) < tasks,
         "more tasks on a node than it allows": 0 < of("NtasksPerN:B:S:C") * len(nodes) < tasks,
+        "gaps between contiguous nodes": of("Contiguous") and max(places, default=0) - min(places, default=0) >= len(nodes),
         "more CPUs than a node has": cpus > sum(of("CPUTot", name=node) for node in nodes) or
         any(of("CPUAlloc", name=node) > of("CPUTot", name=node) for node in nodes),
         "more memory than a node has": any(of("AllocMem", name=node) > of("RealMemory", name=node) for node in nodes),

@@ -54,6 +54,7 @@ class Apart(NamedTuple):
     waits: str = ""         # why it waits here
     cleaning: bool = False  # only while stock has a node that is COMPLETING
     updated: str = ""       # what an update has said of the job
+    site: str = ""          # what slurm.conf has, beside the job's own line
 
 
 class Better(NamedTuple):
@@ -88,6 +89,13 @@ FLOATS = r"[Ff]lags=\S*time_float"
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "srun .*--gres=none", "^command err$", r"(error: (Bind request|Not enough gres)[^\n]*\n?)+", "",
+          "where the job has CPUs by GPUs stock gives GPUs to a step that wants none, and finds too few to bind"),
+    Known(ANY, r"release \{j\d+\}$", "^command err$", r"\(null\): No error.*", ".*Job has already finished", "stock has forgotten which tasks were cancelled while they waited"),
+    Known(ANY, "hook.sh", r"^job \S+ mail-Invalid SLURM_ARRAY_TASK_\w+$", "", r"\d+", "ours tells more of an array"),
+    Known(ANY, r"-H .*-w ", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says which constraint"),
+    Known(ANY, r"stay\.sh .*--gpus=0", "^command out$", ".*gpus=0:[1-9].*", r"((?!gpus=\d*:[1-9]).)*",
+          "where the job has memory by GPUs stock gives them to a step that wants none"),
     Known(ANY, FLOATS, r"^license \S+ Reserved$", r"[1-9]\d*", "0", "stock marks licenses for a time that never comes"),
     Known(ANY, "exclusiveuser=yes", r"^partition \S+ Exclusive$", "USER", "NODE",
           "26.05 takes it for Exclusive=USER, which ends whole nodes; older clients send the same and do not mean that"),
@@ -600,7 +608,7 @@ TABLE: tuple[Known, ...] = (
           "one partition lacks the node and the other refuses the job: stock tells neither"),
     Known(ANY, r"srun (?!.*(gres|gpu|-G))", "^command err$", ".*Unspecified error.*", ".*Insufficient GRES available in allocation.*",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
-    Known(ANY, r"sbatch.* -O ", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d+,.*", r".*\|cpu=1,.*", "stock counts a CPU for each task of an exact step that overcommits one"),
+    Known(ANY, r"sbatch.* -O ", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d+,.*", r".*\|cpu=[12],.*", "stock counts a CPU for each task of an exact step that overcommits one"),
     Known(ANY, "TresPerTask=gres", r"^job \S+ ReqTRES$", r"(?!.*gres).*", r".*gres/gpu=\d+", "stock counts the GPUs of each task only where the job has named its tasks"),
     Known(ANY, "modify user .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}PENDING\|.*", "stock's sacct no longer lists a job whose QOS was taken away"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
@@ -645,7 +653,7 @@ TABLE: tuple[Known, ...] = (
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
     Known(ANY, r"(release |jobid=)\{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
     Known(ANY, "srun .*--gres=none", "^command err$", r".*Invalid generic resource.*", ".*More processors requested.*", "it is refused for two reasons: either is told"),
-    Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d,\d", "stock lays a task on a node where the job has no GPU for it"),
+    Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d(,\d)+", "stock lays a task on a node where the job has no GPU for it"),
     Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "PartitionTimeLimit", TWO),
     Known(ANY, "scancel -", r"^job \S+ Reason$", WAITS, WAITS, "either has looked at the queue once more while scancel went through its list", "CANCELLED"),
     Known(ANY, r"release \{j\d+\}$", "^command err$", r".*_\[[\d,-]+\]: Job has already finished", r".*_\[[\d,-]+\]: Job has already finished",
@@ -799,6 +807,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*--gpus=a100:1,v100:1)(?=.* -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
+           "--mincpus says which nodes will do: stock refuses where it is more than the tasks need"),
     Better(ANY, r"sbatch -J (\w+) (?=.*-m arbitrary)(?=.*(--cpus-per-gpu|--mincpus))", "Requested node configuration is not available", r"\1",
            "the named nodes have these CPUs: stock offers no more than one for each task there"),
     Better(ANY, r"sbatch -J (\w+) ", "Requested GRES option unsupported by configured SelectType", r"\1", "ours serves --gpus under select/linear, too"),
@@ -885,6 +895,7 @@ BETTER: tuple[Better, ...] = (
            "without -n stock counts a step's tasks by the nodes that it has not named, finds too few of these, and waits for ever"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket"),
     Apart(ANY, r"(?=.* -N[2-9])(?!.* -n\d)", "NumCPUs", "2", "[4-9]", "stock counts the CPUs of one task for all nodes together", updated="CPUsPerTask=2"),
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
           "its memory goes by its GPUs, and its partition has no other default: stock takes it for a whole node's, and never starts it"),
@@ -934,8 +945,8 @@ APART: tuple[Apart, ...] = (
           "stock starts a job that waits for the success of a task which was cancelled with its array", "scancel"),
     Apart(ANY, r" -p \w+,\w+(?!.*--mem)", r"on \w+ Mem", r"\d+", r"\d+", "stock gives it the default memory of the first partition, "
           "where it does not run"),
-    Apart(ANY, "conf PartitionName=main MaxCPUsPerSocket", r"JobState|NodeList|on \w+ CPUs", ANY, ANY,
-          "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer"),
+    Apart(ANY, r"sbatch(?!.* -p (gpu|learn|short|shared|gpu,short) )", r"JobState|NodeList|on \w+ CPUs", ANY, ANY,
+          "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer", site="PartitionName=main MaxCPUsPerSocket"),
     Apart(ANY, "conf PartitionName=gpu .*MaxCPUsPerSocket", "NodeList", r"g\d", r"g\[\S+\]", "the same: here such a job takes a second node"),
     Apart(ANY, r"( -c3|--ntasks-per-node=3) .*--mem-per-cpu=5G", "JobState", "PENDING", "|FAILED",
           "three threads are charged as two cores, and no node has their memory: stock takes such a job while nodes are busy, and never starts it"),
@@ -943,7 +954,6 @@ APART: tuple[Apart, ...] = (
           "stock's main scheduler takes nodes without the memory of one task, and waits; its backfill finds the others"),
     Apart(ANY, r"(?=.* -C '\S*\*\d)(?=.* -n\d)", "JobState", "PENDING", "RUNNING",
           "stock takes the first nodes that have counted features, and waits for ever where these lack the CPUs"),
-    Apart(ANY, "conf .*CR_Socket", "JobState", "RUNNING", "PENDING", "stock gives a job a socket of which another partition's has cores"),
     Apart(ANY, r"--(core|thread)-spec=", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole nodes: ours gives it the memory of all their CPUs, "
           "as with --exclusive, stock of those that it asked for"),
     Apart(ANY, "--thread-spec=", "JobState|env SLURM_(CPUS_ON_NODE|JOB_CPUS_PER_NODE)", r"PENDING|RUNNING|[\d,]+", r"PENDING|[\d,]*",
@@ -961,7 +971,6 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=(down|future)"),
     Apart(ANY, r"--spread-job(?!.* -N)", "JobState", "PENDING", "RUNNING",
           "with more tasks than MaxNodes of the partition stock waits for ever"),
-    Apart(ANY, r"--spread-job", r"on \w+ CPUs", r"\d+", r"\d+", "stock spreads CPUs, and counts threads as such; ours spreads tasks"),
     Apart(ANY, r"--spread-job", "NodeList", ".+", ".+",
           "stock takes a node of each weight, if need be more than were asked for, and without a CPU"),
     Apart(ANY, r"-p short.*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
@@ -1243,6 +1252,22 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
     return (overfull(ours) if may(key[0]) else mixed(nodes)) or len(set(map(may, beside))) > 1
 
 
+def spreads(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """With --spread-job stock spreads CPUs, and counts threads as such; ours spreads tasks, no less evenly."""
+    def gap(seen: Seen) -> int:
+        cpus = [int(seen.get((key[0], f"on {node} CPUs"), "0")) for node in node_names(seen.get((key[0], "NodeList"), ""))]
+        return max(cpus, default=0) - min(cpus, default=0)
+    return bool(re.fullmatch(r"on \w+ CPUs", key[1])) and (key[0], "SpreadJob") in stock and key in stock and key in ours and gap(ours) <= gap(stock)
+
+
+def shares_socket(typed: list[str], stock: Seen, key: tuple[str, str]) -> bool:
+    """Under CR_Socket stock gives a job a socket of which one of another partition, under CR_Core, has cores."""
+    nodes = node_names(stock.get((key[0], "NodeList"), ""))
+    return bool(re.fullmatch(r"JobState|on \w+ Mem", key[1])) and any(re.match(r"(conf|set) PartitionName=.*CR_Socket", line) for line in typed) and \
+        any(field == "JobState" and state == "RUNNING" and stock[name, "Partition"] != stock.get((key[0], "Partition")) and
+            nodes & node_names(stock[name, "NodeList"]) for (name, field), state in stock.items())
+
+
 def counted_late(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
     """scontrol has given a partition a QOS: ours counts the jobs that are there already against its limits, stock only
     after a reconfigure."""
@@ -1319,7 +1344,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
         return False
-    if counted_late(typed, found, key):
+    if counted_late(typed, found, key) or shares_socket(typed, seen, key):
         return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]
@@ -1341,6 +1366,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and cleaning >= row.cleaning and
                (not row.updated or any(re.search(rf"jobid=\{{{job}\D.*{row.updated}", line) for line in typed)) and
+               (not row.site or any(re.match(f"conf .*{row.site}", line) for line in lines)) and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)

@@ -67,6 +67,7 @@ class Pair:
         self.seen: sight.Seen = {}                      # and at the last look
         self.ours: sight.Seen = {}                      # what the other showed then
         self.promised: sight.Seen = {}                  # and when it meant to start jobs, before the last line
+        self.on_apart: Callable[[Differences], None] = lambda _: None       # hears of jobs that are let go their own way
         self.changed = self.limited = False
         self.first = [{k: h.meta[k] for k in ("conf", "part_lines", "node_lines")} for h in self.halves]
         self.first = [{k: dict(v) if isinstance(v, dict) else v for k, v in m.items()} for m in self.first]
@@ -235,13 +236,14 @@ class Pair:
                  known.overtakes(self.told(), seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
                  known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
                  breaches.of_stock_alone(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
-                 known.plans_otherwise(seen, self.ours, found, k)}
+                 known.plans_otherwise(seen, self.ours, found, k) or known.spreads(seen, self.ours, k)}
         apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or
                           referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
         if not apart:
             return seen, found
+        self.on_apart(apart)
         taken = all(any(whole(name) == whole(job) and field == "JobState" and state != "FAILED" for (name, field), state in side.items())
                     for job, _ in apart for side in (seen, self.ours))
         answers = {k: v for k, v in found.items() if k in (("command", "status"), ("command", "err")) and taken and " sbatch " in self.typed[-1]}

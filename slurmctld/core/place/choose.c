@@ -99,6 +99,15 @@ static uint32_t cpus_with_gres(const struct attempt *a, uint32_t i)
 	return left < (int64_t)o->cpus ? (uint32_t)left : o->cpus;
 }
 
+/* --spread-job: of these CPUs no more than the node's even part, unless its devices bring them. */
+static uint32_t cpus_spread(const struct attempt *a, uint32_t i, uint32_t cpus)
+{
+	uint32_t most = a->of->by_user && !gres_bound(a->c, a->r->job) ? a->of->node_cpus : a->of->now[i]->least;
+
+	most = most > a->cand[i].cpus ? most : a->cand[i].cpus;
+	return a->r->spread && most < cpus ? most : cpus;
+}
+
 /* CPUs that come of the node; 0: it would be of no use. */
 static uint32_t offer_accept(struct attempt *a, uint32_t i)
 {
@@ -106,7 +115,7 @@ static uint32_t offer_accept(struct attempt *a, uint32_t i)
 	uint32_t later = a->rem_min > 1 ? (uint32_t)a->rem_min - 1 : 0, cpus;
 
 	cpus = a->r->must_tasks && a->r->must_tasks[i] ? a->r->must_tasks[i] * a->r->cpt :
-		cpus_with_gres(a, i);
+		cpus_spread(a, i, cpus_with_gres(a, i));
 	if (a->r->must_tasks && cpus < a->of->now[i]->least)    /* --cpus-per-gpu may be more than its tasks there have */
 		cpus = a->of->now[i]->least < a->of->now[i]->cpus ? a->of->now[i]->least : a->of->now[i]->cpus;
 	if (!cpus || cpus > a->of->now[i]->cpus)
@@ -199,10 +208,19 @@ bool attempt_take(struct attempt *a, uint32_t i)
 	return true;
 }
 
+/* Is it choose_spread() that takes the required nodes, so that they get no more than the others? */
+static bool must_is_spread(const struct attempt *a)
+{
+	const struct requirements *r = a->r;
+
+	return r->spread && !a->largest_first && !r->one_node && !r->must_tasks && !r->feat_count &&
+		(!r->topo || r->topo->kind == CONF_TOPO_TREE);
+}
+
 /* Required nodes come first. */
 static bool take_must(struct attempt *a)
 {
-	if (!a->r->must)
+	if (!a->r->must || must_is_spread(a))
 		return true;
 	bitset_foreach(i, a->r->must) {
 		if (a->of && a->cand[i].cpus && !a->largest_first)
@@ -386,8 +404,10 @@ static void choose_spread(struct attempt *a)
 
 	for (uint32_t i = 0; i < a->c->node_count; i++)
 		if (a->cand[i].cpus && !bitset_test(a->taken, i))
-			v[n++] = (struct weighed){ attempt_weight(a, i), i };
+			v[n++] = (struct weighed){ r->must && bitset_test(r->must, i) ? 0 : attempt_weight(a, i) + 1, i };
 	qsort(v, n, sizeof(*v), weighed_cmp);
+	if (nodes < r->min_nodes)
+		nodes = r->min_nodes;
 	if (nodes > r->max_nodes)
 		nodes = r->max_nodes;
 	nodes = nodes > a->taken_count ? nodes - a->taken_count : 0;
@@ -601,8 +621,16 @@ static bool attempt_run(struct attempt *a)
 		choose_one(a, false);
 	} else if (r->spread) {
 		choose_spread(a);
+		if (r->must && !bitset_subset(r->must, a->taken))
+			return false;
 	} else if (r->lln) {
 		choose_least_loaded(a);
+		if (r->contiguous && a->taken_count && bitset_last(a->taken) - bitset_next(a->taken, 0) >= a->taken_count) {
+			offers_reset(a);        /* those are no neighbours */
+			if (!attempt_begin(a))
+				return false;
+			choose_runs(a);
+		}
 	} else if (r->serial_end && r->min_cpus == 1 && r->want_nodes == 1 && !a->taken_count) {
 		choose_one(a, true);
 		if (!attempt_done(a))   /* its GPUs are those of several nodes */

@@ -83,10 +83,11 @@ static void take_range(struct attempt *a, uint32_t first, uint32_t last)
 	for (uint32_t i = first; i <= last && attempt_wants_more(a); i++) {
 		if (bitset_test(a->taken, i) || !a->cand[i].cpus)
 			continue;
-		/* only one more may come, and this one would not do */
-		if (a->nodes_left == 1 && (int64_t)a->cand[i].cpus < a->rem_cpus)
+		/* the last node that may come has to be enough */
+		if ((a->nodes_left != 1 || (int64_t)a->cand[i].cpus >= a->rem_cpus) && attempt_take(a, i))
 			continue;
-		attempt_take(a, i);
+		if (a->r->contiguous && a->taken_count)
+			return;
 	}
 }
 
@@ -105,6 +106,20 @@ static uint32_t choose_tightest(const struct attempt *a, const struct run *run)
 	return best;
 }
 
+/* --contiguous: the first node of the run from which on as many as the job may still have hold its CPUs. */
+static uint32_t row_first(const struct attempt *a, const struct run *run)
+{
+	uint32_t first = run->first;
+	int64_t cpus = 0;
+
+	for (uint32_t i = first; i <= run->last && cpus < a->rem_cpus; i++) {
+		cpus += a->cand[i].cpus;
+		if ((int64_t)(i - first) >= a->nodes_left)
+			cpus -= a->cand[first++].cpus;
+	}
+	return first;
+}
+
 static void take_run(struct attempt *a, struct run *run)
 {
 	uint32_t one;
@@ -121,7 +136,7 @@ static void take_run(struct attempt *a, struct run *run)
 	if (one != UINT32_MAX)
 		attempt_take(a, one);
 	else
-		take_range(a, run->first, run->last);
+		take_range(a, a->r->contiguous ? row_first(a, run) : run->first, run->last);
 }
 
 /* Take the best of these runs.  False: none is left. */

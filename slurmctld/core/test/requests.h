@@ -220,14 +220,13 @@ static inline const struct job *submit_and_look(struct job_desc_msg d)
 	return j;
 }
 
-/* Ends the job in *slot, and tries a new request; *slot has its id if it starts.  Returns as submit_and_look(). */
-static inline const struct job *next_job(uint32_t *slot, struct request *q)
+/* Ends the job in *slot, and submits the request; *slot has its id if it starts.  Returns as submit_and_look(). */
+static inline const struct job *next_job(uint32_t *slot, const struct request *q)
 {
 	const struct job *j;
 
 	if (*slot)
 		job_gone(*slot);
-	draw(q);
 	j = submit_and_look(q->d);
 	*slot = j && j->alloc ? j->id : 0;
 	return j;

@@ -84,6 +84,7 @@ static void random_jobs(const char *select, uint16_t each, uint32_t slots, uint3
 		const struct job *j;
 		struct request q;
 
+		draw(&q);
 		j = next_job(slot, &q);
 		started += *slot != 0;
 		if (*slot ? has_others_cores(j) || lacks_cpus(j, &q.d) : j && slots == 1 && j->reason != FAIL_BAD_CONSTRAINTS) {

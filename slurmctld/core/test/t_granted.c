@@ -12,10 +12,10 @@
 #define SOCKETS_MOST 2
 #define ANY(...) ((const char *const[]){ __VA_ARGS__ })[rnd(sizeof((const char *const[]){ __VA_ARGS__ }) / sizeof(char *))]
 
-enum law { STARTS, NODE_COUNT, TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES, SOCKETS, NODE_LIMIT, SOCKET_LIMIT, LAWS };
+enum law { STARTS, NODE_COUNT, NODE_SET, TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES, SOCKETS, NODE_LIMIT, SOCKET_LIMIT, LAWS };
 static const char *const law_text[LAWS] = {
-	"a start on the idle cluster", "its number of nodes", "CPUs for its tasks", "its GPUs", "--cpus-per-gpu", "--gpus-per-socket",
-	"enforce-binding", "its memory", "CoreSpecCount", "CR_Socket", "MaxCPUsPerNode", "MaxCPUsPerSocket",
+	"a start on the idle cluster", "its number of nodes", "-w and --contiguous", "CPUs for its tasks", "its GPUs", "--cpus-per-gpu",
+	"--gpus-per-socket", "enforce-binding", "its memory", "CoreSpecCount", "CR_Socket", "MaxCPUsPerNode", "MaxCPUsPerSocket",
 };
 static uint32_t looked[LAWS], broken[LAWS];
 static char site[256];
@@ -33,6 +33,38 @@ static void site_begin(void)
 	snprintf(site, sizeof site, "%s %s %s%s", select, node, part, gpus_near ? " near" : "");
 	begin(lines, chance(50), gpus_near);
 	free(lines);
+}
+
+/* Options that draw() does not have. */
+static void draw_way(struct request *q)
+{
+	struct job_desc_msg *d = &q->d;
+
+	if (chance(15))
+		strbuf_printf(&q->words, " -w %s", d->req_nodes = ANY("n2", "n4", "n5", "n6"));
+	switch (rnd(10)) {
+	case 0:
+		d->bitflags |= SPREAD_JOB;
+		strbuf_add(&q->words, " --spread-job");
+		break;
+	case 1:
+		d->contiguous = 1;
+		strbuf_add(&q->words, " --contiguous");
+		break;
+	case 2:
+		d->cores_per_socket = option(q, "--cores-per-socket=", 5);
+		break;
+	case 3:
+		d->task_dist = DIST_PLANE;
+		d->plane_size = option(q, "-m plane=", 3);
+		break;
+	case 4:
+		d->bitflags |= USE_MIN_NODES;
+		strbuf_add(&q->words, " --use-min-nodes");
+		break;
+	default:
+		break;
+	}
 }
 
 static void holds(enum law law, bool good, const struct request *q)
@@ -118,6 +150,10 @@ static void job_holds(const struct job *j, const struct request *q)
 	}
 	holds(GPUS, gpus >= count_of(d->tres_per_job), q);
 	holds(NODE_COUNT, nodes >= value_or(d->min_nodes, 1) && nodes <= d->max_nodes, q);
+	if (d->req_nodes)
+		holds(NODE_SET, bitset_test(j->alloc->nodes, node_find(W.c, d->req_nodes)->index), q);
+	if (d->contiguous == 1)
+		holds(NODE_SET, j->alloc->share[nodes - 1].node - j->alloc->share[0].node == nodes - 1, q);
 	if (d->ntasks_per_tres == NO_VAL16)
 		holds(TASKS, tasks >= value_or(d->num_tasks, nodes * value_or16(d->ntasks_per_node, 1)), q);
 }
@@ -132,6 +168,8 @@ static void site_run(uint32_t slots)
 		const struct job *j;
 		struct request q;
 
+		draw(&q);
+		draw_way(&q);
 		j = next_job(slot, &q);
 		if (j && slots == 1)
 			holds(STARTS, j->alloc || j->reason != WAIT_RESOURCES, &q);
