@@ -31,6 +31,7 @@ def of_job(seen: Seen, job: str) -> set[str]:
     places = [at for at, name in enumerate(NAMES) if f"node {name}" in nodes]
     wrong = {
         "fewer GPUs than asked for": gpus < of("ReqTRES", r"gres/gpu=(\d+)"),
+        "fewer GPUs than --gpus": gpus < of("TresPerJob", r"gpu:(?:\w+:)?(\d+)"),
         "fewer GPUs than asked for each node": gpus < len(nodes) * of("TresPerNode", r"gpu:(?:\w+:)?(\d+)"),
         "fewer CPUs than come with its GPUs": cpus < gpus * of("CpusPerTres", r"gpu:(\d+)"),
         "fewer CPUs than its tasks need": bool(each) and not of("env SLURM_OVERCOMMIT") and

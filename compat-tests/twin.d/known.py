@@ -973,7 +973,7 @@ APART: tuple[Apart, ...] = (
           "with more tasks than MaxNodes of the partition stock waits for ever"),
     Apart(ANY, r"--spread-job", "NodeList", ".+", ".+",
           "stock takes a node of each weight, if need be more than were asked for, and without a CPU"),
-    Apart(ANY, r"-p short.*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
+    Apart(ANY, r"-p short(?!.* -n\d).*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
     Apart(ANY, r"(-G ?|--gpus=)[2-9].* --gpus-per-socket=1", "JobState", "PENDING", "RUNNING", "stock gives one GPU a socket, and waits where these are too few"),
     Apart(ANY, r"(-G ?|--gpus=)[2-9].* --gpus-per-socket=1", "JOB_GRES", r"(gpu:\w+:\d,)+gpu:\w+:0", r"(gpu:\w+:[1-9],?)+",
           "stock starts such a job with no GPU on one of its nodes, and so with fewer than it asked for"),
@@ -1017,7 +1017,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-d after:\{j\d+\}( |$)", "JobState", "PENDING|", "RUNNING|", "it waits for the start of an array that was cancelled: "
           "stock has not counted the tasks that never ran", "scancel"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
-    Apart(ANY, r"--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
+    Apart(ANY, r"sbatch(?!.* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
     Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", " away"),

@@ -257,7 +257,7 @@ static bool whole_free(const struct requirements *r, const struct node *n, const
 
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v)
 {
-	uint32_t tpc = core_cpus(r, n), cores, cpus, tasks, need;
+	uint32_t tpc = core_cpus(r, n), cores, cpus, tasks, need, least = r->pn_cpus;
 
 	if (!node_config_fits(r, n) || !n->cores)
 		return 0;
@@ -281,8 +281,11 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 
 		if (used >= r->max_cpus_node || (r->whole && cpus > r->max_cpus_node))
 			return 0;
-		if (cpus > r->max_cpus_node - used)
+		if (cpus > r->max_cpus_node - used) {
 			cpus = r->max_cpus_node - used;
+			/* beside -n, --mincpus only says which nodes will do: the job takes no more than its tasks */
+			least = r->tasks_set && !r->tpn && !r->overcommit ? r->mem_cpus : least;
+		}
 	}
 	if (r->tpn && !r->whole && tasks > r->tpn && !r->any_gres)
 		tasks = r->tpn;
@@ -290,7 +293,7 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 		cpus = cpus_for_tasks(r, cpus, tpc, &tasks);
 	if (r->tpn && !r->overcommit && tasks < r->tpn)
 		return 0;
-	if (cpus < r->pn_cpus)
+	if (cpus < least)
 		cpus = 0;
 	need = r->tpn ? r->tpn : r->overcommit ? 1 :
 		r->max_nodes == 1 && r->tasks ? r->tasks : 1;

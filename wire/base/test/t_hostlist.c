@@ -144,7 +144,7 @@ static void spans(void)
 static void ends_of_runs(void)
 {
 	struct bitset *b = bitset_new(200);
-	uint32_t wrong = 0;
+	uint32_t wrong = 0, miscounted = 0;
 
 	for (uint32_t i = 0; i < 200; i++)
 		if ((i >= 3 && i < 64) || (i >= 70 && i < 193))
@@ -156,8 +156,10 @@ static void ends_of_runs(void)
 			while (want < end && bitset_test(b, want) == bitset_test(b, i))
 				want++;
 			wrong += bitset_next_not(b, i, bitset_test(b, i), end) != want;
+			miscounted += bitset_count_range(b, i, end - i) != bitset_count_below(b, end) - bitset_count_below(b, i);
 		}
 	ok(!wrong, "where a run of members or of others ends");
+	ok(!miscounted, "how many members a range has");
 	bitset_free(b);
 }
 
