@@ -432,7 +432,7 @@ static void view_offer(struct core *c, const struct requirements *r, const struc
 }
 
 /* Leaves the offer the restricted cores of as many GPUs as the node is going to give.  Returns how many of these CPUs
- * are left, or 0 when they are too few: the next choice of nodes knows better then. */
+ * are left.  When they are too few the placement goes on, to find all such nodes, and fails in the end. */
 static uint32_t share_restrict(const struct core *c, const struct requirements *r, struct offers *of, struct job_share s,
 			       uint32_t cpus, const uint64_t *left, uint32_t later)
 {
@@ -451,10 +451,9 @@ static uint32_t share_restrict(const struct core *c, const struct requirements *
 	if (cores >= had || cores >= cores_for_cpus(r, n, cpus))
 		return cpus;
 	cpus = cores * core_cpus(r, n);
-	if (cpus >= least && cpus >= with_gpus)
-		return cpus;
-	restricted_learn(c, of, s.node, units);
-	return 0;
+	if (cpus < least || cpus < with_gpus)
+		restricted_learn(c, of, s.node, units);
+	return cpus;
 }
 
 /* CPUs to take of a node. */
@@ -515,17 +514,17 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 {
 	const struct node *n = c->node[s->node];
 	uint32_t cpus = share_cpus(r, of, s, c->placer->cand[s->node].cap);
-	struct core_view v, whole;
+	struct core_view v, of_node;
 
 	node_view(c, r, n, view, &v);
-	whole = v;
-	if (v.gpu_of && !(cpus = share_restrict(c, r, of, *s, cpus, left, later)))
-		return false;
+	of_node = v;
+	if (v.gpu_of)
+		cpus = share_restrict(c, r, of, *s, cpus, left, later);
 	if (of && !r->whole)
 		view_offer(c, r, of->now[s->node], &v);
 	s->cpus = (uint16_t)cores_pick(r, n, &v, cpus, out->cores, s->core_off);
 	if (of && !r->whole && r->cr_type & CR_SOCKET && n->cpus >= n->cores)
-		s->cpus = sockets_fill(n, whole.used, s, out->cores);
+		s->cpus = sockets_fill(n, of_node.used, s, out->cores);
 	/* charged are whole cores, and what it leaves of whole nodes */
 	out->total_cpus += r->whole ? core_spec_cpus_left(n) : s->cpus;
 	s->cpus = threads_used(r, n, s->cpus);
@@ -533,7 +532,7 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 	if (v.reserved_cpus && r->cr_type & CR_SOCKET && sockets_closed(n, s, out->cores) * node_tpc(n) + v.reserved_cpus > n->cpus)
 		return false;
 	cpus = share_cores(s, out->cores) * node_tpc(n);
-	return cpus && cpus >= s->cpus && (!v.reserved_cpus || whole.used_cores * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
+	return cpus && cpus >= s->cpus && (!v.reserved_cpus || of_node.used_cores * node_tpc(n) + cpus + v.reserved_cpus <= n->cpus);
 }
 
 /* Can this node give the same cores as the node before it?  Most nodes of a wide job can.  cpus: what
@@ -553,14 +552,30 @@ static void share_repeat(struct job_share *s, struct bitset *cores)
 			bitset_set(cores, s->core_off + k);
 }
 
+/* Of --gpus, how many a node must get so that its tasks find their cores: one, unless cores are restricted. */
+static uint32_t gpus_for_cores(struct core *c, const struct requirements *r, const struct offers *of, const struct job_share *s)
+{
+	const struct offer *o = of->now[s->node];
+	uint32_t gpus = 1;
+
+	while (o->restricted && of->count == 1 && of->need->job && gpus < of->node[s->node]->gres->units &&
+	       restricted_limit(of, offer_copy(c, of, o), 0, gpus, NULL) < cores_for_cpus(r, c->node[s->node], s->cpus))
+		gpus++;
+	return gpus;
+}
+
 /* Cores and gres of all nodes. */
 static bool shares_fill(struct core *c, struct requirements *r, enum fit_view view,
 			struct offers *of, struct job_share *share, uint32_t count, uint64_t *left,
 			struct arena *mem, struct placement *out)
 {
-	uint32_t charged = 0;
+	uint32_t charged = 0, spare = 0;        /* GPUs to leave to later nodes, beyond one for each */
 	uint16_t wanted = 0;
 
+	for (uint32_t i = 0; of && i < count; i++)
+		spare += gpus_for_cores(c, r, of, &share[i]) - 1;
+	if (spare + count > left[0])
+		spare = 0;
 	for (uint32_t i = 0; i < count; i++) {
 		uint32_t before = out->total_cpus;
 
@@ -570,7 +585,14 @@ static bool shares_fill(struct core *c, struct requirements *r, enum fit_view vi
 			continue;
 		}
 		wanted = share[i].cpus;
-		if (!share_fill(c, r, view, of, &share[i], left, count - 1 - i, mem, out))
+		if (spare) {
+			uint64_t *units = &of->now[share[i].node]->gres->units;
+			uint32_t gpus = gpus_for_cores(c, r, of, &share[i]);
+
+			*units = gpus > *units ? gpus : *units;
+			spare -= gpus - 1;
+		}
+		if (!share_fill(c, r, view, of, &share[i], left, count - 1 - i + spare, mem, out))
 			return false;
 		charged = out->total_cpus - before;
 	}
@@ -640,7 +662,7 @@ enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
 	memset(out, 0, sizeof(*out));
 	out->cores = arena_zalloc(mem, bitset_sizeof(off));
 	bitset_init(out->cores, off);
-	if (!shares_fill(c, r, view, of, share, count, left, mem, out))
+	if (!shares_fill(c, r, view, of, share, count, left, mem, out) || (of && of->miscounted))
 		return E_NODES_BUSY;
 	share_rest(c, r, of, view, out->cores, share, count, left);
 	for (uint32_t k = 0; of && k < of->count; k++)

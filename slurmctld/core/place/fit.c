@@ -269,11 +269,10 @@ static enum err fit_among(struct core *c, struct requirements *r, enum fit_view 
 {
 	for (uint32_t choice = 0; look_at_nodes(c, r, view, among, of) >= r->min_nodes; ) {
 		const struct bitset *nodes = choose_among(c, r, view, of);
-		uint32_t lessons = of ? of->lessons : 0;
 
 		if (nodes && place_on(c, r, view, of, nodes, mem, out) == E_OK)
 			return E_OK;
-		if (of && of->lessons > lessons && of->lessons < CHOICES_MOST)
+		if (of && restricted_again(of))
 			continue;
 		among = nodes && ++choice < CHOICES_MOST ?
 			without_smallest(c, r, of, nodes, c->placer->looked, 2 * choice > CHOICES_MOST) : NULL;

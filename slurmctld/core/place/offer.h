@@ -56,7 +56,8 @@ struct offers {
 	struct offer **node;            /* by node, what it gives; NULL nothing */
 	struct offer **now;             /* the same in the attempt that goes on, or succeeded */
 	const uint64_t **gave;          /* by node and kind: see restricted_learn(); NULL nothing is known */
-	uint32_t lessons;               /* how often that was called */
+	bool miscounted;                /* that was called in the placement that goes on */
+	uint32_t lessons;               /* placements that have failed so */
 };
 
 /* What has been taken of other nodes. */
@@ -91,6 +92,8 @@ uint32_t restricted_limit(const struct offers *of, struct offer *o, uint32_t kin
 /* A choice of nodes has counted on the cores of more GPUs than it left to that node.  The next one counts on no more
  * than these units of each kind. */
 void restricted_learn(const struct core *c, struct offers *of, uint32_t node, const uint64_t *units);
+/* After a placement has failed: is another choice among the same nodes worth a try? */
+bool restricted_again(struct offers *of);
 /* Exchanges GPUs of a share for those whose restricted cores it has.  False: it has too few for that. */
 bool restricted_devices(const struct core *c, const struct offers *of, const struct bitset *cores, struct job_share *s);
 

@@ -9,6 +9,8 @@
 
 #include "conf/names.h"
 
+#define LESSONS_MOST 8          /* then each node is counted with one GPU of --gpus, which it has for sure */
+
 /* The GPUs that a request for type t could get. */
 static uint64_t gpus_open(const struct core *c, const struct node *n, uint32_t t, const struct gres_view *v)
 {
@@ -105,6 +107,8 @@ uint32_t restricted_limit(const struct offers *of, struct offer *o, uint32_t kin
 
 	if (of->gave && of->gave[x->node->index] && of->gave[x->node->index][kind] < units)
 		units = of->gave[x->node->index][kind];
+	if (of->lessons >= LESSONS_MOST && units && !gres_on_node(g, 1, 1))
+		units = 1;
 	/* Slurm keeps those of the last sockets */
 	for (int pass = 0; pass < 2; pass++)
 		for (uint32_t s = o->sockets; s--; ) {
@@ -127,7 +131,15 @@ void restricted_learn(const struct core *c, struct offers *of, uint32_t node, co
 	if (!of->gave)
 		of->gave = arena_zalloc(&c->placer->mem, c->node_count * sizeof(*of->gave));
 	of->gave[node] = units;
-	of->lessons++;
+	of->miscounted = true;
+}
+
+bool restricted_again(struct offers *of)
+{
+	bool again = of->miscounted && ++of->lessons <= LESSONS_MOST;
+
+	of->miscounted = false;
+	return again;
 }
 
 /* ---- the devices ------------------------------------------------------- */

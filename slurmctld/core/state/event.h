@@ -140,7 +140,6 @@ static inline uint64_t step_row_key(uint32_t job_id, uint32_t number)
 	return (uint64_t)job_id << 32 | number;
 }
 
-
 struct effect {
 	enum effect_kind kind;
 	/* REPLY, CLIENT, NODES: */

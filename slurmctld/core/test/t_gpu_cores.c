@@ -115,8 +115,43 @@ static void by_sockets(void)
 	ok(starts(d), "--ntasks-per-socket finds cores behind the restricted ones");
 	ok(starts(on_node("n6", "gres/gpu:1", 13)) && !submit_and_look(on_node("n6", "gres/gpu:1", 14)), "one GPU adds one core to the twelve for all");
 	world_end(&W);
+	begin_restricted("CR_Core_Memory", 2);
+	d = on_node("n4,n5", "gres/gpu:4", 2);
+	d.min_nodes = d.max_nodes = 2;
+	d.cpus_per_task = d.pn_min_cpus = 5;
+	d.min_cpus = 10;
+	d.bitflags |= JOB_CPUS_SET;
+	ok(starts(d), "--gpus leaves the second node as many as its task needs for its cores");
+	world_end(&W);
 	begin_restricted("CR_Socket_Memory", 1);
 	ok(starts(on_node("n6", "gres/gpu:1", 1)), "CR_Socket: one GPU is enough for a socket that has two");
+	world_end(&W);
+}
+
+/* Each of 200 nodes has 8 cores for all, and 2 with each of its 4 GPUs. */
+static void wide(void)
+{
+	static const struct { uint32_t nodes, tasks; const char *gpus; } job[] = {
+		{ 100, 900, "gres/gpu:200" }, { 100, 1200, "gres/gpu:200" }, { NO_VAL, 1500, "gres/gpu:200" }, { NO_VAL, 2000, "gres/gpu:50" },
+	};
+	const struct record gpus[] = { { "gpu", NULL, 2, "0-7", CONF_GRES_FILE }, { "gpu", NULL, 2, "8-15", CONF_GRES_FILE } };
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nGresTypes=gpu\nSelectTypeParameters=CR_Core\n"
+		    "NodeName=n[1-200] Sockets=2 CoresPerSocket=8 Gres=gpu:4 RestrictedCoresPerGPU=2\nPartitionName=p Nodes=ALL Default=YES\n");
+	for (uint32_t i = 0; i < W.c->node_count; i++)
+		register_with(&W, W.c->node[i]->name, gpus, 2);
+	for (size_t i = 0; i < sizeof job / sizeof *job; i++) {
+		struct job_desc_msg d = on_node(NULL, job[i].gpus, job[i].tasks);
+		const struct job *j;
+
+		d.min_nodes = d.max_nodes = job[i].nodes;
+		j = submit_and_look(d);
+		ok(j && j->alloc && !has_others_cores(j) && !lacks_cpus(j, &d), "%u tasks with %s on many nodes", job[i].tasks, job[i].gpus);
+		if (j) {
+			job_gone(j->id);
+			clean(&W, j->id);
+		}
+	}
 	world_end(&W);
 }
 
@@ -126,5 +161,6 @@ int main(int argc, char **argv)
 	for (uint32_t i = 0; i < 12; i++)
 		random_jobs(i & 2 ? "CR_CPU_Memory" : "CR_Core_Memory", (uint16_t)(i / 4), i & 1 ? 1 : RUNNING_MOST, argc > 2 ? (uint32_t)atoi(argv[2]) : 2000);
 	by_sockets();
+	wide();
 	return tap_done();
 }
