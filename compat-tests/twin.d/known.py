@@ -807,6 +807,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions when it finds room for it"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task)(?=.* -n[357] ).*--ntasks-per-node=[24]", "Requested node configuration is not available", r"\1",
+           "with GPUs for each task the last node may not have fewer tasks on stock"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus=a100:1,v100:1)(?=.* -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks need"),
     Better(ANY, r"sbatch -J (\w+) (?=.*-m arbitrary)(?=.*(--cpus-per-gpu|--mincpus))", "Requested node configuration is not available", r"\1",

@@ -87,7 +87,7 @@ static void random_jobs(const char *select, uint16_t each, uint32_t slots, uint3
 		draw(&q);
 		j = next_job(slot, &q);
 		started += *slot != 0;
-		if (*slot ? has_others_cores(j) || lacks_cpus(j, &q.d) : j && slots == 1 && j->reason != FAIL_BAD_CONSTRAINTS) {
+		if (j && (*slot ? has_others_cores(j) || lacks_cpus(j, &q.d) : slots == 1 && j->reason != FAIL_BAD_CONSTRAINTS)) {
 			printf("# %s: %s", q.words.s, *slot ? "wrong cores" : job_reason_text(j->reason));
 			tell_load();
 			wrong++;

@@ -173,7 +173,7 @@ static void site_run(uint32_t slots)
 		j = next_job(slot, &q);
 		if (j && slots == 1)
 			holds(STARTS, j->alloc || j->reason != WAIT_RESOURCES, &q);
-		if (*slot)
+		if (j && j->alloc)
 			job_holds(j, &q);
 		else if (j)
 			job_gone(j->id);
