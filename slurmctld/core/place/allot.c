@@ -552,7 +552,7 @@ static void share_repeat(struct job_share *s, struct bitset *cores)
 			bitset_set(cores, s->core_off + k);
 }
 
-/* Of --gpus, how many a node must get so that its tasks find their cores: one, unless cores are restricted. */
+/* Returns how many of the job's --gpus a node needs so that its tasks there have cores: one, unless cores are restricted. */
 static uint32_t gpus_for_cores(struct core *c, const struct requirements *r, const struct offers *of, const struct job_share *s)
 {
 	const struct offer *o = of->now[s->node];

@@ -26,7 +26,7 @@ struct core_view {
 	uint32_t spec_cores, spec_threads;      /* their number; CPUs kept free beside them */
 	const struct bitset *part_used; /* cores used by jobs of the same partition, where it
 					 * limits them; NULL: none, or it does not */
-	bool bound;                     /* of an offer to a job that has to be near its devices */
+	bool bound;                     /* the view shows an offer to a job that must be near its devices */
 	const uint8_t *gpu_of;          /* gpu_cores(), where the request's cores and GPUs must match; else NULL */
 };
 /* Memory that jobs may have of the node. */
@@ -83,7 +83,7 @@ void gres_take(const struct core *c, const struct node *n, uint32_t t, uint64_t 
 
 /* ---- restricted.c ------------------------------------------------------ */
 
-#define RESTRICTED_ALL UINT64_MAX       /* those of every GPU, whichever the job gets */
+#define RESTRICTED_ALL UINT64_MAX       /* the job may have the cores of every GPU, whichever it gets */
 /* The GPUs whose restricted cores the request may choose from.  counted: no more of them than it can get there. */
 uint64_t restricted_open(const struct core *c, const struct requirements *r, const struct node *n,
 			 const struct gres_view *v, bool counted);

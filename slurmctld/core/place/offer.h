@@ -21,8 +21,8 @@ struct offer_gres {
 struct restricted {
 	const struct node *node;
 	const uint8_t *gpu_of;          /* gpu_cores() */
-	const struct bitset *used;      /* cores that it cannot have */
-	uint64_t gpus[];                /* that it could get, by kind */
+	const struct bitset *used;      /* cores that the request cannot have */
+	uint64_t gpus[];                /* GPUs that the request could get, by kind */
 };
 
 struct offer {
@@ -55,9 +55,9 @@ struct offers {
 	uint32_t node_cpus, job_cpus;   /* least with all units of a node, and of the job */
 	struct offer **node;            /* by node, what it gives; NULL nothing */
 	struct offer **now;             /* the same in the attempt that goes on, or succeeded */
-	const uint64_t **gave;          /* by node and kind: see restricted_learn(); NULL nothing is known */
-	bool miscounted;                /* that was called in the placement that goes on */
-	uint32_t lessons;               /* placements that have failed so */
+	const uint64_t **gave;          /* units that a failed placement left, by node and kind; NULL: unknown */
+	bool miscounted;                /* the current placement has called restricted_learn() */
+	uint32_t lessons;               /* how many placements have failed by miscounting */
 };
 
 /* What has been taken of other nodes. */

@@ -9,7 +9,7 @@
 
 #include "conf/names.h"
 
-#define LESSONS_MOST 8          /* then each node is counted with one GPU of --gpus, which it has for sure */
+#define LESSONS_MOST 8          /* after so many miscounts a node is counted with one GPU of --gpus, which it surely gets */
 
 /* The GPUs that a request for type t could get. */
 static uint64_t gpus_open(const struct core *c, const struct node *n, uint32_t t, const struct gres_view *v)
@@ -109,7 +109,7 @@ uint32_t restricted_limit(const struct offers *of, struct offer *o, uint32_t kin
 		units = of->gave[x->node->index][kind];
 	if (of->lessons >= LESSONS_MOST && units && !gres_on_node(g, 1, 1))
 		units = 1;
-	/* Slurm keeps those of the last sockets */
+	/* as in Slurm, the GPUs of the last sockets stay */
 	for (int pass = 0; pass < 2; pass++)
 		for (uint32_t s = o->sockets; s--; ) {
 			uint64_t room = units - bits_count(stay);

@@ -315,7 +315,7 @@ struct step {
 	bool overlap, external, whole;
 	bool recorded;                  /* its start was told to the accounting service */
 	bool saved;                     /* its own row is up to date */
-	uint32_t row;                   /* the number of that; 0: its job's row holds it */
+	uint32_t row;                   /* the number of its own row; 0: its job's row holds it */
 	struct jobacctinfo *usage;      /* sum of what its nodes reported; NULL nothing yet */
 	struct step_order *order;       /* of a waiting step of srun --async; else NULL */
 	struct wire_addr peer;

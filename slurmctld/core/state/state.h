@@ -169,7 +169,7 @@ struct core {
 	uint32_t *unsaved_job, unsaved_jobs, unsaved_jobs_cap;  /* ids; rows that core_save() makes */
 	struct node *unsaved_nodes;
 	struct progress *progress;      /* rows that were read; while loading */
-	struct step_rows *step_rows;    /* the same */
+	struct step_rows *step_rows;    /* rows of steps that wait for their jobs' rows; while loading */
 	bool no_step_rows;              /* the journal's layout has no TAB_STEP yet */
 	struct core_power power;
 	uint64_t last_run;              /* number of programs begun, of this life */
