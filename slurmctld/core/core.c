@@ -377,6 +377,7 @@ void core_free(struct core *c)
 	free(c->waiters);
 	free(c->node_ranks);
 	depend_tables_free(c);
+	arrays_submitted_free(c);
 	free(c->dep_woken);
 	free(c->dep_cancelled);
 	timer_drop_all(c);

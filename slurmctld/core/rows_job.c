@@ -405,8 +405,7 @@ enum err image_load_job(struct core *c, struct wire_in *in, uint64_t key, struct
 	if (r.strings.len)
 		job_texts_unpack(j, r.strings.p);
 	if (r.array_pending) {
-		j->array = mem_zalloc(sizeof(*j->array));
-		j->array->pending = bitset_dup(r.array_pending);
+		j->array = array_new(bitset_dup(r.array_pending));
 		j->array->total = r.array_total;
 		j->array->max_running = r.array_max_running;
 	}

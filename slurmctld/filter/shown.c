@@ -159,7 +159,7 @@ static void job_more(const struct job *j, struct script_call *k)
 		{ "spank_job_env_size", WORD_NUMBER, spanks, NULL, NULL },
 		{ "sluid", WORD_TEXT, 0, sluid_copy(j->sluid, k->mem), NULL },
 		{ "original_sluid", WORD_TEXT, 0, sluid_copy(j->sluid, k->mem), NULL },
-		{ "array_task_cnt", j->array ? WORD_NUMBER : WORD_TEXT, j->array ? bitset_count(j->array->pending) : 0, NULL, NULL },
+		{ "array_task_cnt", j->array ? WORD_NUMBER : WORD_TEXT, j->array ? j->array->left : 0, NULL, NULL },
 		{ "direct_set_prio", WORD_NUMBER, j->direct_prio, NULL, NULL },
 		{ "orig_dependency", WORD_TEXT, 0,
 		  text_or_null(k->mem, job_str(j, JS_ORIG_DEPENDENCY)), NULL },

@@ -113,7 +113,7 @@ static void job_sums_wait(struct job_sums *s, const struct job *j)
 
 static void job_sums_add(const struct core *c, struct job_sums *s, const struct job *j)
 {
-	uint64_t n = j->array ? bitset_count(j->array->pending) : 1;
+	uint64_t n = job_tasks(j);
 	bool on = job_is_running(j) || job_base(j) == JOB_SUSPENDED;
 	size_t i = 0;
 

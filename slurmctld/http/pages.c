@@ -113,7 +113,7 @@ static void history_count(const struct core *c, struct history_sample *s)
 	for (const struct job *j = c->job_first; j; j = j->next) {
 		s->running += job_is_running(j);
 		if (job_is_pending(j))
-			s->waiting += j->array ? bitset_count(j->array->pending) : 1;
+			s->waiting += job_tasks(j);
 	}
 }
 

@@ -157,7 +157,7 @@ static void array_fill(const struct core *c, const struct job *j, struct arena *
 
 	if (!a)
 		return;
-	waiting = bitset_count(a->pending);
+	waiting = a->left;
 	m->task_id_size = a->pending->bits;
 	m->task_id_str = array_mask(a, mem);
 	m->max_run_tasks = a->max_running;
@@ -502,7 +502,7 @@ static enum err script_write(struct export *x, const struct job_script *s, struc
 static void export_count(struct export *x, const struct job *j)
 {
 	if (job_is_pending(j))
-		x->waiting += j->array ? bitset_count(j->array->pending) : 1;
+		x->waiting += job_tasks(j);
 	else if (job_is_finished(j))
 		x->ended++;
 	else

@@ -452,16 +452,18 @@ static void array_text(struct job *j, const struct job_record *m)
 
 static bool array_take(struct job *j, const struct job_record *m)
 {
+	struct bitset *tasks;
+	bool good;
+
 	array_text(j, m);
 	if (m->task_id_size == NO_VAL || !m->task_id_size || j->array_task_id != NO_VAL)
 		return true;
-	j->array = mem_zalloc(sizeof *j->array);
-	j->array->pending = bitset_new(m->task_id_size);
+	tasks = bitset_new(m->task_id_size);
+	good = m->task_id_str && tasks_parse(m->task_id_str, tasks);
+	j->array = array_new(tasks);
 	j->array->max_running = m->max_run_tasks;
-	if (!m->task_id_str || !tasks_parse(m->task_id_str, j->array->pending))
-		return false;
-	j->array->total = bitset_count(j->array->pending) + m->tot_run_tasks + m->tot_comp_tasks;
-	return true;
+	j->array->total += m->tot_run_tasks + m->tot_comp_tasks;
+	return good;
 }
 
 /* Stock takes "afterany:12+5", where the minutes mean nothing; we do not. */
@@ -559,7 +561,7 @@ static const char *job_name_of(const struct job *j, char *text, size_t size)
 static void job_count(struct import *im, const struct job *j)
 {
 	if (job_is_pending(j))
-		im->waiting += j->array ? bitset_count(j->array->pending) : 1;
+		im->waiting += job_tasks(j);
 	else if (job_is_finished(j))
 		im->ended++;
 	else

@@ -22,7 +22,8 @@ static void check_job(struct vcluster *v, const struct job *j)
 		vcluster_fault(v, "job %u in state %x holds nothing", j->id, j->state);
 	if ((b == JOB_PENDING || b > JOB_SUSPENDED) && !job_is_completing(j) && j->alloc)
 		vcluster_fault(v, "job %u in state %x holds resources", j->id, j->state);
-	if (j->array && (b == JOB_RUNNING || bitset_next(j->array->pending, 0) == UINT32_MAX))
+	if (j->array && (b == JOB_RUNNING || bitset_next(j->array->pending, 0) != j->array->first || !j->array->left ||
+			 bitset_count(j->array->pending) != j->array->left))
 		vcluster_fault(v, "array head %u is wrong", j->id);
 	if (j->listed != (b == JOB_PENDING && !job_is_completing(j)))
 		vcluster_fault(v, "job %u and the queue disagree", j->id);

@@ -181,7 +181,7 @@ static void fill_jobs(const struct core *c, struct stats_response_msg *m)
 	m->jobs_failed = k->failed;
 	for (const struct job *j = c->job_first; j; j = j->next) {
 		if (job_is_pending(j))
-			m->jobs_pending += j->array ? bitset_count(j->array->pending) : 1;
+			m->jobs_pending += job_tasks(j);
 		else if (job_is_running(j))
 			m->jobs_running++;
 	}

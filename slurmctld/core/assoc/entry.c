@@ -344,7 +344,7 @@ static bool holds_in_all_parts(const struct core *c, const struct job *j, const 
 
 enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_text *why)
 {
-	uint32_t count = j->array ? bitset_count(j->array->pending) : 1;
+	uint32_t count = job_tasks(j);
 	const struct part *p;
 	struct limit_hit hit;
 

@@ -262,7 +262,7 @@ static uint32_t job_aging(const struct job *j)
 {
 	if (!job_is_pending(j) || !j->accrue_time)
 		return 0;
-	return j->array ? bitset_count(j->array->pending) : 1;
+	return job_tasks(j);
 }
 
 static bool charge_is_right(const struct core *c, const struct job *j)
@@ -273,7 +273,7 @@ static bool charge_is_right(const struct core *c, const struct job *j)
 	return k && k->assoc_id == j->assoc_id && k->qos_id == j->qos_id && k->first_qos_id == first_qos_id(c, j) &&
 	       k->more_count == more_qos_of(c, j, more) && !memcmp(k->more_qos, more, k->more_count * sizeof(*more)) &&
 	       k->part_qos_id == part_qos_id(c, j->part) && k->running == holds(j) &&
-	       k->count == (j->array ? bitset_count(j->array->pending) : 1) &&
+	       k->count == job_tasks(j) &&
 	       k->aging == job_aging(j) &&
 	       (!k->running || (k->end == j->run->end_time && k->resized == j->run->resize_time &&
 				bitset_count(k->nodes) == j->run->total_nodes));
@@ -302,7 +302,7 @@ static void charge_new(struct core *c, struct job *j)
 	k->qos_id = j->qos_id;
 	k->first_qos_id = first_qos_id(c, j);
 	k->part_qos_id = part_qos_id(c, j->part);
-	k->count = j->array ? bitset_count(j->array->pending) : 1;
+	k->count = job_tasks(j);
 	k->aging = job_aging(j);
 	k->running = nodes > 0;
 	k->counted = c->now;
@@ -341,7 +341,7 @@ void assoc_job_age(struct core *c, struct job *j)
 	else if (j->rare->begin_time > c->now)
 		j->accrue_time = limited ? 0 : j->rare->begin_time;
 	else if (limited && !has_place_to_age(j) &&
-		 assoc_room_to_age(c, j) < (j->array ? bitset_count(j->array->pending) : 1))
+		 assoc_room_to_age(c, j) < job_tasks(j))
 		j->accrue_time = 0;
 	else if (!j->accrue_time || j->accrue_time > c->now)
 		j->accrue_time = c->now;

@@ -45,10 +45,8 @@ void depend_sums_keep(struct core *c, bool keep)
 {
 	if (keep)
 		c->dep_sums.keepers++;
-	else if (!--c->dep_sums.keepers) {
-		array_free(c->dep_sums.tasks);
+	else if (!--c->dep_sums.keepers)
 		c->dep_sums = (struct array_sums){ 0 };
-	}
 }
 
 void depend_sum_forget(struct core *c, uint32_t array_job_id)
@@ -96,19 +94,9 @@ static bool all_ended(struct core *c, uint32_t array_job_id)
 static bool array_had(struct core *c, uint32_t array_job_id, uint32_t task)
 {
 	const struct job *head = job_find(c, array_job_id);
-	struct array_sums *s = &c->dep_sums;
-	bool had;
+	const struct job_array *a = head ? array_submitted(c, head) : NULL;
 
-	depend_sums_keep(c, true);
-	if (s->tasks_of != array_job_id) {
-		array_free(s->tasks);
-		s->tasks_of = array_job_id;
-		if (!head || array_parse(job_str(head, JS_ARRAY_INX), array_room_of(c), &s->tasks) != E_OK)
-			s->tasks = NULL;
-	}
-	had = s->tasks && bitset_test(s->tasks->pending, task);
-	depend_sums_keep(c, false);
-	return had;
+	return a && bitset_test(a->pending, task);
 }
 
 bool depend_may_be_met(struct core *c, enum depend_of of, uint32_t job_id)

@@ -79,7 +79,7 @@ static void refresh_tasks(struct core *c, struct job *head, uint32_t only, struc
 			refresh_task(c, head, only, out);
 		return;
 	}
-	if (bitset_count(head->array->pending) > TASKS_TOGETHER && all_tasks_met(c, head)) {
+	if (head->array->left > TASKS_TOGETHER && all_tasks_met(c, head)) {
 		task_free(c, head);
 		return;
 	}
@@ -99,7 +99,7 @@ static void first_tasks_apart(struct core *c, struct job *head, struct effects *
 	for (const struct job *t = job_array_first(c, head->array_job_id); t && records < most && left--; t = job_array_next(t))
 		records += t != head && job_is_pending(t);
 	while (head->array && records++ < most) {
-		struct job *task = array_split(c, head, bitset_next(head->array->pending, 0));
+		struct job *task = array_split(c, head, head->array->first);
 
 		if (task != head)
 			depend_refresh(c, task, out);

@@ -139,11 +139,11 @@ enum err array_task_signal(struct core *c, const struct job_target *t, uint16_t 
 		return E_TRANSITION_STATE_NO_UPDATE;
 	if (job_is_finished(head) || !head->array || !bitset_test(head->array->pending, t->task))
 		return E_ALREADY_DONE;
-	if (bitset_count(head->array->pending) == 1) {
+	if (head->array->left == 1) {
 		kill_cancel(c, head, uid, out);
 		return E_OK;
 	}
-	bitset_clear(head->array->pending, t->task);
+	array_drop(head->array, t->task);
 	past_task_cancelled(c, head, t->task);
 	depend_wake_task_soon(c, head, t->task);
 	c->stats.canceled++;

@@ -44,8 +44,8 @@ void job_environment_add(struct core *c, struct effects *out, const struct job *
 			 const char ***env, uint32_t *count)
 {
 	const char *inx = job_str(j, JS_ARRAY_INX);
-	struct job_array *a = NULL;
-	uint32_t min, max, step, n;
+	const struct job_array *a = array_submitted(c, j);
+	uint32_t step;
 	char **v = arena_alloc(&out->mem, 6 * sizeof(*v));     /* one is the caller's */
 
 	*count = 0;
@@ -53,19 +53,15 @@ void job_environment_add(struct core *c, struct effects *out, const struct job *
 	if (granted && job_is_managed(c, j))
 		v[(*count)++] = arena_printf(&out->mem, "SLURM_STEPMGR=%s",
 					     job_str(j, JS_BATCH_HOST));
-	if (!j->array_job_id || array_parse(inx, ARRAY_ROOM_MAX, &a) != E_OK)
+	if (!a)
 		return;
-	n = bitset_count(a->pending);
-	min = bitset_next(a->pending, 0);
-	max = bitset_last(a->pending);
 	step = strchr(inx, ':') ? (uint32_t)strtoul(strchr(inx, ':') + 1, NULL, 10) : 1;    /* the first that was typed */
 	v += *count;
-	v[0] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_COUNT=%u", n);
-	v[1] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_MIN=%u", min);
-	v[2] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_MAX=%u", max);
+	v[0] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_COUNT=%u", a->total);
+	v[1] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_MIN=%u", a->first);
+	v[2] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_MAX=%u", bitset_last(a->pending));
 	v[3] = arena_printf(&out->mem, "SLURM_ARRAY_TASK_STEP=%u", step);
 	*count += 4;
-	array_free(a);
 }
 
 /* What a client should speak to the nodes of its job: the oldest release there
@@ -467,7 +463,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 
 	queue_time_begins(c, head);
 	if (head->array)
-		j = array_split(c, head, bitset_next(head->array->pending, 0));
+		j = array_split(c, head, head->array->first);
 	if (p->qos_id)
 		job_qos_take(c, j, qos_find(c, p->qos_id));
 	start_alloc(c, j, p);

@@ -26,8 +26,8 @@ static void aging_begin(struct core *c, struct job *j)
 		return;
 	for (room = j->array && j->priority && !(j->bitflags & JOB_DEPENDENT) &&
 	     j->rare->begin_time <= c->now ? assoc_room_to_age(c, j) : 0;
-	     room && j->array && room < bitset_count(j->array->pending); room--) {
-		struct job *task = array_split(c, j, bitset_next(j->array->pending, 0));
+	     room && j->array && room < j->array->left; room--) {
+		struct job *task = array_split(c, j, j->array->first);
 
 		task->accrue_time = c->now;
 		assoc_job_follow(c, task);

@@ -109,7 +109,7 @@ static bool outlook_job(struct core *c, struct plan *p, const struct sched_ops *
 static void outlook_tasks(struct core *c, struct plan *p, struct sched_entry *e, uint64_t work_most)
 {
 	const struct job_array *a = e->job->array;
-	uint32_t n = a ? bitset_count(a->pending) : 1, running = e->job->ties->tasks_running;
+	uint32_t n = a ? a->left : 1, running = e->job->ties->tasks_running;
 	struct part_queue *q = e->group->queue;
 	struct plan_answer at;
 

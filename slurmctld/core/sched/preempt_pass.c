@@ -60,17 +60,12 @@ static bool place_is_clear(struct core *c, const struct job *j, const struct pla
 	return true;
 }
 
-static uint32_t tasks_left(const struct job *j)
-{
-	return j->array ? bitset_count(j->array->pending) : 1;
-}
-
 /* Jobs were suspended for j a short while ago, and it did not start for all that. */
 static bool stopped_in_vain(const struct core *c, const struct job *j)
 {
 	const struct sched_entry *e = j->queued;
 
-	return e && e->stopped_left == tasks_left(j) && (uint32_t)c->now - e->stopped_at < IN_VAIN_SEC;
+	return e && e->stopped_left == job_tasks(j) && (uint32_t)c->now - e->stopped_at < IN_VAIN_SEC;
 }
 
 /* Did all victims start after j's last eviction?  Then j made no use of the room that it got. */
@@ -78,7 +73,7 @@ static bool left_in_vain(const struct job *j, const struct victims *v)
 {
 	const struct sched_entry *e = j->queued;
 
-	if (!e || !e->evicted_at || e->evicted_left != tasks_left(j))
+	if (!e || !e->evicted_at || e->evicted_left != job_tasks(j))
 		return false;
 	for (uint32_t i = 0; i < v->count; i++)
 		if (v->job[i]->start_time < e->evicted_at)
@@ -107,7 +102,7 @@ static void eviction_note(const struct core *c, const struct job *j, const struc
 	else if (e->evicted_in_vain < IN_VAIN_MOST)
 		e->evicted_in_vain++;
 	e->evicted_at = (uint32_t)c->now;
-	e->evicted_left = tasks_left(j);
+	e->evicted_left = job_tasks(j);
 }
 
 /* As preempt_choose(), but nobody is suspended while the job has to wait for others to leave: the suspended ones
@@ -149,7 +144,7 @@ static bool victims_go(struct core *c, const struct sched_ops *ops, struct effec
 		free_now &= ops->preempt(c, v->job[k], by, preempt_mode_of(c, v->job[k]), out);
 	if (free_now && by->queued) {
 		by->queued->stopped_at = (uint32_t)c->now;
-		by->queued->stopped_left = tasks_left(by);
+		by->queued->stopped_left = job_tasks(by);
 	}
 	c->placer->holders_gen++;       /* they hold on, but not for as long */
 	sched_follow(c);

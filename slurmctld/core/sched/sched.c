@@ -702,7 +702,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		struct sched_key before = q->cursor;
 		bool set = q->cursor_set;
 		struct job *j = group_head(g)->job;
-		uint32_t left = j->array ? bitset_count(j->array->pending) : 0;
+		uint32_t left = j->array ? j->array->left : 0;
 
 		if (preempt_go_on(c, ops, out, j, key.tier & ~TIER_EXPEDITED))
 			sched_follow(c);

@@ -8,6 +8,24 @@
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/records.h"
 
+struct job_array *array_new(struct bitset *tasks)
+{
+	struct job_array *a = mem_zalloc(sizeof(*a));
+
+	a->pending = tasks;
+	a->total = a->left = bitset_count(tasks);
+	a->first = bitset_next(tasks, 0);
+	return a;
+}
+
+void array_drop(struct job_array *a, uint32_t task)
+{
+	a->left -= bitset_test(a->pending, task);
+	bitset_clear(a->pending, task);
+	if (task == a->first)
+		a->first = bitset_next(a->pending, task);
+}
+
 void array_free(struct job_array *a)
 {
 	if (!a)
@@ -123,12 +141,40 @@ enum err array_parse(const char *text, uint32_t max, struct job_array **out)
 		return E_INVALID_ARRAY;
 	}
 	/* No larger than needed. */
-	a->pending = bitset_new(last + 1);
-	memcpy(a->pending->word, set->word, bitset_sizeof(last + 1) - sizeof(*set));
-	bitset_free(set);
-	a->total = bitset_count(a->pending);
-	*out = a;
+	set = bitset_new(last + 1);
+	memcpy(set->word, a->pending->word, bitset_sizeof(last + 1) - sizeof(*set));
+	*out = array_new(set);
+	(*out)->max_running = a->max_running;
+	array_free(a);
 	return E_OK;
+}
+
+static void text_forget(struct array_text *t)
+{
+	free(t->text);
+	array_free(t->tasks);
+	*t = (struct array_text){ 0 };
+}
+
+const struct job_array *array_submitted(struct core *c, const struct job *j)
+{
+	struct array_text *t = &c->array_texts[j->array_job_id % ARRAY_TEXTS];
+	const char *text = j->array_job_id ? job_str(j, JS_ARRAY_INX) : NULL;
+
+	if (!text)
+		return NULL;
+	if (!streq(text, t->text)) {
+		text_forget(t);
+		if (array_parse(text, ARRAY_ROOM_MAX, &t->tasks) == E_OK)
+			t->text = mem_strdup(text);
+	}
+	return t->tasks;
+}
+
+void arrays_submitted_free(struct core *c)
+{
+	for (uint32_t i = 0; i < ARRAY_TEXTS; i++)
+		text_forget(&c->array_texts[i]);
 }
 
 const char *array_mask(const struct job_array *a, struct arena *mem)
@@ -199,7 +245,7 @@ struct job *array_split(struct core *c, struct job *head, uint32_t task)
 {
 	struct job *j;
 
-	if (bitset_count(head->array->pending) <= 1) {
+	if (head->array->left <= 1) {
 		head->array_task_id = task;
 		job_task_link(c, head);
 		array_free(head->array);
@@ -208,7 +254,7 @@ struct job *array_split(struct core *c, struct job *head, uint32_t task)
 		return head;
 	}
 	j = copy_of(c, head);
-	bitset_clear(head->array->pending, task);
+	array_drop(head->array, task);
 	j->array_task_id = task;
 	job_add(c, j);
 	job_dirty(c, j);

@@ -118,7 +118,8 @@ bool job_mixes(const struct job *j, const struct part *p);
 /* Array bookkeeping of the record that stands for tasks not yet started.
  * A task gets a record of its own when it starts. */
 struct job_array {
-	struct bitset *pending;         /* task ids still in this record */
+	struct bitset *pending;         /* task ids still in this record; set by array_new() and array_drop() alone */
+	uint32_t left, first;           /* how many these are, and the lowest */
 	uint32_t total;                 /* tasks at submission */
 	uint32_t max_running;           /* %N, 0 no limit */
 };
@@ -252,6 +253,8 @@ static inline bool job_is_pending(const struct job *j) { return job_base(j) == J
 static inline bool job_is_running(const struct job *j) { return job_base(j) == JOB_RUNNING; }
 static inline bool job_is_completing(const struct job *j) { return j->state & JOB_COMPLETING; }
 static inline bool job_is_finished(const struct job *j) { return job_base(j) > JOB_SUSPENDED; }
+/* How many jobs the record stands for. */
+static inline uint32_t job_tasks(const struct job *j) { return j->array ? j->array->left : 1; }
 /* The state that clients are told: they would print CONFIGURING for a job that is suspended while its nodes get ready. */
 static inline uint32_t job_state_shown(const struct job *j)
 {

@@ -239,7 +239,7 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	if (j->array) {
 		m->array_task_str = array_mask(j->array, &c->record_mem);
 		m->array_max_tasks = j->array->max_running;
-		m->array_task_pending = bitset_count(j->array->pending);
+		m->array_task_pending = j->array->left;
 	}
 	m->het_job_id = j->rare->het_job_id;
 	m->het_job_offset = j->rare->het_job_id ? j->rare->het_job_offset : NO_VAL;

@@ -196,6 +196,13 @@ enum err array_parse(const char *text, uint32_t max, struct job_array **out);
 /* Indexes of tasks are below this: MaxArraySize, or what it was for arrays that are still here. */
 uint32_t array_room_of(const struct core *c);
 #define ARRAY_ROOM_MAX 4000001
+/* An array of these tasks, without a throttle.  It owns the set. */
+struct job_array *array_new(struct bitset *tasks);
+/* Takes a task out of the record that it has shared with others. */
+void array_drop(struct job_array *a, uint32_t task);
+/* The tasks with which the job's array was submitted; NULL: no array.  Valid until the next call. */
+const struct job_array *array_submitted(struct core *c, const struct job *j);
+void arrays_submitted_free(struct core *c);
 /* NULL is a no-op. */
 void array_free(struct job_array *a);
 /* The record of the next pending task (or of task) ready to be started: a new

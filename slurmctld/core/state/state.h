@@ -100,6 +100,8 @@ struct account_link {
 
 #define JOBS_KNOWN 128                  /* kinds of requests whose data jobs share */
 
+#define ARRAY_TEXTS 13
+
 struct core {
 	struct conf *conf;              /* one reference */
 	int64_t now, now_usec;          /* of the event being handled */
@@ -155,9 +157,11 @@ struct core {
 			int64_t last_start;
 		} v[4];
 		uint32_t next, keepers;
-		uint32_t tasks_of;              /* the array ... */
-		struct job_array *tasks;        /* ... that was submitted with these */
 	} dep_sums;
+	struct array_text {             /* the lists that array_submitted() has parsed last, by the array's id */
+		char *text;
+		struct job_array *tasks;
+	} array_texts[ARRAY_TEXTS];
 	uint64_t *dep_woken;            /* what has begun or ended: those that wait for it are next */
 	uint32_t dep_woken_count, dep_woken_cap;
 	struct core_timer *dep_cancelled;       /* who waits for these is woken a little later */
