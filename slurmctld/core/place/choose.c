@@ -742,7 +742,7 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 			    struct offers *of)
 {
 	struct attempt a = {.c = c, .r = r, .cand = c->placer->cand, .view = view, .of = of,
-			    .want_nodes = r->want_nodes, .first = of != NULL,
+			    .want_nodes = r->want_nodes, .first = of && !of->skip_near,
 			    .one_by_one = r->must || r->feat_count || r->spread || r->lln};
 	uint32_t *cpus = NULL;
 	bool again;
@@ -765,6 +765,8 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 		const bool kept = cpus != NULL;
 
 		if (attempt_run(&a)) {
+			if (a.first)
+				of->chosen_near = true;
 			if (view == FIT_EMPTY || switches_good(&a, &again))
 				return a.taken;
 			offers_reset(&a);

@@ -263,9 +263,9 @@ static const struct bitset *without_smallest(struct core *c, const struct requir
 
 /* The choice of nodes goes by sums.  Where tasks, devices and memory then do not come out on these
  * nodes, they may on others.  among: NULL for all. */
-static enum err fit_among(struct core *c, struct requirements *r, enum fit_view view,
-			  const struct bitset *among, struct offers *of, struct arena *mem,
-			  struct placement *out)
+static enum err fit_choices(struct core *c, struct requirements *r, enum fit_view view,
+			    const struct bitset *among, struct offers *of, struct arena *mem,
+			    struct placement *out)
 {
 	for (uint32_t choice = 0; look_at_nodes(c, r, view, among, of) >= r->min_nodes; ) {
 		const struct bitset *nodes = choose_among(c, r, view, of);
@@ -280,6 +280,23 @@ static enum err fit_among(struct core *c, struct requirements *r, enum fit_view 
 			break;
 	}
 	return E_NODES_BUSY;
+}
+
+/* The cores near the devices may satisfy the choice of nodes and still be too few for the tasks, as with --mincpus.  Then
+ * the same nodes are tried with all their cores. */
+static enum err fit_among(struct core *c, struct requirements *r, enum fit_view view,
+			  const struct bitset *among, struct offers *of, struct arena *mem,
+			  struct placement *out)
+{
+	enum err e;
+
+	if (of)
+		of->chosen_near = of->skip_near = false;
+	e = fit_choices(c, r, view, among, of, mem, out);
+	if (e == E_OK || !of || !of->chosen_near)
+		return e;
+	of->skip_near = true;
+	return fit_choices(c, r, view, among, of, mem, out);
 }
 
 static enum err fit_features(struct core *c, struct requirements *r, enum fit_view view,

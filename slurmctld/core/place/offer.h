@@ -58,6 +58,8 @@ struct offers {
 	const uint64_t **gave;          /* units that a failed placement left, by node and kind; NULL: unknown */
 	bool miscounted;                /* the current placement has called restricted_learn() */
 	uint32_t lessons;               /* how many placements have failed by miscounting */
+	bool chosen_near;               /* a choice of nodes has succeeded on its first try */
+	bool skip_near;                 /* choices begin with the second try */
 };
 
 /* What has been taken of other nodes. */
