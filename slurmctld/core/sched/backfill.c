@@ -26,6 +26,7 @@
 #define PROMISES_MAX  100       /* attempts at a promise in one round; as many for the first of each partition */
 #define PREEMPTS_MAX  32        /* jobs for which others may have to go, in one round */
 #define MOVES_MAX     2         /* jobs for which the promises may move, in one round */
+#define MOVE_LOOKS    8         /* jobs without a promise for which a move is considered, in one round */
 #define ESTIMATE_USEC 5000000   /* between rounds on a full cluster */
 
 static struct backfill *bf_get(struct sched *s)
@@ -282,7 +283,7 @@ static uint32_t promises_of(const struct plan *p, const struct job *j, uint32_t 
 static bool is_promised(const struct plan *p, const struct job *j)
 {
 	const struct job_array *a = j->array;
-	uint32_t want = a ? bitset_count(a->pending) : 1;
+	uint32_t want = a ? a->left : 1;
 
 	if (a && a->max_running && a->max_running - j->ties->tasks_running < want)
 		want = a->max_running - j->ties->tasks_running;
@@ -357,11 +358,11 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 }
 
 static bool start_with_promises_moved(struct core *c, struct backfill *b, const struct sched_ops *ops,
-				      struct effects *out, struct sched_entry *e)
+				      struct effects *out, struct sched_entry *e, uint32_t most_nodes)
 {
 	struct plan_answer a;
 
-	if (b->moves >= MOVES_MAX || !plan_could_move(c, &b->plan, e))
+	if (b->moves >= MOVES_MAX || !plan_could_move(c, &b->plan, e, most_nodes))
 		return false;
 	b->moves++;
 	if (!plan_move(c, &b->plan, e, &a))
@@ -369,6 +370,20 @@ static bool start_with_promises_moved(struct core *c, struct backfill *b, const 
 	misses_clear(&b->misses);
 	start_placed(c, ops, out, e->job, &a.place);
 	return true;
+}
+
+/* Enough nodes stand idle, but they do not suit the job.  They may suit the promises that are in its way. */
+static bool start_by_exchange(struct core *c, struct backfill *b, const struct sched_ops *ops,
+			      struct effects *out, struct sched_entry *e)
+{
+	if (b->spare_beside != b->plan.count) {
+		b->spare_beside = b->plan.count;
+		b->spare = plan_spare_nodes(c, &b->plan);
+	}
+	if (!b->spare || (e->job->min_nodes != NO_VAL && e->job->min_nodes > b->spare) || b->move_looks >= MOVE_LOOKS)
+		return false;
+	b->move_looks++;
+	return start_with_promises_moved(c, b, ops, out, e, b->spare);
 }
 
 static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -397,6 +412,8 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	none = plan_job(c, &b->plan, j, q->part, q->part_count, promise, must, &a) != E_OK;
 	/* The nodes that are free may be more than it may have. */
 	group_note_wait(c, ops, e->group, told ? told : b->plan.refused);
+	if (none && !told && !b->plan.refused && start_by_exchange(c, b, ops, out, e))
+		return BF_STARTED;
 	if (none) {
 		bool by_limit = b->plan.refused;        /* MinTRES says nothing of larger jobs */
 		enum outcome room = make_room(c, b, ops, out, e);
@@ -409,7 +426,7 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		start_placed(c, ops, out, j, &a.place);
 		return BF_STARTED;
 	}
-	if (must && start_with_promises_moved(c, b, ops, out, e))
+	if (must && start_with_promises_moved(c, b, ops, out, e, UINT32_MAX))
 		return BF_STARTED;
 	if (!preempt_enabled(c))        /* else somebody may give way to the next of its kind */
 		misses_add(c, &b->misses, e->group, j);
@@ -527,6 +544,7 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->dirty = false;
 	b->walk.last_set = false;
 	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
+	b->move_looks = b->spare = b->spare_beside = 0;
 	b->later_sorted = false;
 	b->round_work = turns_give(c, part_refuses);
 	b->turns = b->round_work;
@@ -735,7 +753,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	struct part_queue *q = g->queue;
 	struct sched_key before = b->walk.last;
 	bool before_set = b->walk.last_set, in_order = !b->later_sorted;
-	uint32_t left = e->job->array ? bitset_count(e->job->array->pending) : 0, preempts = b->preempts;
+	uint32_t left = e->job->array ? e->job->array->left : 0, preempts = b->preempts;
 	struct job *j = e->job;
 	enum outcome result;
 

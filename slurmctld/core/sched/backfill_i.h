@@ -50,6 +50,8 @@ struct backfill {
 	uint32_t attempts;              /* at a promise, in this round */
 	uint32_t preempts;              /* at making others give way */
 	uint32_t moves;                 /* attempts at moving the promises for a job */
+	uint32_t move_looks;            /* jobs without a promise for which a move was considered */
+	uint32_t spare, spare_beside;   /* plan_spare_nodes(), and how many promises there were then */
 	uint32_t starts;                /* of this round */
 	struct part_round {
 		uint32_t promised;      /* to jobs without a reservation */

@@ -513,7 +513,7 @@ char *placement_nodes(struct core *c, const struct placement *pl)
 
 /* ---- promises that move ------------------------------------------------ */
 /* A promise takes nodes that are in use before idle ones, which leaves the most to the jobs behind it in its own partition.
- * The first job of another partition may need just those nodes.  It starts if the promises can be kept on others. */
+ * Another job may need just those nodes, for its partition, features or devices.  It starts if the promises can be kept on others. */
 
 #define PROMISES_MOST 4         /* with more, a trial would cost as much as a round */
 
@@ -526,7 +526,7 @@ static bool can_move(struct core *c, const struct promise *m)
 	       !strchr(job_str(j, JS_PARTITION), ',');
 }
 
-static bool fits_without_promises(struct core *c, struct arena *mem, const struct sched_entry *e)
+static bool fits_without_promises(struct core *c, struct arena *mem, const struct sched_entry *e, uint32_t most_nodes)
 {
 	const struct part_queue *q = e->group->queue;
 
@@ -537,20 +537,41 @@ static bool fits_without_promises(struct core *c, struct arena *mem, const struc
 
 		arena_reset(&c->placer->mem);
 		if (!job_may_start(c, e->job, q->part[i]) && request_build(c, e->job, q->part[i], &r, NULL) == E_OK &&
-		    gate_place(c, &r, &t) == E_OK)
+		    gate_place(c, &r, &t) == E_OK && pl.node_count <= most_nodes)
 			return true;
 	}
 	return false;
 }
 
-bool plan_could_move(struct core *c, struct plan *p, const struct sched_entry *e)
+uint32_t plan_spare_nodes(struct core *c, const struct plan *p)
+{
+	struct bitset *set;
+	uint32_t count = 0;
+
+	if (p->count > PROMISES_MOST)
+		return 0;
+	set = bitset_new(c->node_count);
+	for (const struct promise *m = p->promises; m; m = m->next) {
+		const struct job *j = job_find(c, m->job_id);
+
+		if (j && j->part)
+			bitset_or(set, j->part->nodes);
+	}
+	bitset_and(set, c->placer->open);
+	bitset_foreach(i, set)
+		count += fit_is_idle(c, i) && !profile_is_promised(&p->prof, i, INT64_MAX);
+	bitset_free(set);
+	return count;
+}
+
+bool plan_could_move(struct core *c, struct plan *p, const struct sched_entry *e, uint32_t most_nodes)
 {
 	if (!p->count || p->count > PROMISES_MOST)
 		return false;
 	for (const struct promise *m = p->promises; m; m = m->next)
 		if (m->job_id == e->job->id || !can_move(c, m))
 			return false;
-	return fits_without_promises(c, &p->place, e);
+	return fits_without_promises(c, &p->place, e, most_nodes);
 }
 
 /* Is each promise of `from` kept in `to`, no later? */

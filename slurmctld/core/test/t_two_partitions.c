@@ -106,6 +106,25 @@ static void promise_moves(const char *main_nodes, bool moves)
 	free(conf);
 }
 
+/* The promise has taken the busy node that a later job of the same partition names. */
+static void promise_takes_idle_node(void)
+{
+	uint32_t early, first, second;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=a[1-4] CPUs=8\n"
+		"PartitionName=main Nodes=ALL Default=YES\n");
+	register_all(&W);
+	early = put_wide("main", "a[2-4]", false, 30);
+	first = put_wide("main", NULL, true, 30);
+	ok(state_of(&W, put("main", "a4", 1, 120)) == JOB_RUNNING, "a job starts on a promised node: the promise takes the idle one");
+	second = put("main", "a3", 1, 120);
+	ok(state_of(&W, second) == JOB_PENDING, "the next waits: no idle node is left");
+	end_and_schedule(early);
+	ok(state_of(&W, first) == JOB_RUNNING, "the promise is kept");
+	world_end(&W);
+}
+
 static uint32_t rnd(uint32_t n)
 {
 	static uint32_t seed = 1;
@@ -166,6 +185,7 @@ int main(void)
 {
 	fits_one_of_two();
 	quota_is_promised();
+	promise_takes_idle_node();
 	promise_moves("a[1-3],b[1-2]", true);
 	promise_moves("a[2-3],b[1-2]", false);
 	oldest_is_never_late();
