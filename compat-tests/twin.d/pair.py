@@ -241,6 +241,10 @@ class Pair:
                           referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
         self.before = seen
+        if not apart and referee.lost_count(*self.halves[:2], found):
+            self.changed = True
+            self.clean()
+            return self.settle()
         if not apart:
             return seen, found
         self.on_apart(apart)

@@ -37,6 +37,21 @@ def runs_hopeless(stock: Half, typed: list[str], ours: Seen, found: Differences,
         any(f" -J {key[0][4:]} " in line and never_starts(stock, line) for line in typed)
 
 
+def counts_all_jobs(half: Half) -> bool:
+    """Does the root account count as many running and submitted jobs as squeue lists, at least?"""
+    states = half.type("root# squeue -ahr -t PD,R,S -o %t").out.split()
+    said = half.type("root# scontrol -o show assoc_mgr flags=assoc accounts=root").out
+    used = re.search(r"Account=root UserName= .*? GrpJobs=\w+\((\d+)\).*? GrpSubmitJobs=\w+\((\d+)\)", said)
+    return not used or int(used[1]) >= states.count("R") and int(used[2]) >= len(states)
+
+
+def lost_count(stock: Half, ours: Half, found: Differences) -> bool:
+    """Ours names a limit, and stock's own figures show that it has lost count of its jobs, as it does when it refuses a
+    heterogeneous one."""
+    return any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", here) for _, here in found.values()) and \
+        not counts_all_jobs(stock) and counts_all_jobs(ours)
+
+
 def two_faults(halves: list[Half], line: str, said: list[Said]) -> bool:
     """Both have refused a submission, in other words.  Does each come to the other's when an option is left out?"""
     trial = as_trial(line)

@@ -139,7 +139,7 @@ class Shortener:
         needed = self.needed(typed, found, True)
         tries = [self.needed(typed, found, False), needed,
                  [line for line in typed[:-1] if order.search(line) or line in needed][-20:] + typed[-1:],
-                 [line for line in typed[:-1] if not asks.match(line)][-25:] + typed[-1:]]
+                 [line for line in typed[:-1] if not asks.match(line)][-25:] + typed[-1:], typed]
         got = None
         for number, lines in enumerate(tries):
             if lines not in tries[:number]:
