@@ -222,6 +222,8 @@ static void prolog_finish(struct run *r, uint32_t code)
 		job_emit(r, NODE_JOB_DO_PROLOG_REPORT, b->prolog_ref, code);
 		job_emit(r, NODE_JOB_DO_DROP, b->prolog_ref, 0);
 		b->prolog_ref = 0;
+	} else if (code == E_D_PROLOG_FAILED && b->end == END_ASKED) {  /* no launch is left that would tell of it */
+		job_emit(r, NODE_JOB_DO_NODE_FAILED, 0, code);
 	}
 	if (b->end == END_ASKED) {
 		wait_release(r, E_D_CREDENTIAL_REVOKED);

@@ -64,6 +64,7 @@ enum node_job_effect_type {
 	NODE_JOB_DO_START, NODE_JOB_DO_START_EXTERN,
 	NODE_JOB_DO_REPLY,                              /* code */
 	NODE_JOB_DO_LAUNCH_FAILED,                      /* answered batch job will not run: code */
+	NODE_JOB_DO_NODE_FAILED,                        /* the controller is to drain the node: code */
 	NODE_JOB_DO_STEPS_SUSPEND,                      /* a step has come up in a suspended job */
 	NODE_JOB_DO_STEPS_END,                          /* how */
 	NODE_JOB_DO_RUN_EPILOG, NODE_JOB_DO_EPILOG_COMPLETE,    /* code */

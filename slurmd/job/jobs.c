@@ -349,6 +349,9 @@ static void effect_run(struct daemon *d, const struct node_job_effect *e)
 		if (q)
 			reply(q, e->code);
 		break;
+	case NODE_JOB_DO_NODE_FAILED:
+		d->above->show_up(d, e->code, false);
+		break;
 	case NODE_JOB_DO_LAUNCH_FAILED:
 		if (q)
 			ctld_launch_failed(d, &q->cred->step_id, leader_id(q), e->code);

@@ -17,7 +17,7 @@ static const char *const names[] = {
 	[NODE_JOB_DO_START_EXTERN] = "extern", [NODE_JOB_DO_REPLY] = "reply", [NODE_JOB_DO_LAUNCH_FAILED] = "failed",
 	[NODE_JOB_DO_STEPS_END] = "end", [NODE_JOB_DO_RUN_EPILOG] = "epilog",
 	[NODE_JOB_DO_EPILOG_COMPLETE] = "complete", [NODE_JOB_DO_DROP] = "drop", [NODE_JOB_DO_TIMER] = "timer",
-	[NODE_JOB_DO_FORGET] = "forget",
+	[NODE_JOB_DO_FORGET] = "forget", [NODE_JOB_DO_NODE_FAILED] = "drain",
 };
 
 /* One event; the effects as text: "reply(1,0) drop(1)". */
@@ -196,6 +196,11 @@ static void prolog(void)
 	is(EV(NODE_JOB_PROLOG_ENDED, .code = E_D_PROLOG_FAILED),
 	   "failed(1,4022) drop(1) reply(2,4022) drop(2)", "the prolog failed");
 	is(EV(NODE_JOB_LAUNCH, .ref = 3), "reply(3,4022) drop(3)", "and stays failed");
+	fresh(true, false, false, false);
+	EV(NODE_JOB_LAUNCH, .ref = 1, .batch = true);
+	EV(NODE_JOB_END, .ref = 2, .how = HOW_TERMINATE);
+	ok(strstr(EV(NODE_JOB_PROLOG_ENDED, .code = E_D_PROLOG_FAILED), "drain(0)") != NULL,
+	   "a prolog that fails after its job was cancelled drains the node");
 }
 
 static void prolog_alloc(void)
