@@ -30,11 +30,11 @@ static bool gres_done(const struct attempt *a)
 	return true;
 }
 
-/* What nodes from..to, which are alike, give now. */
-static void offers_fit(struct attempt *a, uint32_t from, uint32_t to)
+/* What nodes from..to, which are alike, give now for so many tasks each; 0: for all that fit. */
+static void offers_fit(struct attempt *a, uint32_t from, uint32_t to, uint32_t tasks)
 {
 	struct offers *of = a->of;
-	struct offer_rest rest = { a->gres_left, a->rem_min > 1 ? (uint32_t)a->rem_min : 1, a->first };
+	struct offer_rest rest = { a->gres_left, a->rem_min > 1 ? (uint32_t)a->rem_min : 1, a->first, tasks };
 
 	of->now[from] = offer_copy(a->c, of, of->node[from]);
 	offer_fit(a->c, of, a->r, a->c->node[from], &rest, of->now[from]);
@@ -53,7 +53,7 @@ static void offers_fit_all(struct attempt *a)
 	     i = bitset_next(looked, last + 1)) {
 		last = a->one_by_one ? i : a->cand[i].last;
 		if (a->cand[i].cpus && !bitset_test(a->taken, i))
-			offers_fit(a, i, last);
+			offers_fit(a, i, last, 0);
 	}
 }
 
@@ -224,7 +224,7 @@ static bool take_must(struct attempt *a)
 		return true;
 	bitset_foreach(i, a->r->must) {
 		if (a->of && a->cand[i].cpus && !a->largest_first)
-			offers_fit(a, i, i);
+			offers_fit(a, i, i, 0);
 		if (a->nodes_left <= 0 || !a->cand[i].cpus || !attempt_take(a, i))
 			return false;
 	}
@@ -380,6 +380,8 @@ static void spread_tasks(const struct attempt *a, const struct weighed *v, uint3
 	int64_t want = a->rem_cpus;
 	uint32_t each = a->r->cpt;
 
+	if (a->of && !a->r->overcommit && (int64_t)a->r->tasks * each > a->r->min_cpus)         /* DefCpuPerGPU has raised -c */
+		want += (int64_t)a->r->tasks * each - a->r->min_cpus;
 	for (bool more = true; more && want > 0; ) {
 		more = false;
 		for (uint32_t k = 0; k < nodes && want > 0; k++) {
@@ -392,6 +394,23 @@ static void spread_tasks(const struct attempt *a, const struct weighed *v, uint3
 			more = true;
 		}
 	}
+}
+
+/* An offer brings the CPUs for all tasks and devices that the node could have.  It is made anew for the node's even part,
+ * where that still gives so many CPUs. */
+static void offer_for_part(struct attempt *a, uint32_t i, uint32_t cpus)
+{
+	struct offer *all = a->of->now[i];
+
+	if (all->least <= cpus)
+		return;
+	offers_fit(a, i, i, (cpus + a->r->cpt - 1) / a->r->cpt);
+	if (a->cand[i].cpus >= cpus)
+		return;
+	if (a->cand[i].cpus && !gres_bound(a->c, a->r->job))    /* its tasks need more than its devices bring */
+		all->least = a->of->now[i]->least;
+	a->of->now[i] = all;
+	a->cand[i].cpus = all->cpus;
 }
 
 /* Over as many nodes as there are tasks, and evenly. */
@@ -419,6 +438,9 @@ static void choose_spread(struct attempt *a)
 		struct cand *at = &a->cand[v[k].node];
 		uint32_t want = cpus[k] > least ? cpus[k] : least;
 
+		a->rem_min = nodes - k;
+		if (a->of && !r->whole && !r->overcommit)
+			offer_for_part(a, v[k].node, want);
 		if (!r->whole && at->cpus > want)
 			at->cpus = want;
 		a->rem_min = 0;

@@ -449,6 +449,8 @@ static void tasks_there(struct fitting *f)
 		f->most = fit < f->least ? 0 : fit < f->most ? fit : f->most;
 	if (r->tasks && r->tasks < f->most)
 		f->most = r->tasks;
+	if (f->rest->tasks)
+		f->most = (uint32_t)least64(f->most, most64(f->rest->tasks, f->least));
 	f->step = f->least;
 }
 

@@ -67,6 +67,7 @@ struct offer_rest {
 	const uint64_t *left;           /* units that the whole job still wants, by kind */
 	uint32_t nodes;                 /* still to come, this one among them */
 	bool first;                     /* the first try, which wants cores near the devices */
+	uint32_t tasks;                 /* the node is to have no more; 0: as many as fit */
 };
 
 /* In scratch; NULL: it asks for none.  May raise r->cpt and set r->all_threads, for CPUs that come with GPUs. */

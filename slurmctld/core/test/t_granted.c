@@ -12,10 +12,12 @@
 #define SOCKETS_MOST 2
 #define ANY(...) ((const char *const[]){ __VA_ARGS__ })[rnd(sizeof((const char *const[]){ __VA_ARGS__ }) / sizeof(char *))]
 
-enum law { STARTS, NODE_COUNT, NODE_SET, TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES, SOCKETS, NODE_LIMIT, SOCKET_LIMIT, LAWS };
+enum law { STARTS, NODE_COUNT, NODE_SET, TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES, SOCKETS, NODE_LIMIT, SOCKET_LIMIT,
+	   SPARE_CPUS, SPARE_GPUS, LAWS };
 static const char *const law_text[LAWS] = {
 	"a start on the idle cluster", "its number of nodes", "-w and --contiguous", "CPUs for its tasks", "its GPUs", "--cpus-per-gpu",
 	"--gpus-per-socket", "enforce-binding", "its memory", "CoreSpecCount", "CR_Socket", "MaxCPUsPerNode", "MaxCPUsPerSocket",
+	"no more CPUs", "no more GPUs",
 };
 static uint32_t looked[LAWS], broken[LAWS];
 static char site[256];
@@ -136,6 +138,34 @@ static void node_holds(const struct job *j, const struct job_share *s, const str
 		holds(SOCKET_LIMIT, h->cores[k] * threads <= j->part->max_cpus_per_socket, q);
 }
 
+static uint32_t larger(uint32_t a, uint32_t b)
+{
+	return a > b ? a : b;
+}
+
+/* The job keeps nothing from others that no option of it explains. */
+static void job_is_modest(const struct job *j, uint32_t gpus, const struct request *q)
+{
+	const struct job_desc_msg *d = &q->d;
+	uint32_t nodes = j->alloc->node_count, each = value_or16(d->cpus_per_task, 1), cpus = 0, by_nodes = 0;
+	uint32_t of_node = larger(count_of(d->tres_per_node), d->tres_per_job != NULL);
+	uint32_t tasks = larger(value_or(d->num_tasks, 1), nodes * value_or16(d->ntasks_per_node, 1));
+	bool by_core = d->ntasks_per_core != NO_VAL16 || strstr(site, "ONE_TASK");
+	bool by_gpus = gpus && (d->cpus_per_tres || strstr(site, "DefCpuPerGPU") || d->bitflags & GRES_ENFORCE_BIND);
+
+	if (j->alloc->whole_node || d->tres_per_socket || d->ntasks_per_tres != NO_VAL16)
+		return;
+	holds(SPARE_GPUS, gpus <= larger(count_of(d->tres_per_job), nodes * of_node) + tasks * count_of(d->tres_per_task), q);
+	for (const struct job_share *s = j->alloc->share; s < j->alloc->share + nodes; s++) {
+		uint32_t threads = node_tpc(W.c->node[s->node]);
+
+		cpus += by_core ? s->cpus / threads : s->cpus - (threads - 1);
+		by_nodes += larger(s->tasks * each, value_or16(d->pn_min_cpus, 1));
+	}
+	if (!(W.conf->selecttypeparameters & CR_SOCKET) && !by_gpus)
+		holds(SPARE_CPUS, cpus <= larger(tasks * each, by_nodes), q);
+}
+
 static void job_holds(const struct job *j, const struct request *q)
 {
 	const struct job_desc_msg *d = &q->d;
@@ -149,6 +179,7 @@ static void job_holds(const struct job *j, const struct request *q)
 		gpus += h.gpus;
 	}
 	holds(GPUS, gpus >= count_of(d->tres_per_job), q);
+	job_is_modest(j, gpus, q);
 	holds(NODE_COUNT, nodes >= value_or(d->min_nodes, 1) && nodes <= d->max_nodes, q);
 	if (d->req_nodes)
 		holds(NODE_SET, bitset_test(j->alloc->nodes, node_find(W.c, d->req_nodes)->index), q);
