@@ -250,6 +250,8 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	for (struct job *j = c->job_first; j; j = j->next) {
 		if (j->bitflags & CRON_JOB && job_is_finished(j) && job_is_completing(j) && !j->alloc)
 			again[agains++] = j;
+		if (job_is_pending(j) && !job_is_completing(j))
+			j->record_hash = RECORD_HASH_LOST;
 		job_settle(c, j);
 	}
 	for (uint32_t i = 0; i < c->node_count; i++) {

@@ -160,7 +160,8 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	    " req_mem=excluded.req_mem, req_cpus=excluded.req_cpus,"
 	    " array_job_id=excluded.array_job_id, array_task_id=excluded.array_task_id,"
 	    " het_job_id=excluded.het_job_id, het_job_offset=excluded.het_job_offset,"
-	    " flags=excluded.flags, state_reason_prev=excluded.state_reason_prev,"
+	    " flags=excluded.flags,"
+	    " state_reason_prev=coalesce(nullif(excluded.state_reason_prev,0), state_reason_prev),"     /* a restart forgets it */
 	    " sluid=coalesce(nullif(excluded.sluid,0), sluid), restart_cnt=max(restart_cnt,"
 	    " excluded.restart_cnt), array_task_str=excluded.array_task_str,"
 	    " array_task_pending=excluded.array_task_pending,"

@@ -274,7 +274,7 @@ static void visit_show(void *arg, const struct cond *d, const char *from, const 
 		n = snprintf(which, sizeof(which), ":%u", d->job_id);
 	if (d->kind != SINGLETON && d->task != NO_VAL && d->task != INFINITE)
 		n += snprintf(which + n, sizeof(which) - (size_t)n, "_%u", d->task);
-	else if (d->kind != SINGLETON && job_array_first(s->c, d->job_id))
+	else if (d->kind != SINGLETON && ((s->judge && d->task == INFINITE) || job_array_first(s->c, d->job_id)))
 		n += snprintf(which + n, sizeof(which) - (size_t)n, "_*");
 	if (d->delay_min)
 		snprintf(which + n, sizeof(which) - (size_t)n, "+%u", d->delay_min);

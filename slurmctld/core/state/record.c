@@ -282,6 +282,17 @@ static void record_job_start(struct core *c, struct job *j)
 	arena_reset(&c->record_mem);
 }
 
+/* Tells of a job that has waited since before a restart and now ends, in case the service has not heard of it. */
+static void record_job_unstarted(struct core *c, const struct job *j)
+{
+	struct dbd_job_start m;
+
+	start_fill(c, j, &m);
+	m.start_time = 0;
+	record_put(c, DBD_JOB_START, &m);
+	arena_reset(&c->record_mem);
+}
+
 void record_job_follow(struct core *c, struct job *j)
 {
 	struct dbd_job_start m;
@@ -399,6 +410,8 @@ void record_job_moved(struct core *c, struct job *j, uint32_t from)
 		/* one that ends in the event that made it is not known yet */
 		if (!j->record_hash && from == JOB_PENDING)
 			record_job_start(c, j);
+		else if (j->record_hash == RECORD_HASH_LOST && from == JOB_PENDING)
+			record_job_unstarted(c, j);
 		record_job_end(c, j, to, j->run->end_time);
 	}
 }

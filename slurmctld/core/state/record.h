@@ -27,6 +27,8 @@ void record_jobs_forgotten(struct core *c);
 uint32_t record_state_back(const struct job *j);
 /* Which scheduler started the job, in the words of sacct's Flags; NULL: none did. */
 const char *record_started_by(const struct job *j);
+/* job.record_hash of a waiting job after a restart: it was told, but with what is not known. */
+#define RECORD_HASH_LOST 1
 /* What users or admins may change was changed: compared with the last record and told if it
  * differs.  Called for every changed job at the end of an event. */
 void record_job_follow(struct core *c, struct job *j);

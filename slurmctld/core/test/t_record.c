@@ -107,6 +107,24 @@ static void test_requeue(struct world *w)
 	   "the next one has a number of its own");
 }
 
+static void test_cancel_after_restart(void)
+{
+	const struct dbd_job_start *s;
+	struct world w;
+	struct job *j;
+
+	world_begin(&w, conf_text);
+	j = job_find(w.c, submit(&w, desc(&w, true)));
+	j->assoc_id = 1;        /* a job without one is told anew at the start */
+	job_dirty(w.c, j);
+	tick(&w, 1);
+	world_restart(&w);
+	world_cancel(&w, "1");
+	s = record(&w, DBD_JOB_START, 0);
+	ok(record(&w, DBD_JOB_COMPLETE, 0) && s && !s->start_time, "a waiting job that is cancelled after a restart has no start");
+	world_end(&w);
+}
+
 /* Who waits for a reservation is not eligible before that begins. */
 static void test_reserved(struct world *w)
 {
@@ -251,6 +269,7 @@ int main(void)
 	register_all(&w);
 	test_node_fail(&w);
 	world_end(&w);
+	test_cancel_after_restart();
 	arena_fini(&mem);
 	return tap_done();
 }
