@@ -331,6 +331,15 @@ bool assoc_knows_qos(const struct core *c, const char *names)
 		qos_asked(c, names, &q) == E_OK;
 }
 
+bool assoc_is_own_qos(const struct core *c, const struct job *j, const char *name)
+{
+	const struct qos *q = NULL;
+
+	if (c->accounts && !strchr(name, ','))
+		q = *name ? qos_next_named(c, &(const char *){ name }) : qos_default(c, assoc_find(c, j->assoc_id));
+	return q ? q->rec->id == j->qos_id : !*name || streq(name, job_str(j, JS_QOS));
+}
+
 /* A job has one association.  In a partition where its user has another, or none, it would escape the limits. */
 static bool holds_in_all_parts(const struct core *c, const struct job *j, const struct assoc *a)
 {

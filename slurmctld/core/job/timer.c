@@ -182,6 +182,10 @@ static void pending_due(struct core *c, struct job *j, struct effects *out)
 	depend_refresh(c, j, out);
 	if (!job_is_pending(j))
 		return;
+	if (j->bitflags & JOB_DEPENDENT && time_due(j->eligible_time, c->now)) {        /* its begin time was not all it waits for */
+		j->eligible_time = 0;
+		job_dirty(c, j);
+	}
 	sched_job_changed(c, j);
 	c->wants_sched = true;
 	job_touch(c, j);

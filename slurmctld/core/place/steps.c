@@ -637,7 +637,9 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	if ((out->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && q->list)
 		return tasks_by_list(q, out, share);
 	for (uint32_t i = 0; i < out->node_count; i++) {
-		slots[i] = q->usable[share[order[i]]] / task_cpus(q, share[order[i]], q->by_tasks ? 0 : per_core);
+		uint32_t k = share[order[i]], most = threads_asked(q, k, q->alloc->share[k].cpus);      /* --overlap has counted all threads */
+
+		slots[i] = (q->usable[k] < most ? q->usable[k] : most) / task_cpus(q, k, q->by_tasks ? 0 : per_core);
 		if (!slots[i])
 			slots[i] = 1;
 	}

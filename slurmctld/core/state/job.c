@@ -202,13 +202,17 @@ static bool reason_has_plan(uint32_t reason)
 		reason == WAIT_NODE_NOT_AVAIL || reason == WAIT_RESERVATION;
 }
 
+void job_reason_note(struct job *j)
+{
+	if (j->reason != WAIT_NO_REASON && j->reason != WAIT_PRIORITY && j->reason != WAIT_RESOURCES)
+		j->reason_prev = j->reason;
+}
+
 void job_reason(struct core *c, struct job *j, uint32_t reason, const char *desc)
 {
 	if (j->reason == reason && streq(job_str(j, JS_STATE_DESC), desc))
 		return;
-	if (j->reason != WAIT_NO_REASON && j->reason != WAIT_PRIORITY &&
-	    j->reason != WAIT_RESOURCES)
-		j->reason_prev = j->reason;
+	job_reason_note(j);
 	if (job_is_pending(j) && !j->alloc && !reason_has_plan(reason) && job_str(j, JS_SCHED_NODES)) {
 		j->start_time = 0;
 		job_str_set(j, JS_SCHED_NODES, NULL);

@@ -229,6 +229,8 @@ const char *job_str(const struct job *j, enum job_string s);
 void job_str_set(struct job *j, enum job_string s, const char *value);  /* copies; NULL unsets */
 
 void job_reason(struct core *c, struct job *j, uint32_t reason, const char *desc);
+/* What the job waits for now becomes its Reason in the accounts, unless that is only room. */
+void job_reason_note(struct job *j);
 void job_dirty(struct core *c, struct job *j);
 /* As job_dirty(), where no step but s (NULL: none) has changed and the job has the same nodes: the others are not written again. */
 void step_dirty(struct core *c, struct job *j, struct step *s);

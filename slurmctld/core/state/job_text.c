@@ -89,7 +89,7 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 	const struct { enum job_string s; uint64_t times; } all[] = {
 		{ JS_TRES_PER_NODE, j->min_nodes }, { JS_TRES_PER_JOB, 1 },
 		{ JS_TRES_PER_TASK, j->num_tasks && j->num_tasks != NO_VAL ? j->num_tasks : 1 },
-		{ JS_TRES_PER_SOCKET, j->min_nodes * sockets },
+		{ JS_TRES_PER_SOCKET, job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)) ? 1 : j->min_nodes * sockets },   /* --gpus is the sum */
 	};
 	uint64_t *one;
 

@@ -472,7 +472,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k, 
 	enum err rc = E_OK;
 
 	/* (the account of one that runs: change_strings says no) */
-	if (c->records && d->qos && *d->qos && !job_is_pending(j) && !streq(d->qos, job_str(j, JS_QOS)))
+	if (c->records && d->qos && !job_is_pending(j) && !assoc_is_own_qos(c, j, d->qos))
 		rc = assoc_knows_qos(c, d->qos) ? E_JOB_NOT_PENDING : E_INVALID_QOS;
 	else if (c->records && (d->account || d->qos || d->partition) && job_is_pending(j)) {
 		if (d->account)
@@ -589,6 +589,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		return E_INVALID_WCKEY;
 	raised = job_is_pending(j) && mem_limit_undo(j);
 	update_note_before(j, &k);
+	if (job_is_pending(j))
+		job_reason_note(j);
 	rc = change_label(c, j, &k);
 	if (rc == E_OK)
 		rc = change_absent(j, &k);
