@@ -4,7 +4,7 @@
 Where stock breaks one of these and ours does not, ours is not to follow it.  That needs no row for each set of options."""
 import re
 
-from sight import Seen, node_names
+from sight import Seen, node_names, numbers
 from site_of_both import NAMES
 
 
@@ -17,6 +17,12 @@ def cpus_by_node(seen: Seen, job: str) -> dict[str, int]:
     """The CPUs that the job's script is told."""
     runs = re.findall(r"(\d+)(?:\(x(\d+)\))?", seen.get((job, "env SLURM_JOB_CPUS_PER_NODE"), ""))
     return dict(zip(sorted(node_names(seen[job, "NodeList"])), (int(cpus) for cpus, times in runs for _ in range(int(times or 1)))))
+
+
+def devices(seen: Seen, job: str) -> set[tuple[str, int]]:
+    """The GPUs of a running job, by node and number."""
+    return {(node, index) for node in node_names(seen.get((job, "NodeList"), "")) if seen[job, "JobState"] == "RUNNING"
+            for ids in re.findall(r"gpu:[\w:]+\(IDX:([\d,-]+)", seen.get((job, f"on {node} GRES"), "")) for index in numbers(ids)}
 
 
 def of_job(seen: Seen, job: str) -> set[str]:
@@ -33,6 +39,7 @@ def of_job(seen: Seen, job: str) -> set[str]:
         "fewer GPUs than asked for": gpus < of("ReqTRES", r"gres/gpu=(\d+)"),
         "fewer GPUs than --gpus": gpus < of("TresPerJob", r"gpu:(?:\w+:)?(\d+)"),
         "fewer GPUs than asked for each node": gpus < len(nodes) * of("TresPerNode", r"gpu:(?:\w+:)?(\d+)"),
+        "a GPU of another job": any(devices(seen, job) & devices(seen, name) for name, field in seen if field == "JOB_GRES" and name != job),
         "fewer CPUs than come with its GPUs": cpus < gpus * of("CpusPerTres", r"gpu:(\d+)"),
         "fewer CPUs than its tasks need": bool(each) and not of("env SLURM_OVERCOMMIT") and
         sum(n // max(of("env SLURM_CPUS_PER_TASK"), of("TresPerTask", r"cpu=(\d+)"), 1) for n in each.values()) < tasks,

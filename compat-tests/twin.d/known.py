@@ -128,7 +128,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "KeepPartInfo", r"^partition \S+ DefMemPerCPU$", r"\d+", r"\d+", "stock forgets this one of the settings that it is to keep"),
     Known(ANY, r"-d after:\{j\d+\}", r"^job \S+ Reason$", "Dependency", "BeginTime|PartitionDown",
           "it waited for the start of an array that was cancelled: stock has not counted the tasks that never ran"),
-    Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|job_requeued_in\w+",
+    Known(ANY, "prolog_slurmctld", r"^job \S+ Reason$", "Cleaning", r"BeginTime|JobHeld\w+|job_requeued_in\w+",
           "the PrologSlurmctld of its last run goes on: ours tells what it waits for after that"),
     Known(ANY, "prolog_slurmd", r"^job \S+ Reason$", "None", "Prolog", "ours says what the job is waiting for on its other nodes"),
     Known(ANY, " away|^restart slurmctld|reconfigure|^set ", r"^job \S+ NumTasks$", "0", "N/A", "stock has no number after it has read its state again"),
@@ -197,7 +197,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "DefaultTime=NONE", r"^job \S+ TimeLimit$", "365-00:00:00|UNLIMITED", "365-00:00:00|UNLIMITED",
           "a job without a limit has a year when it is backfill that starts it"),
     Known(ANY, "slow.sh|^kill ", r"^node \S+ (CPUAlloc|AllocMem|AllocTRES|GresUsed)$", ANY, ANY, KEEPS, "COMPLETING"),
-    Known(ANY, "slow.sh", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
+    Known(ANY, "slow.sh|^kill ", r"^node \S+ State$", r"(IDLE|MIXED)\+COMPLETING.*", r"(MIXED|ALLOCATED)\+COMPLETING.*", KEEPS),
     Known(ANY, "slow.sh|^kill ", r"^job \S+ Reason$", r"\S+", "BeginTime", "stock tells why a requeued job waits when its nodes are clean",
           "COMPLETING"),
     Known(ANY, r"^pass ", r"^job \S+ Begin$", r"\+\d+min", "", "stock goes on showing a begin time that is over as the time when the job may start"),
@@ -452,7 +452,6 @@ TABLE: tuple[Known, ...] = (
           ".*Access denied to requested reservation", "it is refused for two reasons: either is told"),
     Known(ANY, " sbatch ", "^command err$", ".*Immediate execution impossible, insufficient priority",
           ".*configuration is not available", "no node will ever do: stock finds first that the job is not the next"),
-    Known(ANY, "qos-=", r"^sacct ", "", r"\S+\|\S+\|PENDING\|.*", "stock takes a job that has lost its QOS for one that is not eligible"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
     Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command err$", r"j\d+_\S+: Job has already finished",
@@ -561,7 +560,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "delete user", "^command err$", ".*can not remove the default account.*", r".*Job\(s\) active.*",
           "it is refused for two reasons: either is told"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ AllocTRES$", r"cpu=[^/]+", r"cpu=\S+gres/gpu\S+", "ours goes on showing the GPUs that jobs have"),
-    Known(ANY, r"delete partitionname=", r"^job \S+ OverSubscribe$", "NO", "OK", "its partition is gone", "CANCELLED|COMPLET|FAILED"),
+    Known(ANY, r"delete partitionname=", r"^job \S+ OverSubscribe$", "NO", "OK", "its partition is gone", "CANCELLED|COMPLET|FAIL|TIMEOUT"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*(planned|plnd|mix(ed)?-).*", r".*", "for whom nodes are planned changes every moment"),
     Known(ANY, r"\$ sinfo ", "^command out$", r".*", r".*(planned|plnd|mix(ed)?-).*", "the same"),
     Known("22.05|24.11", r"corecnt=", r"^reservation \S+ (CoreIDs|NodeCnt|NodeName|Nodes|TRES)$", ANY, ANY,
@@ -592,7 +591,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"(cpu=\d+,)?mem=\S+", r"(cpu=\d+,)?mem=\S+", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d+$", r"\w+(,\w+)+", r"\w+",
           "stock names all partitions that were asked for, not the one where it runs"),
-    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|REQUEUED|TIMEOUT|CANCELLED[^|]*)\|.*",
+    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|NODE_FAIL|REQUEUED|TIMEOUT|CANCELLED[^|]*)\|.*",
           "a job that runs and is held is no longer eligible on stock, and sacct leaves it out from then on"),
     Known(ANY, "-m arbitrary", "^command err$", ".*submission failed.*", ".*Task count specification invalid.*", "it is refused for two reasons: either is told"),
     Known(ANY, r"sbatch.* -p \w+,(?!.* job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
@@ -610,7 +609,8 @@ TABLE: tuple[Known, ...] = (
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
     Known(ANY, r"sbatch.* -O ", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d+,.*", r".*\|cpu=[12],.*", "stock counts a CPU for each task of an exact step that overcommits one"),
     Known(ANY, "TresPerTask=gres", r"^job \S+ ReqTRES$", r"(?!.*gres).*", r".*gres/gpu=\d+", "stock counts the GPUs of each task only where the job has named its tasks"),
-    Known(ANY, "modify user .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}PENDING\|.*", "stock's sacct no longer lists a job whose QOS was taken away"),
+    Known(ANY, "modify .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}(PENDING|CANCELLED by \d+)\|([^|]*\|){3}\|.*",
+          "stock's sacct no longer lists a job whose QOS was taken away"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
           "it cannot start at once for two reasons: either is told"),
     Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE|USER", "stock shows that of the partition which it has looked at last"),
@@ -664,7 +664,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "qos-?=", r"^job \S+ EligibleTime$", TIME, "Unknown", "a job that has lost its QOS is not eligible on ours", "UNPLACED"),
     Known(ANY, "flags=(hourly|daily)", r"^job \S+ (Ages|EligibleTime)$", "later|" + TIME, "from the first|" + TIME,
           "a job that has waited through one repetition of its reservation keeps its age on ours", "PENDING"),
-    Known(ANY, r"\.fail", r"^job \S+ ExitCode$", "0:54", "0:0", "stock notes the number of an error as a signal", "COMPLETING"),
+    Known(ANY, r"\.fail", r"^job \S+ ExitCode$", "0:54", "0:0", "stock notes the number of an error as a signal", "COMPLETING|PENDING"),
     Known(ANY, r"nodename=.* state=(drain|fail|down)", r"^job \S+ Reason$", f"Priority|{KEPT}", r"ReqNodeNotAvail,_UnavailableNodes:\S+", TWO, "BEHIND"),
     Known(ANY, "flags=maint", r"^job \S+ Reason$", KEPT, "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
     Known(ANY, "TimeMin=", r"^job \S+ Reason$", "PartitionTimeLimit", f"BadConstraints|{WAITS}", TWO),
@@ -736,6 +736,13 @@ TABLE: tuple[Known, ...] = (
           "stock leaves the figures as they were where the partition has no room for the job's size", "PENDING"),
     Known(ANY, r"sbatch.* -p \w+,(?!.*job\.sh)", "^command err$", ".*Immediate execution impossible, insufficient priority", ".*Requested nodes are busy",
           "it cannot start at once for another reason in each partition: either is told"),
+    Known(ANY, "--kill-on-invalid-dep=yes", r"^job \S+ Reason$", LIMIT, "DependencyNeverSatisfied", "ours tells why the job was cancelled", "CANCELLED"),
+    Known(ANY, "reconfigure|^set |^restart slurmctld", r"^job \S+ AllocTRES$", r"billing=\d+", r"\(null\)",
+          "stock reads the billing of an earlier run back for a job that has nothing", "UNPLACED"),
+    Known(ANY, "NumNodes=1", r"^job \S+ ReqTRES$", r"cpu=1,.*", r"cpu=[23],.*,node=1,.*",
+          "stock keeps the figures of the earlier run, which had shrunk; NumCPUs is the same on both", "COMPLETING"),
+    Known(ANY, "scontrol notify", "^command err$", ".*already completing or completed", ".*Invalid job id specified",
+          "stock keeps a record of some jobs that it has refused"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -801,6 +808,8 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|)billing=[^|]+(?=\|\|)", "stock's accounts keep what a waiting job asked for before an update; "
          "scontrol's ReqTRES is compared", r"jobid=\S+ (NumNodes|Partition|TresPerTask)="),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
+    Idle("^command (out|err)$", ":Coordinator='sub'", "stock dumps who coordinates by UsersAreCoords only after a restart of slurmdbd", "(?i)UsersAreCoords"),
+    Idle("^command out$", r"(?<=\|cat\|)(CANCELLED\|0:53|FAILED\|1:0)", "stock notes the number of an error as a signal", "srun .*/proc/nosuch"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -874,6 +883,8 @@ BETTER: tuple[Better, ...] = (
            "stock does not let a user make an account his default that he has left and joined again"),
     Better(ANY, r"sbatch -J (\w+) -p \w+,\w+ --reservation=", "Requested node configuration is not available", r"\1",
            "with EnforcePartLimits=ALL stock wants the reservation's nodes in each of the job's partitions"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun -c\d --gpus-per-task", "More processors requested", r"\1",
+           "without -n stock counts tasks by CPUs and then lacks their GPUs; ours starts as many as have both"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun -c1 --exact", "More processors requested", r"\1", "stock counts the tasks of a core twice in a job with --ntasks-per-core"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task=a100:1)(?=.*--cpus-per-gpu=1).* -n(9|1\d)", "Requested node configuration is not available", r"\1",
            "stock does not go on to the node that has GPUs of two types"),
@@ -895,6 +906,8 @@ BETTER: tuple[Better, ...] = (
            "stock wants room for whole planes on each node"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d)(?=.* -c\d).* -w", "Requested nodes are busy|Cancelled pending job step", r"\1",
            "without -n stock counts a step's tasks by the nodes that it has not named, finds too few of these, and waits for ever"),
+    Better(ANY, rf"create reservationname=(\w+) .*{FLOATS}", "overlaps with another", r"root# scontrol delete reservationname=\1",
+           "a floating reservation never begins: stock allows it over others, too, unless these repeat"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket"),
@@ -1035,6 +1048,7 @@ APART: tuple[Apart, ...] = (
           updated="CPUsPerTask="),
     Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|MinCPUsNode|NumNodes|TresPerTask)="),
     Apart(ANY, r"(?=.* -N[2-9])(?=.* -c\d)(?!.* -n\d)", "NumCPUs", r"\d\d", r"\d+", STALE, r"jobid=\S+ NumNodes="),
+    Apart(ANY, r"(?=.* -n\d).* (-G|--gpus|--gres)", "NumCPUs|ReqTRES", r"(cpu=)?4\b.*", r"(cpu=)?[1-3]\b.*", STALE, r"jobid=\S+ MinCPUsNode=4"),
     Apart(ANY, "--ntasks-per-node=", "MinCPUsNode", r"\d+", r"\d+", STALE, r"jobid=\S+ (CPUsPerTask|TasksPerNode)="),
     Apart(ANY, "--ntasks-per-gpu=", "NumTasks|NumCPUs|ReqTRES", r"\S+", r"\S+", "at this update stock forgets --ntasks-per-gpu: the job gets "
           "too few CPUs, or no GPU", updated="(NumTasks|NumNodes|Gres|TresPerJob)="),
@@ -1062,6 +1076,11 @@ APART: tuple[Apart, ...] = (
           r" -n\d.* --mem="),
     Apart(ANY, r"-p learn .*\./task\.sh", "NodeList", r"g\d", r"g\d",
           "for a job that may not wait stock wants all memory of a node, not that of DefMemPerGPU, and passes over nodes that are in use"),
+    Apart(ANY, "sbatch", "JobState", "COMPLETED|FAILED", "COMPLETED|FAILED", "salloc gets SIGHUP, and may or may not see its command die of it first", "kill -HUP"),
+    Apart(ANY, "--signal=TERM@400", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds", "TimeLimit=5$"),
+    Apart(ANY, " -k .*prolog_slurmd", "JobState", "RUNNING", "COMPLETING|PENDING",
+          "the node of its script is lost before the script has begun: ours requeues the job, stock keeps it without one", "state=down"),
+    Apart(ANY, "-p short -w a1 --exclusive", "JobState", "PENDING", "", "MaxCPUsPerNode never allows it: stock does not look while the node is down"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -1078,6 +1097,7 @@ PARTED: tuple[Known, ...] = (
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"UNKNOWN\S*", r"\S+NOT_RESPONDING\S*",
           "when stock starts anew it forgets the state of a node that does not answer"),
     Known(ANY, "state=down", r"^node \S+ State$", "IDLE|MIXED|ALLOCATED", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
+    Known(ANY, r"\.fail", r"^node \S+ Reason$", "", "Epilog error.*", "stock overlooks that an Epilog has failed when the node was set down meanwhile"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
 SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEADLINE"))
@@ -1255,11 +1275,15 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
 
 
 def spreads(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
-    """With --spread-job stock spreads CPUs, and counts threads as such; ours spreads tasks, no less evenly."""
+    """With --spread-job stock spreads CPUs, and counts threads as such; ours spreads tasks, no less evenly, and has at most
+    a thread more on each node."""
+    def cpus(seen: Seen) -> list[int]:
+        return [int(seen.get((key[0], f"on {node} CPUs"), "0")) for node in node_names(seen.get((key[0], "NodeList"), ""))]
+
     def gap(seen: Seen) -> int:
-        cpus = [int(seen.get((key[0], f"on {node} CPUs"), "0")) for node in node_names(seen.get((key[0], "NodeList"), ""))]
-        return max(cpus, default=0) - min(cpus, default=0)
-    return bool(re.fullmatch(r"on \w+ CPUs", key[1])) and (key[0], "SpreadJob") in stock and key in stock and key in ours and gap(ours) <= gap(stock)
+        return max(cpus(seen), default=0) - min(cpus(seen), default=0)
+    return bool(re.fullmatch(r"on \w+ CPUs", key[1])) and (key[0], "SpreadJob") in stock and key in stock and key in ours and gap(ours) <= gap(stock) and \
+        sum(n - 1 for n in cpus(ours)) <= sum(cpus(stock))
 
 
 def shares_socket(typed: list[str], stock: Seen, key: tuple[str, str]) -> bool:
@@ -1274,6 +1298,12 @@ def counted_late(typed: list[str], found: Differences, key: tuple[str, str]) -> 
     """scontrol has given a partition a QOS: ours counts the jobs that are there already against its limits, stock only
     after a reconfigure."""
     return key[1] == "Reason" and found[key][1].startswith("QOS") and any(re.search(r"(?i)update partitionname=\w+ qos=\w", line) for line in typed)
+
+
+def second_factor(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
+    """Where the partition has a QOS, stock forgets the LimitFactor of the job's own for limits on nodes, and for no others."""
+    return key[1] == "Reason" and bool(re.fullmatch(r"Assoc\w+Node\w*Limit", found[key][0])) and found[key][1] == "None" and \
+        all(any(re.search(words, line) for line in typed) for words in ("LimitFactor=2", "^conf PartitionName=.* QOS="))
 
 
 def just_ended(before: Seen, seen: Seen) -> list[str]:
@@ -1316,6 +1346,13 @@ def granted_nothing(line: str, seen: Seen, stock: str) -> str:
         (not node_names(seen.get((f"job {job[1]}", "NodeList"), "")) or seen[f"job {job[1]}", SCHEDULER] != "Submit" and "revoked" in stock) else ""
 
 
+def skipped_number(line: str, stock: str, ours: str) -> str:
+    """Stock uses up a number for some steps that it refuses.  The name of a job whose step differs in nothing else."""
+    job, there, here = re.match(r"in \{(j\d+)", line), *(re.search(r" step=(\d+) ", text) for text in (stock, ours))
+    return job[1] if job and there and here and int(there[1]) > int(here[1]) and \
+        sorted(stock.replace(there[0], here[0]).splitlines()) == sorted(ours.splitlines()) else ""
+
+
 def left_over(release: str, line: str, stock: str) -> str:
     """Of a heterogeneous job that it refuses for a limit 26.05 keeps a component, as a job of its own: its name."""
     job = re.search(r" -J (j\d+) .*: ", line)
@@ -1346,7 +1383,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
         return False
-    if counted_late(typed, found, key) or shares_socket(typed, seen, key):
+    if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key):
         return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]

@@ -49,14 +49,16 @@ def booked(line: str) -> tuple[str, str]:
 
 class Pair:
     """A stock cluster and another, ours as a rule; beside ours and an older release also one of the newest (newest.py)."""
+    reference = ""          # other daemons than the release's own for the first cluster
+    fields = DETAILS        # what details() asks sacct for
 
     def __init__(self, directory: str, release: str, clients: str, other: str = "ours", pause: float = .15) -> None:
         self.release, self.directory = release + known.OLDER * (clients != release), directory      # as the table has it
         self.pause = pause                              # before a look
         self.pool = concurrent.futures.ThreadPoolExecutor(3)
         self.halves = [Half(f"{directory}/{name}", daemons, release, clients)
-                       for name, daemons in (("stock", release), ("other", other))]
-        if other == "ours" and release != newest.RELEASE:
+                       for name, daemons in (("stock", self.reference or release), ("other", other))]
+        if other == "ours" and not self.reference and release != newest.RELEASE:
             self.halves.append(Half(f"{directory}/newest", newest.RELEASE, newest.RELEASE, newest.RELEASE))
         self.of_newest: sight.Seen = {}                 # what the newest release showed last where the two others differed
         self.as_newest: Differences = {}                # what differed at the last look as the newest release does
@@ -136,15 +138,24 @@ class Pair:
         same = {k: v for k, v in found.items() if newest.agrees(shown, told, k, v)}
         return {k: v for k, v in found.items() if k not in same}, same
 
-    def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
-        """One line on both; returns what stock shows then, and all that differs."""
-        if any((f"job {job}", "*") in self.muted for job in re.findall(r"\{(j\d+)", line)):
-            return self.seen, {}        # that job has gone its own way
+    def note(self, line: str) -> None:
+        """That line is about to be typed."""
         self.typed.append(line)
         self.earlier = self.seen
         self.promised = {(job, sight.PROMISED): at for (job, field), at in self.ours.items() if field == sight.START}
         self.changed |= bool(CHANGES.search(line))
         self.limited |= "sacctmgr" in line
+
+    def answers(self, said: list[Said]) -> list[sight.Seen]:
+        """What a command has returned and printed on each cluster, in shared words."""
+        return [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
+                for half, answer in zip(self.halves, said)]
+
+    def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
+        """One line on both; returns what stock shows then, and all that differs."""
+        if any((f"job {job}", "*") in self.muted for job in re.findall(r"\{(j\d+)", line)):
+            return self.seen, {}        # that job has gone its own way
+        self.note(line)
         said: list[Said] = self.both(lambda half: half.type(line))
         if "Zero Bytes were transmitted" in said[0].err and not self.halves[0].pid("slurmctld"):
             print(f"twin: stock's slurmctld has crashed at: {line}", file=sys.stderr)
@@ -155,13 +166,18 @@ class Pair:
         back = known.taken_back(self.release, self.told()[-1], said[0].err) if alone else ""
         if alone and not back and referee.takes_job(*self.halves[:2], line, said[0].err):
             back = re.search(r"-J (\w+)", line)[1]
-        if referee.NO_NODES in said[1].err and not said[0].status and referee.never_starts(self.halves[0], line):
-            back = re.search(r"-J (\w+)", line)[1]
+        if referee.NO_NODES in said[1].err and not said[0].status:
+            if referee.never_starts(self.halves[0], line):
+                back = re.search(r"-J (\w+)", line)[1]
+            elif referee.fails_when_idle(self.halves, line):
+                self.clean()
+                return self.settle()
         if back:
             self.give_up(back) if re.fullmatch(r"j\d+", back) else self.halves[1].type(back)
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
             said = [Said()] * len(said)
-        void = known.granted_nothing(line, self.halves[0].look(), said[0].err) if " -I " in line else ""
+        void = known.granted_nothing(line, self.halves[0].look(), said[0].err) if " -I " in line else \
+            known.skipped_number(line, said[0].out, said[1].out)
         if void:
             self.give_up(void)
             said = [Said()] * len(said)
@@ -180,8 +196,7 @@ class Pair:
         if known.parted(self.told(), found) or found and known.other_victims(self.before, seen, self.ours, self.told()):
             self.clean(True)
             return self.settle()
-        words = [{("command", field): self.of_both(half.sight.words(str(value))) for field, value in zip(Said._fields, answer)}
-                 for half, answer in zip(self.halves, said)]
+        words = self.answers(said)
         if " squeue " in line:
             words[1]["command", "out"] = self.as_stock(line, words[0]["command", "out"], words[1]["command", "out"])
         found = self.beside_newest(self.unknown(either(*words[:2])), *words[2:])[0] | found
@@ -284,10 +299,10 @@ class Pair:
     def details(self, alike: set[tuple[str, str]]) -> Differences:
         """More fields of those records of sacct that are alike so far."""
         def shown(half: Half) -> sight.Seen:
-            said = half.run(half.clients, ["sacct", "-anP", "--delimiter=^", "-S", "now-2hours", "-o", ",".join(("JobID", *DETAILS))])
+            said = half.run(half.clients, ["sacct", "-anP", "--delimiter=^", "-S", "now-2hours", "-o", ",".join(("JobID", *self.fields))])
             rows = [line.split("^") for line in said.stdout.splitlines() if re.match(r"\d+", line)[0] not in half.sight.old]
             return {(job, f"{record} {field}"): half.sight.value([value]) for row in rows for job, record in [booked(half.sight.words(row[0]))]
-                    if (job, record) in alike for field, value in zip(DETAILS, row[1:])}
+                    if (job, record) in alike for field, value in zip(self.fields, row[1:])}
         stock, ours, *third = self.both(shown)
         return self.beside_newest(self.unknown(either(stock, ours)), *third)[0]
 

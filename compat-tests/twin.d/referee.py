@@ -30,6 +30,19 @@ def never_starts(stock: Half, line: str) -> bool:
         bool(re.search(f"{NO_NODES}|topology|nodes are busy", stock.type(trial).err))
 
 
+def fails_when_idle(halves: list[Half], line: str) -> bool:
+    """Stock has queued the job of this submission beside others.  Without them, does it refuse the same job, or start it
+    with what it must not have?  To ask, the other jobs are cancelled on all clusters."""
+    trial = as_trial(line)
+    job = trial.split()[4] if trial else ""
+    if not job or halves[0].look().get((f"job {job}", "JobState")) != "PENDING":
+        return False
+    for half in halves:
+        half.type(f"root# squeue -aho '%A %j' | grep -v ' {job}$' | cut -d' ' -f1 | xargs -r scancel")
+    time.sleep(PATIENCE)
+    return NO_NODES in halves[0].type(trial).err or bool(breaches.of_job(halves[0].look(), f"job {job}"))
+
+
 def runs_hopeless(stock: Half, typed: list[str], ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Such a job runs here, with all that it has asked for."""
     return key[1] == "JobState" and found[key] == ("PENDING", "RUNNING") and not breaches.of_job(ours, key[0]) and \
