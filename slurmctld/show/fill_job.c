@@ -383,7 +383,7 @@ static void fill_requirements(const struct core *c, const struct job *j,
 	m->ntasks_per_tres = j->rare->ntasks_per_tres == NO_VAL16 ? 0 : j->rare->ntasks_per_tres;
 	m->num_tasks = j->num_tasks;
 	if (!j->num_tasks)
-		m->num_tasks = job_is_pending(j) || (j->run->restart_cnt && !j->run->total_nodes) ? j->min_nodes
+		m->num_tasks = job_is_pending(j) ? j->min_nodes
 						 : (j->run->total_nodes ? j->run->total_nodes : NO_VAL);
 	m->shared = shown_shared(j);
 	m->exclusive = job_exclusive(j);

@@ -388,7 +388,6 @@ static void job_forget_nodes(struct job *j)
 	job_str_set(j, JS_LICENSES_ALLOC, NULL);
 	job_str_set(j, JS_RESV_PORTS, NULL);
 	job_str_set(j, JS_FAILED_NODE, NULL);
-	job_run(j)->total_cpus = job_run(j)->total_nodes = 0;
 }
 
 /* --requeue=expedite: where no node and no Epilog has failed, the job has failed by itself, and is held. */
@@ -416,6 +415,7 @@ static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 	if (job_is_pending(j) || j->bitflags & CRON_JOB) {
 		job_past(j, NULL);
 		job_forget_nodes(j);
+		job_run(j)->total_cpus = job_run(j)->total_nodes = 0;
 	}
 	if (j->bitflags & EXPEDITED_REQUEUE && job_is_pending(j) && j->rare->begin_time <= c->now)
 		job_rare(j)->begin_time = c->now + 1;   /* nodes refuse a credential of the second in which the job ended */

@@ -57,6 +57,12 @@ static const char *completed_whole(const struct job *j, struct effects *out)
 					    j->rare->het_job_id, j->rare->het_job_offset) : array;
 }
 
+/* A job that was requeued after its end still shows the size of that run, which is not for the record of the next. */
+static uint32_t of_this_run(const struct job *j, uint32_t size)
+{
+	return job_str(j, JS_NODES) ? size : 0;
+}
+
 /* The line of jobcomp/filetxt; what only the shell knows (names, the zone of
  * times) is marked: the character 1, u uid, g gid or t time, and 1 again. */
 static void completed_line(struct core *c, struct job *j, uint32_t state, struct effects *out)
@@ -73,7 +79,7 @@ static void completed_line(struct core *c, struct job *j, uint32_t state, struct
 		j->id, j->uid, j->uid, j->gid, j->gid, completed_word(out, job_str(j, JS_NAME)),
 		job_state_text(state), or_empty(j->part ? j->part->name : job_str(j, JS_PARTITION)),
 		limit_text(out, j), (long long)size_since(j), (long long)size_until(c, j, state),
-		nodes ? nodes : "(null)", j->run->total_nodes, j->run->total_cpus,
+		nodes ? nodes : "(null)", of_this_run(j, j->run->total_nodes), of_this_run(j, j->run->total_cpus),
 		completed_word(out, job_str(j, JS_WORK_DIR)), or_empty(job_str(j, JS_RESERVATION)),
 		or_empty(job_str(j, JS_TRES_REQ)), completed_word(out, job_str(j, JS_ACCOUNT)),
 		or_empty(job_str(j, JS_QOS)), completed_word(out, job_str(j, JS_WCKEY)),
@@ -139,8 +145,8 @@ static const char **record_environment(struct core *c, struct effects *out, cons
 	add(&e, "BATCH", j->batch ? "yes" : "no");
 	add(&e, "DB_FLAGS", !c->records ? (by ? by : "None") :
 	    arena_printf(&out->mem, "%s%sStartReceived", by ? by : "", by ? "," : ""));
-	add_number(&e, "PROCS", j->run->total_cpus);
-	add_number(&e, "NODECNT", j->run->total_nodes);
+	add_number(&e, "PROCS", of_this_run(j, j->run->total_cpus));
+	add_number(&e, "NODECNT", of_this_run(j, j->run->total_nodes));
 	add(&e, "STDIN", job_str(j, JS_STD_IN));
 	add(&e, "STDOUT", job_std_out(j));
 	add(&e, "STDERR", job_str(j, JS_STD_ERR));
