@@ -436,6 +436,20 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	return j->array && make_room(c, b, ops, out, e) == BF_STARTED ? BF_STARTED : BF_PROMISED;
 }
 
+/* Takes the job's promise out of the plan, and returns it; NULL: it has none. */
+static struct promise *promise_lift(struct core *c, struct backfill *b, const struct job *j)
+{
+	struct promise *own = b->plan.promises;
+
+	while (own && own->job_id != j->id)
+		own = own->next;
+	if (own) {
+		plan_remove(&b->plan, own);
+		plan_renew(c, &b->plan);
+	}
+	return own;
+}
+
 /* A job that was promised a start in one partition has its turn in the others: that promise is not in its own way, and
  * is void when it starts. */
 static enum outcome bf_try_elsewhere(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -443,13 +457,9 @@ static enum outcome bf_try_elsewhere(struct core *c, struct backfill *b, const s
 {
 	struct part_queue *q = e->group->queue;
 	struct job *j = e->job;
-	struct promise *own = b->later_sorted && q->part_all > 1 && !sched_is_het(j) ? b->plan.promises : NULL;
+	struct promise *own = b->later_sorted && q->part_all > 1 && !sched_is_het(j) ? promise_lift(c, b, j) : NULL;
 
-	while (own && own->job_id != j->id)
-		own = own->next;
 	if (own) {
-		plan_remove(&b->plan, own);
-		plan_renew(c, &b->plan);
 		if (start_now(c, b, ops, out, q, j))
 			return BF_STARTED;
 		plan_add(c, &b->plan, own);
@@ -544,7 +554,7 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->dirty = false;
 	b->walk.last_set = false;
 	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
-	b->move_looks = b->spare = b->spare_beside = 0;
+	b->move_looks = b->spare = b->spare_beside = b->comeback_count = 0;
 	b->later_sorted = false;
 	b->round_work = turns_give(c, part_refuses);
 	b->turns = b->round_work;
@@ -744,6 +754,51 @@ static void later_sink(const struct core *c, struct backfill *b)
 	next.group->later = at + 1;
 }
 
+/* ---- further partitions of a job --------------------------------------- */
+static void comeback_set(const struct core *c, struct comeback *k, struct sched_group *g, uint32_t turn)
+{
+	k->turn = g && turn < g->queue->part_all ? turn : 0;
+	if (k->turn)
+		k->key = lists_key_in(c, group_head(g), g->queue->part[turn]);
+}
+
+/* The first such turn that comes before this place in the queue, or NULL. */
+static struct comeback *comeback_before(struct backfill *b, const struct sched_key *next)
+{
+	struct comeback *best = NULL;
+
+	for (struct comeback *k = b->comeback; k < b->comeback + b->comeback_count; k++)
+		if (k->turn && b->later[k->later].group && sched_key_compare(&k->key, best ? &best->key : next) < 0)
+			best = k;
+	return best;
+}
+
+/* The job starts in a further partition, or is promised its start anew if it is the first there. */
+static void comeback_step(struct core *c, struct backfill *b, const struct sched_ops *ops, struct effects *out,
+			  struct comeback *k, struct sched_key next)
+{
+	struct sched_entry *e = group_head(b->later[k->later].group);
+	struct part_queue *q = e->group->queue;
+	struct job *j = e->job;
+	bool must, started = false;
+
+	lists_withhold(c, e, k->turn, &next);
+	if (!(b->turns && turns_pass_over(e)) && !rooms_kept_for(c, j) && may_promise(c, b, q, j, &must) && must) {
+		struct promise *own = promise_lift(c, b, j);
+
+		started = bf_try(c, b, ops, out, e) == BF_STARTED;
+		if (own && !started && !promises_of(&b->plan, j, 1))
+			plan_add(c, &b->plan, own);
+		misses_clear(&b->misses);
+	}
+	comeback_set(c, k, b->later[k->later].group, started ? k->turn : q->part_count);
+	q->part_count = q->part_all;
+	if (started) {
+		b->starts++;
+		plan_started(c, &b->plan);
+	}
+}
+
 /* ---- steps of a round -------------------------------------------------- */
 /* One entry of the round. */
 static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -779,6 +834,10 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	    start_in_other_qos(c, b, ops, out, q, j))
 		result = BF_STARTED;
 	g = result == BF_STARTED ? NULL : group_of_job(j);
+	if (g && !g->later && queue_is_withheld(q) && b->comeback_count < COMEBACKS_MAX) {
+		b->comeback[b->comeback_count].later = b->later_count;
+		comeback_set(c, &b->comeback[b->comeback_count++], g, q->part_count);
+	}
 	/* in its other partitions and QOS when those ahead there have their promises */
 	if (g && (queue_is_withheld(q) || (in_order && result != BF_PROMISED && has_other_qos(j))))
 		later_add(c, b, j->queued);
@@ -866,8 +925,14 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 	misses_clear(&b->misses);
 	plan_renew(c, &b->plan);
 	for (uint32_t n = 0; c->placer->work - start < SLICE_WORK && n < SLICE_GROUPS &&
-	     (e = bf_next(c, b)) != NULL; n++)
-		bf_step(c, b, ops, out, e);
+	     (e = bf_next(c, b)) != NULL; n++) {
+		struct comeback *k = b->later_sorted ? NULL : comeback_before(b, &e->tree.key);
+
+		if (k)
+			comeback_step(c, b, ops, out, k, e->tree.key);
+		else
+			bf_step(c, b, ops, out, e);
+	}
 	b->round_work += c->placer->work - start;
 	if (e)
 		return true;

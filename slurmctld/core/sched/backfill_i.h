@@ -41,6 +41,15 @@ struct later {
 	struct sched_key key;
 };
 
+#define COMEBACKS_MAX 32        /* groups that get such turns in one round; the others come last */
+
+/* The turn that a group has in partitions that were withheld from it, when the walk has passed those who are ahead there. */
+struct comeback {
+	uint32_t later;                         /* the group's place in backfill.later */
+	uint32_t turn;                          /* the first of these partitions; 0: none is left */
+	struct sched_key key;                   /* the place of the group's best job there */
+};
+
 struct backfill {
 	uint64_t told;                  /* hash of the nodes last promised, and to whom */
 	bool active, dirty;             /* within a round; something changed since the last */
@@ -60,6 +69,8 @@ struct backfill {
 	uint32_t parts;
 	struct later *later;
 	uint32_t later_count, later_cap, later_at;
+	struct comeback comeback[COMEBACKS_MAX];
+	uint32_t comeback_count;
 	bool later_sorted;              /* the walk is done: now these */
 	bool turns;                     /* not everybody is looked at in this round */
 	uint64_t round_work;

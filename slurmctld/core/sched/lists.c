@@ -5,8 +5,7 @@
  * another turn later in the pass. */
 #include "slurmctld/core/sched/sched_i.h"
 
-/* The job's place in the queue, were p its only partition; never before the place that it has. */
-static struct sched_key key_in(const struct core *c, const struct sched_entry *e, struct part *p)
+struct sched_key lists_key_in(const struct core *c, const struct sched_entry *e, struct part *p)
 {
 	struct sched_key k = e->tree.key;
 
@@ -27,9 +26,9 @@ void lists_withhold(const struct core *c, const struct sched_entry *e, uint32_t 
 		return;
 	for (uint32_t i = turn + 1; i < q->part_all; i++)       /* a job may go as far as to the room that was made for it */
 		first = rooms_kept_in(c, e->job, q->part[i]) ? i + 1 : first;
-	own = key_in(c, e, q->part[turn]);
+	own = lists_key_in(c, e, q->part[turn]);
 	for (uint32_t i = first; i < q->part_all; i++) {
-		struct sched_key there = key_in(c, e, q->part[i]);
+		struct sched_key there = lists_key_in(c, e, q->part[i]);
 
 		if (sched_key_compare(&own, &there) < 0 && sched_key_compare(rival, &there) < 0) {
 			q->part_count = i;
@@ -70,7 +69,7 @@ static struct sched_group *next_of(const struct core *c, struct part_queue *q, s
 	}
 	if (!n)
 		return NULL;
-	*key = q->turn && q->turn < q->part_all ? key_in(c, group_head(group_of(n)), q->part[q->turn]) : n->key;
+	*key = q->turn && q->turn < q->part_all ? lists_key_in(c, group_head(group_of(n)), q->part[q->turn]) : n->key;
 	return group_of(n);
 }
 

@@ -210,6 +210,8 @@ void queue_rank_again(struct core *c);
  * NULL when the pass is done. */
 struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key);
 void queue_rewind(struct sched *s);
+/* The job's place in the queue, were p its only partition; never before the place that it has. */
+struct sched_key lists_key_in(const struct core *c, const struct sched_entry *e, struct part *p);
 /* Lowers part_count of the job's queue to leave out the partitions behind `turn` in which a job at `rival` is ahead
  * of it.  The caller sets the count back. */
 void lists_withhold(const struct core *c, const struct sched_entry *e, uint32_t turn, const struct sched_key *rival);

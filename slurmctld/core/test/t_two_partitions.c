@@ -125,6 +125,28 @@ static void promise_takes_idle_node(void)
 	world_end(&W);
 }
 
+/* An older job waits in a third partition, so the turn of a job for two comes later in its second. */
+static void keeps_turn_in_second(const char *first_nodes)
+{
+	char *conf = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=n[1-3] CPUs=8\nNodeName=small CPUs=4\n"
+		"PartitionName=high Nodes=%s PriorityTier=5\nPartitionName=main Nodes=n2\nPartitionName=other Nodes=n1,n3\n", first_nodes);
+	uint32_t early, both;
+
+	world_begin(&W, conf);
+	register_all(&W);
+	put("other", "n1", 8, 600);
+	put("other", "n3", 8, 600);
+	put("other", "n3", 8, 600);
+	early = put("main", NULL, 4, 10);
+	both = put("high,main", NULL, 8, 30);
+	ok(state_of(&W, put("main", NULL, 2, 60)) == JOB_PENDING, "first partition on %s: a later job of the second does not delay it", first_nodes);
+	end_and_schedule(early);
+	ok(state_of(&W, both) == JOB_RUNNING, "the job starts in its second partition");
+	world_end(&W);
+	free(conf);
+}
+
 static uint32_t rnd(uint32_t n)
 {
 	static uint32_t seed = 1;
@@ -186,6 +208,8 @@ int main(void)
 	fits_one_of_two();
 	quota_is_promised();
 	promise_takes_idle_node();
+	keeps_turn_in_second("n1");
+	keeps_turn_in_second("small");
 	promise_moves("a[1-3],b[1-2]", true);
 	promise_moves("a[2-3],b[1-2]", false);
 	oldest_is_never_late();
