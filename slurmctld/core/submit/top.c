@@ -48,6 +48,8 @@ static enum err top_named(struct top *t, const struct core_event *ev, const char
 				rc = E_ACCESS_DENIED;
 			else if (!job_is_pending(j))
 				out = E_JOB_NOT_PENDING;
+			else if (strchr(job_str(j, JS_PARTITION), ',') && found.array && found.count > 1 && j->id != j->array_job_id)
+				out = E_REQUESTED_PART_CONFIG_UNAVAILABLE;      /* the task has only come along with its array */
 			else if (strchr(job_str(j, JS_PARTITION), ','))
 				rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 			else if (!j->priority)
