@@ -55,6 +55,7 @@ class Apart(NamedTuple):
     cleaning: bool = False  # only while stock has a node that is COMPLETING
     updated: str = ""       # what an update has said of the job
     site: str = ""          # what slurm.conf has, beside the job's own line
+    lately: str = ""        # one of the last five lines: ours lets two seconds pass after some
 
 
 class Better(NamedTuple):
@@ -296,7 +297,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
     Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", f"{WAITS}|Licenses",
-          "one of its partitions has no such nodes, another is busy: stock tells of the first", "PENDING"),
+          "one of its partitions has no such nodes, another is busy: stock tells of the first", "UNPLACED"),
     Known(ANY, "-o /proc/nosuch", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED by \d+\|\|.*", r".*\|CANCELLED by \d+\|0:0\|.*",
           "stock sometimes has no exit code for a step whose output could not be opened"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",
@@ -651,7 +652,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first|later", "no", "no held job ages on ours; on stock some do", "PENDING"),
     Known(ANY, r"srun (?!.*(gres|gpu(?!-bind)|-G))", "^command err$", ".*Memory required by task is not available.*", ".*Insufficient GRES available in allocation.*",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
-    Known(ANY, r"(release |jobid=)\{j\d+\}_", r"^job \S+_\d+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
+    Known(ANY, r"(release |jobid=)\{j\d+\}_", r"^job \S+ Reason$", "Resources", "Priority", "another task has come before it: stock goes on telling the old reason", "BEHIND"),
     Known(ANY, "srun .*--gres=none", "^command err$", r".*Invalid generic resource.*", ".*More processors requested.*", "it is refused for two reasons: either is told"),
     Known(ANY, r"(?=.*--gpus-per-task).*--cpus-per-gpu", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"\d\(x\d\)", r"\d(,\d)+", "stock lays a task on a node where the job has no GPU for it"),
     Known(ANY, r"sbatch.* -a \S+%\d", r"^job \S+ Reason$", "JobArrayTaskLimit", "PartitionTimeLimit", TWO),
@@ -1030,7 +1031,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"slow.sh", "JobState", "RUNNING", "PENDING|", "the next task of an array waits up to ten seconds for the nodes of the last",
           waits="JobArrayTaskLimit", cleaning=True),
     Apart(ANY, r"-d after:\{j\d+\}( |$)", "JobState", "PENDING|", "RUNNING|", "it waits for the start of an array that was cancelled: "
-          "stock has not counted the tasks that never ran", "scancel"),
+          "stock has not counted the tasks that never ran", lately="scancel"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
     Apart(ANY, r"sbatch(?!.* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
@@ -1081,6 +1082,9 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, " -k .*prolog_slurmd", "JobState", "RUNNING", "COMPLETING|PENDING",
           "the node of its script is lost before the script has begun: ours requeues the job, stock keeps it without one", "state=down"),
     Apart(ANY, "-p short -w a1 --exclusive", "JobState", "PENDING", "", "MaxCPUsPerNode never allows it: stock does not look while the node is down"),
+    Apart(ANY, "sbatch", r"NodeList|on \w+ CPUs", ".+", ".+", "nodes that are resumed together answer one after the other: ours starts the job "
+          "as soon as there are enough", "nodename=ALL state=resume", WAITS),
+    Apart(ANY, " -a ", "JobState", "RUNNING", "CANCELLED", "stock cannot cancel a task beyond a MaxArraySize that was lowered", "scancel", site="MaxArraySize="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -1286,6 +1290,12 @@ def spreads(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
         sum(n - 1 for n in cpus(ours)) <= sum(cpus(stock))
 
 
+def ranked_anew(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """The priority of a QOS has changed, and a job runs here with its new one.  Stock has the old one until PriorityCalcPeriod."""
+    return key[1] == "JobState" and found[key] == ("PENDING", "RUNNING") and rank(stock, key[0])[1] < rank(ours, key[0])[1] and \
+        any(re.search(r"modify qos \w+ set Priority=", line) for line in typed)
+
+
 def shares_socket(typed: list[str], stock: Seen, key: tuple[str, str]) -> bool:
     """Under CR_Socket stock gives a job a socket of which one of another partition, under CR_Core, has cores."""
     nodes = node_names(stock.get((key[0], "NodeList"), ""))
@@ -1405,6 +1415,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and cleaning >= row.cleaning and
                (not row.updated or any(re.search(rf"jobid=\{{{job}\D.*{row.updated}", line) for line in typed)) and
+               any(re.search(row.lately, line) for line in typed[-5:]) and
                (not row.site or any(re.match(f"conf .*{row.site}", line) for line in lines)) and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and

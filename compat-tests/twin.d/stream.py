@@ -63,7 +63,7 @@ class Stream:
                 name = next((j for j in reversed(live) if j.split("_")[0] not in text), name)
             base = re.split(r"[_+]", name)[0]
             whole = match[2] or match[3] or "+" in name or draw.random() < .7
-            return base if match[2] else "{%s}%s" % (base if whole else name, match[3] or "")
+            return base.split("x")[0] if match[2] else "{%s}%s" % (base if whole else name, match[3] or "")
         if not states:
             text = re.sub(r" (-J \S+ )?-d \S*\{\S+", "", text)
         text = re.sub(r"\{([JK])(:name)?\}([_+]\d|_\[[\d-]+\])?", job, text)
