@@ -1162,6 +1162,18 @@ def delays_nobody(stock: Seen, ours: Seen, job: str) -> bool:
     return all(here <= there + 120 for there, here in starts if there)
 
 
+def delays_a_first(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job runs here alone, on a node that stock keeps for the first of its partition, and that one begins later here.  No row
+    excuses that."""
+    job, part = key[0], ours.get((key[0], "Partition"))
+    if found.get((job, "JobState")) != ("PENDING", "RUNNING"):
+        return False
+    ahead = [name for (name, field), nodes in stock.items()
+             if field == PLANNED and nodes and part in stock[name, "Partition"].split(",") and behind(stock, job, name) and behind(ours, job, name)]
+    return any(node_names(stock[name, PLANNED]) & node_names(ours[job, "NodeList"]) and not any(behind(stock, name, other) for other in ahead) and
+               0 < int(stock[name, START]) < int(ours.get((name, START), "0")) - 240 for name in ahead if "+" not in name)
+
+
 def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Three things that come of the two kinds of backfill, where they delay nobody.
 
