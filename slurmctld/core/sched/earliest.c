@@ -588,6 +588,17 @@ static bool promise_again(struct core *c, const struct plan *from, struct plan *
 	return true;
 }
 
+/* A promise may keep more than the numbers by which it was placed, as for --exclusive=user.  So the job gives up the place
+ * that it has held meanwhile, and has to fit beside the new promises like any other. */
+static bool starts_beside(struct core *c, struct plan *p, const struct promise *held, const struct sched_entry *e, struct plan_answer *out)
+{
+	const struct part_queue *q = e->group->queue;
+
+	plan_remove(p, held);
+	plan_renew(c, p);
+	return plan_job(c, p, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now;
+}
+
 bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
 {
 	const struct part_queue *q = e->group->queue;
@@ -599,11 +610,10 @@ bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, stru
 	plan_renew(c, &other);
 	if (plan_job(c, &other, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now)
 		own = plan_promise(c, &other, e->job, &e->tree.key, &out->place, out->start, out->limit_sec);
-	if (!own || !promise_again(c, p, &other)) {
+	if (!own || !promise_again(c, p, &other) || !starts_beside(c, &other, own, e, out)) {
 		plan_fini(&other);
 		return false;
 	}
-	plan_remove(&other, own);
 	plan_fini(p);
 	*p = other;
 	plan_renew(c, p);
