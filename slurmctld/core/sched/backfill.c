@@ -16,6 +16,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/backfill_i.h"
+#include "slurmctld/core/sched/history.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/proto/assoc.h"
@@ -628,6 +629,34 @@ static void round_end(struct core *c, struct backfill *b)
 }
 
 /* ---- whom to try first ------------------------------------------------- */
+static int later_cmp(const void *a, const void *b)
+{
+	const struct later *x = a, *y = b;
+
+	if (x->key.tier != y->key.tier)
+		return x->key.tier > y->key.tier ? -1 : 1;
+	if (x->priority != y->priority)
+		return x->priority > y->priority ? -1 : 1;
+	if (x->length_sec != y->length_sec)
+		return x->length_sec < y->length_sec ? -1 : 1;
+	return sched_key_compare(&x->key, &y->key);
+}
+
+static struct later later_of(const struct core *c, const struct backfill *b, struct sched_entry *e)
+{
+	struct part_queue *q = e->group->queue;
+	int64_t limit = plan_limit_sec(c, e->job, q->part_count ? q->part[0] : NULL);
+	struct later l = {.group = e->group, .key = e->tree.key, .length_sec = limit};
+
+	if (b->order == BF_BY_DEFAULT)
+		l.priority = sched_is_multifactor(c) || e->job->direct_prio ? e->tree.key.priority : 0;
+	if (assoc_is_limit(e->job->reason) || e->job->reason == WAIT_LICENSES)
+		l.length_sec = 0;       /* who passes such a job takes what that has waited for: these keep their order */
+	else if (b->order != BF_BY_LIMIT)
+		l.length_sec = history_expect(c->sched->history, e->job, limit);
+	return l;
+}
+
 /* Is a less important job of another partition still to be promised its start?  That must not be in
  * this one's way. */
 static bool outranks_a_first(const struct core *c, const struct backfill *b, const struct sched_entry *e)
@@ -646,6 +675,21 @@ static bool outranks_a_first(const struct core *c, const struct backfill *b, con
 				return true;
 	}
 	return false;
+}
+
+/* A group has one place among those who come last. */
+static void later_add(struct core *c, struct backfill *b, struct sched_entry *e)
+{
+	struct sched_group *g = e->group;
+
+	if (g->later)
+		return;
+	if (b->later_count == b->later_cap) {
+		b->later_cap = b->later_cap ? b->later_cap * 2 : 64;
+		b->later = mem_realloc(b->later, b->later_cap * sizeof(*b->later));
+	}
+	b->later[b->later_count++] = later_of(c, b, e);
+	g->later = b->later_count;
 }
 
 /* Jobs that can be promised nothing come last, in an order of their own.  True: the job
@@ -677,7 +721,58 @@ static const struct sched_key *walk_rival(const struct sched *s, const struct sc
 	return best;
 }
 
-/* ---- steps of a round -------------------------------------------------- */
+static struct sched_entry *later_next(struct backfill *b)
+{
+	if (!b->later_sorted) {
+		if (b->later_count)
+			qsort(b->later, b->later_count, sizeof(*b->later), later_cmp);
+		for (uint32_t i = 0; i < b->later_count; i++)
+			if (b->later[i].group)
+				b->later[i].group->later = i + 1;
+		b->later_sorted = true;
+	}
+	while (b->later_at < b->later_count && !b->later[b->later_at].group)
+		b->later_at++;
+	return b->later_at < b->later_count ? group_head(b->later[b->later_at].group) : NULL;
+}
+
+/* A job of the group whose turn it is has started.  The next one may have a lower priority. */
+static void later_sink(const struct core *c, struct backfill *b)
+{
+	uint32_t at = b->later_at;
+	struct later next;
+
+	if (!b->later[at].group || group_head(b->later[at].group)->tree.key.priority >= b->later[at].priority)
+		return;
+	next = later_of(c, b, group_head(b->later[at].group));
+	for (; at + 1 < b->later_count && next.priority < b->later[at + 1].priority && next.key.tier == b->later[at + 1].key.tier; at++) {
+		b->later[at] = b->later[at + 1];
+		if (b->later[at].group)
+			b->later[at].group->later = at + 1;
+	}
+	b->later[at] = next;
+	next.group->later = at + 1;
+}
+
+/* ---- further partitions of a job --------------------------------------- */
+static void comeback_set(const struct core *c, struct comeback *k, struct sched_group *g, uint32_t turn)
+{
+	k->turn = g && turn < g->queue->part_all ? turn : 0;
+	if (k->turn)
+		k->key = lists_key_in(c, group_head(g), g->queue->part[turn]);
+}
+
+/* The first such turn that comes before this place in the queue, or NULL. */
+static struct comeback *comeback_before(struct backfill *b, const struct sched_key *next)
+{
+	struct comeback *best = NULL;
+
+	for (struct comeback *k = b->comeback; k < b->comeback + b->comeback_count; k++)
+		if (k->turn && b->later[k->later].group && sched_key_compare(&k->key, best ? &best->key : next) < 0)
+			best = k;
+	return best;
+}
+
 /* The job starts in a further partition, or is promised its start anew if it is the first there. */
 static void comeback_step(struct core *c, struct backfill *b, const struct sched_ops *ops, struct effects *out,
 			  struct comeback *k, struct sched_key next)
@@ -704,6 +799,7 @@ static void comeback_step(struct core *c, struct backfill *b, const struct sched
 	}
 }
 
+/* ---- steps of a round -------------------------------------------------- */
 /* One entry of the round. */
 static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *ops,
 		    struct effects *out, struct sched_entry *e)
@@ -738,10 +834,12 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	    start_in_other_qos(c, b, ops, out, q, j))
 		result = BF_STARTED;
 	g = result == BF_STARTED ? NULL : group_of_job(j);
-	if (g && !g->later && queue_is_withheld(q))
-		comeback_add(c, b, j->queued);
-	/* in its other QOS when those ahead there have their promises */
-	if (g && in_order && result != BF_PROMISED && has_other_qos(j))
+	if (g && !g->later && queue_is_withheld(q) && b->comeback_count < COMEBACKS_MAX) {
+		b->comeback[b->comeback_count].later = b->later_count;
+		comeback_set(c, &b->comeback[b->comeback_count++], g, q->part_count);
+	}
+	/* in its other partitions and QOS when those ahead there have their promises */
+	if (g && (queue_is_withheld(q) || (in_order && result != BF_PROMISED && has_other_qos(j))))
 		later_add(c, b, j->queued);
 	q->part_count = q->part_all;
 	if (g && j->reason == WAIT_LICENSES)

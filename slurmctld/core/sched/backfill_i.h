@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A round of backfill and a walk through the queue, for backfill.c, later.c and outlook.c. */
+ * A round of backfill and a walk through the queue, for backfill.c and outlook.c. */
 #ifndef SLURMCTLD_CORE_SCHED_BACKFILL_I_H
 #define SLURMCTLD_CORE_SCHED_BACKFILL_I_H
 
@@ -95,19 +95,5 @@ bool turns_pass_over(const struct sched_entry *e);
 
 /* How far and how exactly to look ahead. */
 void plan_options(const struct core *c, struct plan *p);
-
-/* ---- later.c ---- */
-/* A group has one place among those who come last. */
-void later_add(struct core *c, struct backfill *b, struct sched_entry *e);
-/* The best job of the group whose turn it is, or NULL at the end.  The first call sorts the groups. */
-struct sched_entry *later_next(struct backfill *b);
-/* A job of the group whose turn it is has started.  The next one may have a lower priority. */
-void later_sink(const struct core *c, struct backfill *b);
-/* As later_add(), with a turn before that in the partitions that are withheld from the job. */
-void comeback_add(struct core *c, struct backfill *b, struct sched_entry *e);
-/* The turn is now for the partitions from that one on.  g NULL: the group is gone. */
-void comeback_set(const struct core *c, struct comeback *k, struct sched_group *g, uint32_t turn);
-/* The first such turn that comes before this place in the queue, or NULL. */
-struct comeback *comeback_before(struct backfill *b, const struct sched_key *next);
 
 #endif
