@@ -599,6 +599,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		if (share_run(c, out) || c->used_up_at <= c->now)
 			end_used_up(c, out);
 		aging_run(c);           /* after the shares, which a start does not have yet */
+		widths_find(c);
 		gang_run(c, out);
 		if (resv_due(c) <= c->now)
 			resv_run(c, out);
@@ -607,6 +608,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		break;
 	case EV_SCHED:
 		core_schedule(c, false, out);
+		widths_find(c);
 		break;
 	case EV_SCHED_SLICE:
 		core_schedule(c, true, out);
@@ -722,6 +724,8 @@ int64_t core_next_time(const struct core *c)
 		t = depend_due(c);
 	if (sched_next_time(c) < t)
 		t = sched_next_time(c);
+	if (widths_due(c) < t)
+		t = widths_due(c);
 	if (resv_due(c) < t)
 		t = resv_due(c);
 	if (trigger_due(c) < t)

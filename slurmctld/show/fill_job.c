@@ -182,6 +182,8 @@ static void fill_node_counts(const struct core *c, const struct job *j,
 	}
 	if (j->num_tasks == NO_VAL)
 		n = 0;
+	if (j->wait && j->wait->width.nodes)
+		n = j->wait->width.nodes;
 	m->num_nodes = at_least(n, j->min_nodes);
 	m->max_nodes = j->max_nodes == NO_VAL ? 0 : j->max_nodes;
 	if (m->max_nodes)
@@ -309,6 +311,27 @@ static uint16_t shown_cpus_per_task(const struct core *c, const struct job *j)
 	if (never_eligible(j))
 		return j->cpus_per_task == NO_VAL16 ? 1 : j->cpus_per_task;
 	return job_cpus_per_task(c, j);
+}
+
+/* The partitions of a waiting job: higher tiers first, those of one tier as they were named. */
+static const char *shown_partitions(const struct core *c, const struct job *j, struct arena *mem)
+{
+	const char *list = job_str(j, JS_PARTITION), *rest = list;
+	const struct part *part[JOB_PARTS_MAX], *p;
+	uint32_t n = 0, at;
+	bool moved = false;
+
+	if (!list || !strchr(list, ','))
+		return list;
+	while (n < JOB_PARTS_MAX && (p = part_next_named(c, &rest))) {
+		for (at = n++; at && part[at - 1]->priority_tier < p->priority_tier; at--)
+			part[at] = part[at - 1];
+		part[at] = p;
+		moved |= at + 1 < n;
+	}
+	for (uint32_t i = 0; moved && i < n; i++)
+		list = i ? arena_printf(mem, "%s,%s", list, part[i]->name) : part[i]->name;
+	return list;
 }
 
 /* A job that waits in several partitions has a priority in each. */
@@ -454,7 +477,7 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	if (show_flags & SHOW_DETAIL && !m->system_comment)
 		m->system_comment = sched_why(c, j);
 	m->std_out_told = m->std_out ? m->std_out : job_std_out(j);
-	m->partition = !job_is_pending(j) && j->part ? j->part->name : job_str(j, JS_PARTITION);
+	m->partition = !job_is_pending(j) && j->part ? j->part->name : shown_partitions(c, j, mem);
 	if (job_is_completing(j) && j->alloc) {
 		m->nodes = show_nodes(c, j->alloc->completing, mem);
 		m->node_inx = j->alloc->completing;

@@ -71,22 +71,6 @@ static void refresh_task(struct core *c, struct job *head, uint32_t task, struct
 		depend_refresh(c, j, out);
 }
 
-/* aftercorr: the tasks in `head` follow those of another array one by one.  only: the task to look at; NO_VAL: all. */
-static void refresh_tasks(struct core *c, struct job *head, uint32_t only, struct effects *out)
-{
-	if (only != NO_VAL) {
-		if (bitset_test(head->array->pending, only))
-			refresh_task(c, head, only, out);
-		return;
-	}
-	if (head->array->left > TASKS_TOGETHER && all_tasks_met(c, head)) {
-		task_free(c, head);
-		return;
-	}
-	for (uint32_t i = 0; head->array && (i = bitset_next(head->array->pending, i)) != UINT32_MAX; i++)
-		refresh_task(c, head, i, out);
-}
-
 #define RECORDS_SEEN 256        /* of an array's newest, beyond those that shall wait apart */
 
 /* The first tasks that wait like this have records of their own, where users see each. */
@@ -104,6 +88,23 @@ static void first_tasks_apart(struct core *c, struct job *head, struct effects *
 		if (task != head)
 			depend_refresh(c, task, out);
 	}
+}
+
+/* aftercorr: the tasks in `head` follow those of another array one by one.  only: the task to look at; NO_VAL: all. */
+static void refresh_tasks(struct core *c, struct job *head, uint32_t only, struct effects *out)
+{
+	if (only != NO_VAL) {
+		if (bitset_test(head->array->pending, only))
+			refresh_task(c, head, only, out);
+		return;
+	}
+	if (head->array->left > TASKS_TOGETHER && all_tasks_met(c, head)) {
+		task_free(c, head);
+		return;
+	}
+	first_tasks_apart(c, head, out);        /* in their order, so that the last task keeps the id of the array */
+	for (uint32_t i = 0; head->array && (i = bitset_next(head->array->pending, i)) != UINT32_MAX; i++)
+		refresh_task(c, head, i, out);
 }
 
 static void refresh(struct core *c, struct job *j, uint32_t task, struct effects *out)

@@ -58,7 +58,7 @@ static void note_cpus(struct core *c, const struct job *j, struct slice *s)
 		return;
 	if (s->request != request) {
 		s->request = request;
-		s->cpus = sched_cpus_when_empty(c, j);
+		s->cpus = sched_size_when_empty(c, j).cpus;
 		s->spent += PLACEMENT_COST;
 	}
 	j->wait->cpus = s->cpus;

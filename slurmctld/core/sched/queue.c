@@ -508,6 +508,8 @@ void queue_rank_again(struct core *c)
 		struct sched_entry *e = j->queued;
 		struct sched_key k;
 
+		if (e)
+			width_ask(c->sched, j);
 		if (!e || e->where != Q_READY || j->sched_marked)
 			continue;
 		k = sched_job_key(c, j);
@@ -536,6 +538,7 @@ void sched_job_changed(struct core *c, struct job *j)
 		return;
 	}
 	entry_refile(c, j, where);
+	width_ask(c->sched, j);
 	leader_refile(c, j);
 }
 

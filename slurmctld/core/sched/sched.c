@@ -73,6 +73,7 @@ void sched_free(struct core *c)
 	}
 	backfill_free(s);
 	outlook_free(s);
+	widths_free(s);
 	preempt_free(s);
 	license_claims_free(s);
 	free(s->first);
@@ -232,11 +233,15 @@ enum err sched_possible(struct core *c, const struct job *j, const struct part *
 	return place_when_empty(c, j, p, &pl, why);
 }
 
-uint32_t sched_cpus_when_empty(struct core *c, const struct job *j)
+struct job_size sched_size_when_empty(struct core *c, const struct job *j)
 {
 	struct placement pl = { 0 };
+	struct job probe = *j;
 
-	return j->part && place_when_empty(c, j, j->part, &pl, NULL) == E_OK ? pl.total_cpus : 0;
+	probe.wait = NULL;      /* this look does not begin the job's wait for --switches */
+	if (!j->part || place_when_empty(c, &probe, j->part, &pl, NULL) != E_OK)
+		return (struct job_size){ 0 };
+	return (struct job_size){ pl.node_count, pl.total_cpus };
 }
 
 /* ---- now --------------------------------------------------------------- */

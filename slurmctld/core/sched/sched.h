@@ -66,8 +66,14 @@ enum err sched_possible(struct core *c, const struct job *j, const struct part *
 			struct err_text *why);
 /* A hash that changes when the job's request or its partition does. */
 uint32_t sched_request_there(const struct core *c, const struct job *j);
-/* The CPUs that the job would get if its partition were empty; 0: it would not start. */
-uint32_t sched_cpus_when_empty(struct core *c, const struct job *j);
+/* What the job would get if its partition were empty; 0: it would not start. */
+struct job_size {
+	uint32_t nodes, cpus;
+};
+struct job_size sched_size_when_empty(struct core *c, const struct job *j);
+/* widths.c.  Works out job_wait.width of jobs that have come or changed; and when it has more of them to do. */
+void widths_find(struct core *c);
+int64_t widths_due(const struct core *c);
 /* In the main pass: would the nodes that are free give the job more, or less, than a limit of accounts allows? */
 bool sched_limit_refuses(struct core *c, const struct job *j);
 /* possible.c.  Was a request like the job's found possible there since nodes or the partition

@@ -129,6 +129,9 @@ struct job_wait {
 	int64_t switches_since;         /* it waits for fewer switches; 0 not looked at */
 	uint32_t cpus;                  /* CPUs that the job would get in its empty partition; 0 unknown */
 	uint32_t cpus_request;          /* sched_request_there() when aging.c found them */
+	struct width {                  /* the same for its nodes, by widths.c */
+		uint32_t request, nodes;
+	} width;
 };
 
 /* What few requests set.  Jobs that set the same share one. */

@@ -70,15 +70,15 @@ void feature_str_set(struct job *j, enum job_string which, const char *expr)
 	free(text);
 }
 
-/* Raise `units` to `times` the amounts in `other`.  All types of a gres name are compared, and replaced, together. */
-static void gres_raise(const struct core *c, uint64_t *units, const uint64_t *other, uint64_t times)
+/* Raise `units` to the amounts in `other`.  All types of a gres name are compared, and replaced, together. */
+static void gres_raise(const struct core *c, uint64_t *units, const uint64_t *other)
 {
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
-		if (!other[t] || gres_sum(c, t, other) * times <= gres_sum(c, t, units))
+		if (!other[t] || gres_sum(c, t, other) <= gres_sum(c, t, units))
 			continue;
 		for (uint32_t k = 0; k < c->gres_type_count; k++)
 			if (gres_same_name(c, k, t))
-				units[k] = other[k] * times;
+				units[k] = other[k];
 	}
 }
 
@@ -89,7 +89,7 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 	const struct { enum job_string s; uint64_t times; } all[] = {
 		{ JS_TRES_PER_NODE, j->min_nodes }, { JS_TRES_PER_JOB, 1 },
 		{ JS_TRES_PER_TASK, j->num_tasks && j->num_tasks != NO_VAL ? j->num_tasks : 1 },
-		{ JS_TRES_PER_SOCKET, job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)) ? 1 : j->min_nodes * sockets },   /* --gpus is the sum */
+		{ JS_TRES_PER_SOCKET, j->min_nodes * sockets },
 	};
 	uint64_t *one;
 
@@ -103,7 +103,10 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 			continue;
 		memset(one, 0, c->gres_type_count * sizeof(*one));
 		gres_parse(c, text, one, NULL);
-		gres_raise(c, units, one, all[i].times);
+		for (uint32_t t = 0; t < c->gres_type_count; t++)       /* --gpus is the sum over all sockets */
+			if (all[i].s != JS_TRES_PER_SOCKET || !streq(c->gres_name[t], "gpu") || !job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)))
+				one[t] *= all[i].times;
+		gres_raise(c, units, one);
 	}
 	free(one);
 	if (!j->rare->ntasks_per_tres || j->rare->ntasks_per_tres == NO_VAL16 || j->num_tasks == NO_VAL)

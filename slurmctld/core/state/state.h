@@ -99,8 +99,7 @@ struct account_link {
 };
 
 #define JOBS_KNOWN 128                  /* kinds of requests whose data jobs share */
-
-#define ARRAY_TEXTS 13
+#define ARRAY_TEXTS 13                  /* arrays whose --array is kept in parsed form, by their ids modulo this prime */
 
 struct core {
 	struct conf *conf;              /* one reference */

@@ -141,6 +141,15 @@ static enum err component_check(struct core *c, const struct core_event *ev, str
 	return limits_check(c, t, j);
 }
 
+/* What the user may not ask for is found first, and told with the component's number. */
+static enum err rights_check(const struct core_event *ev, struct het_submit *t, uint32_t i)
+{
+	struct err_text why = { "" };
+	enum err rc = submit_rights(&ev->caller, &t->desc[i], &why);
+
+	return why.text[0] ? err_set(&t->why, rc, "%u: %s", i, why.text) : rc;
+}
+
 static enum err submit_check(struct core *c, const struct core_event *ev, struct het_submit *t,
 			     bool batch)
 {
@@ -153,6 +162,8 @@ static enum err submit_check(struct core *c, const struct core_event *ev, struct
 	if (!t->count)
 		return E_FAIL;
 	rc = submit_room(c, ev, t->count);
+	for (uint32_t i = 0; i < t->count && rc == E_OK; i++)
+		rc = rights_check(ev, t, i);
 	assoc_fellows_set(c, &t->checked);
 	for (uint32_t i = 0; i < t->count && rc == E_OK; i++)
 		rc = component_check(c, ev, t, i, batch);

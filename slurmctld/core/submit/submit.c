@@ -145,8 +145,6 @@ static enum err check_features(struct core *c, const struct job_desc_msg *d)
 		rc = feature_constraint(c, d->features, false, &f, NULL);
 	if (rc == E_OK && d->prefer && *d->prefer)
 		rc = feature_prefer_valid(c, d->prefer);
-	if (rc == E_OK && d->batch_features && *d->batch_features)
-		rc = feature_batch_valid(c, d->batch_features, d->features);
 	arena_reset(&c->placer->mem);
 	return rc;
 }
@@ -188,12 +186,6 @@ static enum err check_request(struct core *c, struct draft *t)
 		rc = check_features(c, d);
 	if (rc != E_OK)
 		return rc;
-	if (!places_are_tasks(t))
-		return E_BAD_TASK_COUNT;
-	if (d->bitflags & EXPEDITED_REQUEUE && !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, enable_expedited_requeue)))
-		return E_NOT_SUPPORTED;
-	if (d->wckey && *d->wckey == '*')       /* that marks a default */
-		return E_INVALID_WCKEY;
 	if (d->mail_user && !mail_address_harmless(d->mail_user))
 		return err_set(t->why, (enum err)EINVAL, "--mail-user: not a mail address");
 	rc = wishes_read(c, d, &t->wishes, t->why);
@@ -212,6 +204,10 @@ static enum err check_request(struct core *c, struct draft *t)
 	}
 	if (d->x11 && !(c->conf->prologflags & 0x0010))
 		return E_X11_NOT_AVAIL;
+	if (d->wckey && *d->wckey == '*')       /* that marks a default */
+		return E_INVALID_WCKEY;
+	if (d->bitflags & EXPEDITED_REQUEUE && !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, enable_expedited_requeue)))
+		return E_NOT_SUPPORTED;
 	if (d->req_nodes && d->min_nodes == NO_VAL) {
 		struct bitset *set = bitset_new(c->node_count);
 
@@ -289,6 +285,9 @@ static enum err check_job(struct core *c, struct draft *t)
 		return E_X11_NOT_AVAIL;
 	if (!container && !external && (!d->work_dir || !*d->work_dir))
 		return E_INVALID_BLOCK_STATE;   /* 2063: MISSING_WORK_DIR since 23.11 */
+	/* --signal=R: to give way is to be preempted, since 24.11 */
+	if (d->warn_flags & KILL_JOB_RESV && !c->conf->preemptmode && wire_version_in(t->ev->caller.version, SINCE(24_11)))
+		return E_PREEMPTION_REQUIRED;
 	if (d->step_id.job_id != NO_VAL) {
 		if (!t->ev->caller.root_or_slurm || !d->step_id.job_id)
 			return E_INVALID_JOB_ID;
@@ -371,17 +370,13 @@ static enum err check_nodes(struct core *c, struct draft *t)
 	/* its GPUs need more nodes than it has tasks */
 	if (rc == E_OK && t->d->tres_per_job && t->d->num_tasks && t->d->num_tasks < t->min_nodes && t->num_tasks < t->min_nodes)
 		rc = E_BAD_TASK_COUNT;
-	return rc;
+	return rc == E_OK && !places_are_tasks(t) ? E_BAD_TASK_COUNT : rc;
 }
 
 static enum err check_all(struct core *c, struct draft *t)
 {
 	enum err rc = check_request(c, t);
 
-	/* --signal=R: to give way is to be preempted, since 24.11 */
-	if (rc == E_OK && t->d->warn_flags & KILL_JOB_RESV && !c->conf->preemptmode &&
-	    wire_version_in(t->ev->caller.version, SINCE(24_11)))
-		rc = E_PREEMPTION_REQUIRED;
 	if (rc == E_OK)
 		rc = submit_parts(c, t);
 	if (rc == E_OK)
@@ -398,10 +393,6 @@ static enum err check_all(struct core *c, struct draft *t)
 	}
 	if (rc == E_OK)
 		rc = check_gres(c, t);
-	if (rc == E_OK)
-		rc = check_nodes(c, t);
-	if (rc == E_OK)
-		rc = extra_job_valid(c, t->d->extra);
 	/* Without burst buffers a request for one is a note, as in stock */
 	if (rc == E_OK && t->d->burst_buffer && *t->d->burst_buffer && c->conf->burstbuffertype)
 		rc = E_INVALID_BURST_BUFFER_REQUEST;
@@ -673,6 +664,37 @@ static void first_reason(struct core *c, struct job *j, const struct draft *t)
 		j->accrue_time = j->eligible_time;
 }
 
+/* The checks from those of the accounts on. */
+static enum err check_record(struct core *c, struct job *j, struct draft *t)
+{
+	const struct job_desc_msg *d = t->d;
+	enum err rc;
+
+	j->array = t->array;            /* its tasks count */
+	rc = assoc_job_enter(c, t->ev, j, false);
+	if (rc == E_OK)
+		rc = assoc_job_limits(c, j, t->why);
+	j->array = NULL;
+	if (rc == E_OK)
+		rc = check_nodes(c, t);
+	if (rc == E_OK && d->wckey && !*d->wckey)       /* --wckey= is a key, too */
+		job_str_set(j, JS_WCKEY, NULL);
+	if (rc == E_OK)
+		rc = mcs_label_set(c, j, t->ev->caller.labels, d->mcs_label);
+	if (rc == E_OK)
+		rc = depend_set(c, j, d->dependency, NULL);
+	if (rc == E_OK && d->batch_features && *d->batch_features) {
+		rc = feature_batch_valid(c, d->batch_features, d->features);
+		arena_reset(&c->placer->mem);
+	}
+	if (rc == E_OK)
+		rc = extra_job_valid(c, d->extra);
+	if (rc != E_OK)
+		return rc;
+	job_qos_choose(c, j, false);
+	return resv_job_valid(c, j, job_str(j, JS_RESERVATION), job_str(j, JS_QOS));
+}
+
 enum err submit_build(struct core *c, const struct core_event *ev, const struct job_desc_msg *d,
 		      bool batch, struct job **out, struct err_text *why)
 {
@@ -709,21 +731,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	copy_layout(c, j, &t);
 	copy_scalars(c, j, &t);
 	job_note_tres(c, j);
-	j->array = t.array;             /* its tasks count */
-	rc = assoc_job_enter(c, ev, j, false);
-	if (rc == E_OK)
-		rc = assoc_job_limits(c, j, why);
-	j->array = NULL;
-	if (rc == E_OK && d->wckey && !*d->wckey)       /* --wckey= is a key, too */
-		job_str_set(j, JS_WCKEY, NULL);
-	if (rc == E_OK)
-		rc = mcs_label_set(c, j, t.ev->caller.labels, d->mcs_label);
-	if (rc == E_OK) {
-		job_qos_choose(c, j, false);
-		rc = resv_job_valid(c, j, job_str(j, JS_RESERVATION), job_str(j, JS_QOS));
-	}
-	if (rc == E_OK)
-		rc = depend_set(c, j, d->dependency, NULL);
+	rc = check_record(c, j, &t);
 	if (rc != E_OK)
 		goto out;
 	job_str_set(j, JS_ORIG_DEPENDENCY, job_str(j, JS_DEPENDENCY));

@@ -4,6 +4,9 @@
  * These are no scenes of the twin: stock does not always come out the same. */
 #include "slurmctld/core/test/world.h"
 
+#define SITE "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n" \
+	"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\n"
+
 static struct world W;
 
 static uint32_t submit_and_schedule(const struct job_desc_msg *d)
@@ -38,8 +41,7 @@ static void fits_one_of_two(void)
 {
 	uint32_t early, both;
 
-	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nNodeName=small CPUs=4\nNodeName=big CPUs=8\n"
+	world_begin(&W, SITE "NodeName=small CPUs=4\nNodeName=big CPUs=8\n"
 		"PartitionName=main Nodes=small Default=YES\nPartitionName=wide Nodes=ALL PriorityTier=5\n");
 	register_all(&W);
 	early = put("wide", "big", 4, 10);
@@ -56,8 +58,7 @@ static void quota_is_promised(void)
 {
 	uint32_t early, first;
 
-	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nNodeName=n CPUs=16\n"
+	world_begin(&W, SITE "NodeName=n CPUs=16\n"
 		"PartitionName=some Nodes=n Default=YES MaxCPUsPerNode=6\nPartitionName=all Nodes=n\n");
 	register_all(&W);
 	early = put("some", NULL, 4, 10);
@@ -86,8 +87,7 @@ static uint32_t put_wide(const char *partition, const char *nodes, bool whole, u
 
 static void promise_moves(const char *main_nodes, bool moves)
 {
-	char *conf = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=a[1-3],b[1-3] CPUs=8\n"
+	char *conf = mem_printf(SITE "SlurmdTimeout=0\nNodeName=a[1-3],b[1-3] CPUs=8\n"
 		"PartitionName=main Nodes=%s Default=YES\nPartitionName=side Nodes=b[1-3]\n", main_nodes);
 	uint32_t early, first;
 
@@ -111,8 +111,7 @@ static void promise_takes_idle_node(void)
 {
 	uint32_t early, first, second;
 
-	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=a[1-4] CPUs=8\n"
+	world_begin(&W, SITE "SlurmdTimeout=0\nNodeName=a[1-4] CPUs=8\n"
 		"PartitionName=main Nodes=ALL Default=YES\n");
 	register_all(&W);
 	early = put_wide("main", "a[2-4]", false, 30);
@@ -125,11 +124,31 @@ static void promise_takes_idle_node(void)
 	world_end(&W);
 }
 
+/* A promise for --exclusive=user keeps the whole node, also when it is tried whether it could move. */
+static void promise_of_user_stays(void)
+{
+	struct job_desc_msg *d;
+	uint32_t early, alone;
+
+	world_begin(&W, SITE "SlurmdTimeout=0\nNodeName=a[1-2] CPUs=8\nPartitionName=main Nodes=ALL Default=YES\n");
+	register_all(&W);
+	early = put("main", "a1", 1, 10);
+	W.uid++;
+	d = desc(&W, true);
+	d->req_nodes = "a1";
+	d->shared = JOB_SHARED_USER;
+	alone = submit_and_schedule(d);
+	W.uid--;
+	ok(state_of(&W, put("main", "a1", 1, 60)) == JOB_PENDING, "another user's job does not delay one with --exclusive=user");
+	end_and_schedule(early);
+	ok(state_of(&W, alone) == JOB_RUNNING, "that one starts when it was promised to");
+	world_end(&W);
+}
+
 /* An older job waits in a third partition, so the turn of a job for two comes later in its second. */
 static void keeps_turn_in_second(const char *first_nodes)
 {
-	char *conf = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=n[1-3] CPUs=8\nNodeName=small CPUs=4\n"
+	char *conf = mem_printf(SITE "SlurmdTimeout=0\nNodeName=n[1-3] CPUs=8\nNodeName=small CPUs=4\n"
 		"PartitionName=high Nodes=%s PriorityTier=5\nPartitionName=main Nodes=n2\nPartitionName=other Nodes=n1,n3\n", first_nodes);
 	uint32_t early, both;
 
@@ -174,8 +193,7 @@ static void oldest_is_never_late(void)
 	uint32_t oldest = 1, last = 0, promised = 0, late = 0;
 	int64_t told = 0;
 
-	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-		"SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nSlurmdTimeout=0\nNodeName=n[1-7] CPUs=4\n"
+	world_begin(&W, SITE "SlurmdTimeout=0\nNodeName=n[1-7] CPUs=4\n"
 		"PartitionName=left Nodes=n[1-5]\nPartitionName=right Nodes=n[4-7]\nPartitionName=all Nodes=ALL\n");
 	W.rowless = true;
 	register_all(&W);
@@ -208,6 +226,7 @@ int main(void)
 	fits_one_of_two();
 	quota_is_promised();
 	promise_takes_idle_node();
+	promise_of_user_stays();
 	keeps_turn_in_second("n1");
 	keeps_turn_in_second("small");
 	promise_moves("a[1-3],b[1-2]", true);
