@@ -70,6 +70,7 @@ class Pair:
         self.ours: sight.Seen = {}                      # what the other showed then
         self.promised: sight.Seen = {}                  # and when it meant to start jobs, before the last line
         self.on_apart: Callable[[Differences], None] = lambda _: None       # hears of jobs that are let go their own way
+        self.on_look: Callable[[Differences], None] | None = None           # hears all that differs after a line, excused or not
         self.changed = self.limited = False
         self.first = [{k: h.meta[k] for k in ("conf", "part_lines", "node_lines")} for h in self.halves]
         self.first = [{k: dict(v) if isinstance(v, dict) else v for k, v in m.items()} for m in self.first]
@@ -200,6 +201,8 @@ class Pair:
         if " squeue " in line:
             words[1]["command", "out"] = self.as_stock(line, words[0]["command", "out"], words[1]["command", "out"])
         found = self.beside_newest(self.unknown(either(*words[:2])), *words[2:])[0] | found
+        if self.on_look and not found:
+            self.on_look(either(seen, self.ours) | either(*words[:2]))
         return self.part(seen, found)
 
     def as_stock(self, asked: str, stock: str, ours: str) -> str:
