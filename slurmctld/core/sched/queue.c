@@ -495,6 +495,33 @@ static void entry_refile(struct core *c, struct job *j, enum sched_where where)
 	entry_in(c, e, where);
 }
 
+bool width_is_open(const struct job *j)
+{
+	const char *features = job_str(j, JS_FEATURES);
+
+	return job_is_pending(j) && j->part && !value_or(j->max_nodes, 0) &&
+		(value_or(j->num_tasks, 0) > 1 || job_str(j, JS_TRES_PER_JOB) || (features && strchr(features, '*')));
+}
+
+/* The job's request or partition may have changed: widths_find() is to look at it. */
+static void width_ask(struct sched *s, struct job *j)
+{
+	struct widths *w = &s->widths;
+
+	if (!width_is_open(j)) {
+		j->wait->width = (struct width){ 0 };
+		return;
+	}
+	if (j->queued->width_asked)
+		return;
+	j->queued->width_asked = true;
+	if (w->count == w->room) {
+		w->room = w->room ? 2 * w->room : 64;
+		w->id = mem_realloc(w->id, w->room * sizeof(*w->id));
+	}
+	w->id[w->count++] = j->id;
+}
+
 void queue_rank_again(struct core *c)
 {
 	uint32_t gen = 0;

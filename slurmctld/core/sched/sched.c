@@ -73,7 +73,7 @@ void sched_free(struct core *c)
 	}
 	backfill_free(s);
 	outlook_free(s);
-	widths_free(s);
+	free(s->widths.id);
 	preempt_free(s);
 	license_claims_free(s);
 	free(s->first);

@@ -83,7 +83,7 @@ struct sched_entry {
 	uint32_t evicted_at, evicted_left;      /* when others were last requeued or cancelled for it, and its tasks then */
 	uint8_t evicted_in_vain;        /* how often in a row that room went to jobs which had to leave in turn */
 	bool fresh;             /* no reason was noted since it came */
-	bool width_asked;       /* widths.c has it in its list */
+	bool width_asked;       /* it is in sched->widths */
 	bool stops_soon;        /* backfill is to have others give way: its nodes are not clean yet, or are held back */
 };
 
@@ -132,6 +132,15 @@ struct list_head {
 	uint32_t count;
 };
 
+/* Jobs whose number of nodes widths.c has yet to find, and its last answers. */
+#define WIDTH_ANSWERS 256
+struct widths {
+	uint32_t *id, count, room;      /* the newest is looked at first */
+	int64_t second;
+	uint32_t spent;                 /* work in that second */
+	struct width answer[WIDTH_ANSWERS];     /* by request: many jobs ask for the same */
+};
+
 struct sched {
 	struct part_queue **queue;
 	uint32_t queue_count;
@@ -169,7 +178,7 @@ struct sched {
 	uint32_t part_tres_gen, part_tres_count;
 	uint32_t why_job;               /* explain.c: the job last asked about, and the answer */
 	char why[480];
-	struct widths *widths;          /* widths.c */
+	struct widths widths;
 	struct outlook *outlook;        /* outlook.c */
 	bool outlook_old;               /* something changed since */
 };
@@ -258,9 +267,8 @@ void het_start(struct core *c, const struct sched_ops *ops, struct effects *out,
  * bf_min_age_reserve)? */
 bool sched_holds_place(const struct core *c, const struct job *j);
 void outlook_free(struct sched *s);
-/* The request of a job in the queue may have changed: widths_find() is to look at it. */
-void width_ask(struct sched *s, struct job *j);
-void widths_free(struct sched *s);
+/* Does the job wait, and may it need more nodes than it has named? */
+bool width_is_open(const struct job *j);
 /* Make room for the best job of a group, if somebody has to give way.  True: it may
  * fit now. */
 bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,

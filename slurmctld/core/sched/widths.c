@@ -2,52 +2,15 @@
  *
  * How many nodes a waiting job needs that has named no number: as many as it would get in its empty partition.  That is
  * only shown (NODES of squeue), so it is worked out after a pass, and with a limit on the work of each second. */
-#include <stdlib.h>
-
 #include "slurmctld/core/sched/sched_i.h"
 
 #define WORK_EACH_SECOND 16384          /* jobs that are looked at */
 #define PLACEMENT_COST 256              /* a look at all nodes counts as so many jobs */
-#define ANSWERS 256
-
-struct widths {
-	uint32_t *id, count, room;      /* jobs that have come or changed; the newest is looked at first */
-	int64_t second;
-	uint32_t spent;                 /* in that second */
-	struct width answer[ANSWERS];   /* by request modulo ANSWERS: many jobs ask for the same */
-};
-
-static bool width_is_open(const struct job *j)
-{
-	const char *features = job_str(j, JS_FEATURES);
-
-	return job_is_pending(j) && j->part && !value_or(j->max_nodes, 0) &&
-		(value_or(j->num_tasks, 0) > 1 || job_str(j, JS_TRES_PER_JOB) || (features && strchr(features, '*')));
-}
-
-void width_ask(struct sched *s, struct job *j)
-{
-	struct widths *w;
-
-	if (!width_is_open(j)) {
-		j->wait->width = (struct width){ 0 };
-		return;
-	}
-	if (j->queued->width_asked)
-		return;
-	j->queued->width_asked = true;
-	w = s->widths = s->widths ? s->widths : mem_zalloc(sizeof(*w));
-	if (w->count == w->room) {
-		w->room = w->room ? 2 * w->room : 64;
-		w->id = mem_realloc(w->id, w->room * sizeof(*w->id));
-	}
-	w->id[w->count++] = j->id;
-}
 
 static void width_find(struct core *c, struct widths *w, struct job *j)
 {
 	uint32_t request = sched_request_there(c, j);
-	struct width *answer = &w->answer[request % ANSWERS];
+	struct width *answer = &w->answer[request % WIDTH_ANSWERS];
 
 	if (j->wait->width.request == request)
 		return;
@@ -62,9 +25,9 @@ static void width_find(struct core *c, struct widths *w, struct job *j)
 
 void widths_find(struct core *c)
 {
-	struct widths *w = c->sched->widths;
+	struct widths *w = &c->sched->widths;
 
-	if (!w || !w->count)
+	if (!w->count)
 		return;
 	if (w->second != c->now)
 		w->spent = 0;
@@ -85,14 +48,7 @@ void widths_find(struct core *c)
 
 int64_t widths_due(const struct core *c)
 {
-	const struct widths *w = c->sched->widths;
+	const struct widths *w = &c->sched->widths;
 
-	return !w || !w->count ? NEVER : w->second == c->now ? c->now + 1 : c->now;
-}
-
-void widths_free(struct sched *s)
-{
-	if (s->widths)
-		free(s->widths->id);
-	free(s->widths);
+	return !w->count ? NEVER : w->second == c->now ? c->now + 1 : c->now;
 }
