@@ -370,6 +370,8 @@ static void fill_strings(const struct core *c, const struct job *j, struct job_i
 	if (job_is_pending(j))
 		return;
 	m->licenses_allocated = licenses_taken(j);
+	if (j->bitflags & JOB_PREFER_MET)
+		m->features = m->prefer;
 	m->prefer = NULL;
 }
 
