@@ -67,6 +67,12 @@ def top():
     same([int(x.split()[1]) for x in order()], was, "with the priorities that there were")
     same(run(f"scontrol top {js[1]},99999").rc, 1, "one of them does not exist")
     run(["scancel"] + js)
+    if OURS:        # stock moves only the tasks without a record of their own
+        j = sbatch("-p normal --begin=now+1hour -a 1-5", wrap="true")
+        run(f"scontrol update jobid={j}_1-3 comment=apart")
+        run(f"scontrol top {j}")
+        same(run(f"squeue -h -j {j} -S -Q -o %K").out.split(), ["1", "2", "3", "4-5"], "the tasks of an array keep their order")
+        run(f"scancel {j}")
 
 
 def cpus(want):

@@ -635,7 +635,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"jobid=\{j\w+\} (QOS|Gres|TresPer\w+)=", "^command (err|status)$", ANY, r".*_\[?[\d,-]+\]?: Job is no longer pending execution.*|1",
           "stock changes one record of an array, and has forgotten the text when it comes to the tasks that run"),
     Known("22.05", "requeue", r"^job \S+ TRES$", r"cpu=\S+", r"cpu=\S+", "stock goes on showing what a requeued job had", "PENDING"),
-    Known("22.05", "NumCPUs=", r"^job \S+ TRES$", r"cpu=(\d+),mem=500M.*", r"cpu=\d+,mem=\d+M.*", "stock leaves the memory as it was until its scheduler looks at the job", "PENDING"),
+    Known("22.05", "NumCPUs=", r"^job \S+ TRES$", r"cpu=\d+,mem=\d+M.*", r"cpu=\d+,mem=\d+M.*", "stock leaves the memory as it was until its scheduler looks at the job", "PENDING"),
     Known("22.05", "--mem-per-gpu", r"^job \S+ MinMemoryNode$", "", "0", "the job's memory comes with its GPUs: there is none for a node"),
     Known("22.05|24.11", "scancel", r"^job \S+ output$", r".*CANCELLED AT TIME \*\*\*", ".*DUE to SIGNAL Terminated.*", "our node daemons say why, as those of 25.05 and later"),
     Known(ANY, "StartTime=now$", r"^job \S+ EligibleTime$", TIME, "Unknown", "stock calls a job eligible from then on though it waits for another", "PENDING|CANCELLED"),

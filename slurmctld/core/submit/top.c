@@ -28,6 +28,14 @@ static void top_add(struct top *t, struct job *j)
 	t->job[t->count++] = j;
 }
 
+/* The record of the tasks that have none of their own has NO_VAL, and comes last. */
+static int by_task(const void *a, const void *b)
+{
+	uint32_t x = (*(struct job *const *)a)->array_task_id, y = (*(struct job *const *)b)->array_task_id;
+
+	return (x > y) - (x < y);
+}
+
 /* "12,13_4,15_*": jobs that wait for no more than their turn.  The others are left out: that is
  * an error when none is left. */
 static enum err top_named(struct top *t, const struct core_event *ev, const char *text,
@@ -39,6 +47,7 @@ static enum err top_named(struct top *t, const struct core_event *ev, const char
 
 	do {
 		struct job_targets found;
+		uint32_t from = t->count;
 
 		rc = job_targets_find(t->c, one, one ? NO_VAL : id, &mem, &found);
 		for (uint32_t i = 0; rc == E_OK && i < found.count; i++) {
@@ -57,6 +66,8 @@ static enum err top_named(struct top *t, const struct core_event *ev, const char
 			else
 				top_add(t, j);
 		}
+		if (t->count > from && found.array)
+			qsort(t->job + from, t->count - from, sizeof(*t->job), by_task);
 	} while (rc == E_OK && one && (one = strtok_r(NULL, ",", &save)) != NULL);
 	free(copy);
 	arena_fini(&mem);
