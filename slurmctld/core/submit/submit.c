@@ -664,7 +664,7 @@ static void first_reason(struct core *c, struct job *j, const struct draft *t)
 		j->accrue_time = j->eligible_time;
 }
 
-/* The checks from those of the accounts on. */
+/* The later checks.  Those of the accounts need the job's record, and stock makes the others after them. */
 static enum err check_record(struct core *c, struct job *j, struct draft *t)
 {
 	const struct job_desc_msg *d = t->d;
