@@ -504,7 +504,6 @@ static void copy_strings(const struct core *c, struct job *j, const struct draft
 	/* the order of the names means something to "arbitrary" only */
 	if ((d->task_dist & DIST_NODE_MASK) != DIST_ARBITRARY)
 		submit_nodes_sort(c, j, JS_REQ_NODES);
-	submit_nodes_sort(c, j, JS_EXC_NODES);
 	if (!accounting_stored(c))      /* without a database no QOS exists */
 		job_str_set(j, JS_QOS, NULL);
 	if (d->argv_count)
@@ -734,6 +733,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	rc = check_record(c, j, &t);
 	if (rc != E_OK)
 		goto out;
+	submit_nodes_sort(c, j, JS_EXC_NODES);  /* after the checks: a short text can name very many nodes that do not exist */
 	job_str_set(j, JS_ORIG_DEPENDENCY, job_str(j, JS_DEPENDENCY));
 	if (j->priority && job_str(j, JS_DEPENDENCY) && depend_test(c, j) == DEPEND_MET)
 		job_str_set(j, JS_DEPENDENCY, NULL);
