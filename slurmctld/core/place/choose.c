@@ -164,6 +164,9 @@ static uint32_t cpus_to_take(const struct attempt *a, uint32_t i)
 			cpus -= cpus % r->unit_cpus;
 		if (cpus < r->pn_cpus)
 			cpus = r->pn_cpus;
+		/* Sockets are kept back for later nodes, so a node may give just --mincpus.  No task lies on two nodes: round up. */
+		if (r->cr_type & CR_SOCKET && r->tasks_set && !r->mem_cpus && !r->overcommit)
+			cpus = (cpus + r->cpt - 1) / r->cpt * r->cpt;
 	}
 	return cpus < a->cand[i].cpus ? cpus : a->cand[i].cpus;
 }

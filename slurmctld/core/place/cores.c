@@ -236,12 +236,15 @@ static bool mem_fits(const struct requirements *r, const struct core_view *v)
 	return v->mem_total >= v->mem_used && v->mem_total - v->mem_used >= need;
 }
 
-/* A node that has no room for the tasks of one socket, or of one core, is of no use. */
-static uint32_t cpus_if_enough(const struct requirements *r, uint32_t cpus)
+/* A node that has no room for the tasks of one socket, or of one core, is of no use.  `cpus` is what memory leaves of
+ * `open` CPUs.  The job may have fewer tasks than those, so the memory of a thread that they would leave idle does not count. */
+static uint32_t cpus_if_enough(const struct requirements *r, const struct core_view *v, uint32_t open, uint32_t cpus)
 {
-	uint32_t least = r->tpn || r->overcommit ? 0 : r->tps ? r->tps : r->tpcore;
+	uint32_t least = (r->tpn || r->overcommit ? 0 : r->tps ? r->tps : r->tpcore) * r->cpt;
 
-	return cpus / r->cpt < least ? 0 : cpus;
+	if (cpus >= least)
+		return cpus;
+	return r->cr_type & CR_CORE && !r->whole && open >= least && r->mem * least <= v->mem_total - v->mem_used ? cpus : 0;
 }
 
 /* Who shares cores can have a whole node beside others, unless they have some of its devices. */
@@ -257,7 +260,7 @@ static bool whole_free(const struct requirements *r, const struct node *n, const
 
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v)
 {
-	uint32_t tpc = core_cpus(r, n), cores, cpus, tasks, need, least = r->pn_cpus;
+	uint32_t tpc = core_cpus(r, n), cores, cpus, open, tasks, need, least = r->pn_cpus;
 
 	if (!node_config_fits(r, n) || !n->cores)
 		return 0;
@@ -301,6 +304,7 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 		need = 1;
 	if (cpus < need * r->cpt)
 		return 0;
+	open = cpus;
 	if (r->mem_counts && r->mem && !r->mem_by_gres)
 		cpus = cpus_for_mem(r, n, cpus, v->mem_total - v->mem_used);
 	/* A whole node is charged in full, and has no more tasks for that. */
@@ -309,7 +313,7 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 		if (tasks < r->tpn)
 			return 0;
 	}
-	return r->any_gres ? cpus : cpus_if_enough(r, cpus);    /* offer.c knows more */
+	return r->any_gres ? cpus : cpus_if_enough(r, v, open, cpus);    /* offer.c knows more */
 }
 
 /* ---- which cores ------------------------------------------------------- */

@@ -323,6 +323,8 @@ struct offer *offer_new(struct core *c, const struct offers *of, const struct re
 	o->cpus = cpus;
 	o->tasks = ANY_TASKS;
 	cores_open(r, n, v, o->cores, o->sock);
+	if (r->tps && r->use_threads && of->by_user && !r->whole)       /* --cpus-per-gpu has only the threads of these cores */
+		o->cpus = (uint32_t)least64(cpus, bitset_count(o->cores) * r->use_threads);
 	if (v->gpu_of)
 		restricted_begin(c, of, n, v, o);
 	for (uint32_t i = 0; i < of->count; i++)
