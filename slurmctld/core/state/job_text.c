@@ -92,9 +92,11 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 		{ JS_TRES_PER_SOCKET, j->min_nodes * sockets },
 	};
 	uint64_t *one;
+	bool summed;            /* --gpus and --gpus-per-task give the sum over all sockets */
 
 	if (!c->gres_type_count)
 		return;
+	summed = job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)) || job_text_names_gpu(job_str(j, JS_TRES_PER_TASK));
 	one = mem_zalloc(c->gres_type_count * sizeof(*one));
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
 		const char *text = job_str(j, all[i].s);
@@ -103,8 +105,8 @@ static void gres_asked(struct core *c, const struct job *j, uint64_t *units)
 			continue;
 		memset(one, 0, c->gres_type_count * sizeof(*one));
 		gres_parse(c, text, one, NULL);
-		for (uint32_t t = 0; t < c->gres_type_count; t++)       /* --gpus is the sum over all sockets */
-			if (all[i].s != JS_TRES_PER_SOCKET || !streq(c->gres_name[t], "gpu") || !job_text_names_gpu(job_str(j, JS_TRES_PER_JOB)))
+		for (uint32_t t = 0; t < c->gres_type_count; t++)
+			if (all[i].s != JS_TRES_PER_SOCKET || !streq(c->gres_name[t], "gpu") || !summed)
 				one[t] *= all[i].times;
 		gres_raise(c, units, one);
 	}
