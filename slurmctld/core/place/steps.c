@@ -502,6 +502,8 @@ static enum err apply_features(struct step_req *q)
 		return E_OK;
 	if (strlen(q->msg->features) > job_texts[JS_FEATURES].limit || feature_parse(q->c, q->msg->features, &f, NULL))
 		return E_INVALID_FEATURE;
+	if (f.need_count)       /* "a*2": steps do not count nodes by feature */
+		return E_INVALID_FEATURE;
 	for (uint32_t k = 0; k < q->n; k++)
 		if (!bitset_test(f.alt[0], q->alloc->share[k].node))
 			q->avail[k] = false;

@@ -329,7 +329,7 @@ static enum err check_gres(struct core *c, struct draft *t)
 	for (size_t i = 0; i < 4; i++)
 		if (texts[i] && names_license(c, texts[i]))
 			return E_INVALID_TRES;
-	if (!per_task_is_counted(d->tres_per_task) || !tres_bind_valid(d->tres_bind))
+	if (!per_task_is_counted(d->tres_per_task) || !tres_bind_valid(d->tres_bind) || !tres_freq_valid(d->tres_freq))
 		return E_INVALID_TRES;
 	/* --gres-flags=one-task-per-sharing is for jobs that may have parts of several GPUs */
 	if (d->bitflags & GRES_ONE_TASK_PER_SHARING &&

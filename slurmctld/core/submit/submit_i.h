@@ -81,4 +81,7 @@ void submit_nodes_sort(const struct core *c, struct job *j, enum job_string s);
  * E_PATHNAME_TOO_LONG. */
 enum err submit_lengths(const struct core *c, const struct job_desc_msg *d);
 
+/* May a job have this TresFreq?  NULL and "" mean none. */
+bool tres_freq_valid(const char *text);
+
 #endif

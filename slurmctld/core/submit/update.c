@@ -33,7 +33,7 @@ static enum err change_strings(const struct core *c, struct job *j, const struct
 	for (enum job_string s = 0; s < JS_COUNT; s++)
 		if (job_texts[s].changes == TEXT_PENDING && !text_stays(j, s, job_text_told(s, d)))
 			return E_JOB_NOT_PENDING;
-	if (!tres_bind_valid(d->tres_bind))
+	if (!tres_bind_valid(d->tres_bind) || !tres_freq_valid(d->tres_freq))
 		return E_INVALID_TRES;
 	if (extra_job_valid(c, d->extra) != E_OK)
 		return E_INVALID_EXTRA;
@@ -471,6 +471,9 @@ static enum err change_account(struct core *c, struct job *j, struct change *k, 
 	const struct job_desc_msg *d = k->d;
 	enum err rc = E_OK;
 
+	/* "Account=$UNSET" must not charge the job to its user's default account. */
+	if (d->account && !*d->account && c->conf->accountingstorageenforce && job_is_pending(j))
+		return E_INVALID_ACCOUNT;
 	/* (the account of one that runs: change_strings says no) */
 	if (c->records && d->qos && !job_is_pending(j) && !assoc_is_own_qos(c, j, d->qos))
 		rc = assoc_knows_qos(c, d->qos) ? E_JOB_NOT_PENDING : E_INVALID_QOS;
