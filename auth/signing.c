@@ -39,7 +39,7 @@ static struct user user_look_up(uid_t uid, gid_t gid)
 	struct user u = { .uid = uid, .gid = gid, .when = time(NULL), .pw = people_user_of_host(uid) };
 
 	if (u.pw)
-		u.gids = people_groups_of(u.pw->pw_name, gid, &u.gid_count);
+		u.gids = people_groups_of(u.pw, gid, &u.gid_count);
 	else if (people_away())
 		u.when -= KEEP_SEC - PEOPLE_AWAY_SEC;
 	return u;
@@ -81,6 +81,10 @@ void signing_configure(bool identity, bool group_names)
 {
 	tell_identity = identity;
 	tell_groups = group_names;
+	pthread_mutex_lock(&users_lock);
+	for (size_t i = 0; i < USERS; i++)
+		users[i].when = 0;
+	pthread_mutex_unlock(&users_lock);
 }
 
 /* The name of a group, or its number where there is none. */

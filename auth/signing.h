@@ -9,7 +9,7 @@
 #include "wire/proto/base.h"
 
 /* What credentials of this process say of a user besides his numbers: his name, home
- * and groups (at first, yes), and what these are called (at first, no). */
+ * and groups (at first, yes), and what these are called (at first, no).  Users are looked up anew from now on. */
 void signing_configure(bool identity, bool group_names);
 
 /* A user as this host knows him, with the names of his groups; the numbers alone if it does not. */

@@ -59,7 +59,7 @@ void labels_setup(const struct conf *conf)
 static const char *groups_of(const struct passwd *pw, struct arena *mem)
 {
 	uint32_t n;
-	gid_t *has = people_groups_of(pw->pw_name, pw->pw_gid, &n);
+	gid_t *has = people_groups_of(pw, pw->pw_gid, &n);
 	struct strbuf b = { 0 };
 	const char *text;
 

@@ -117,7 +117,7 @@ static bool who_find(const struct program *k, struct who *id)
 		return false;
 	}
 	id->gid = pw->pw_gid;
-	id->groups = people_groups_of(pw->pw_name, pw->pw_gid, &id->count);
+	id->groups = people_groups_of(pw, pw->pw_gid, &id->count);
 	free(pw);
 	return true;
 }

@@ -32,10 +32,10 @@ static bool ids_set(uid_t uid, gid_t gid)
 /* The groups that this system knows of him; heap, NULL: he is not known. */
 static gid_t *groups_known(uid_t uid, gid_t gid, uint32_t *count)
 {
-	char *name = people_user_name(uid);
-	gid_t *v = name ? people_groups_of(name, gid, count) : NULL;
+	struct passwd *pw = people_user(uid);
+	gid_t *v = pw ? people_groups_of(pw, gid, count) : NULL;
 
-	free(name);
+	free(pw);
 	return v;
 }
 

@@ -121,17 +121,23 @@ uint32_t people_uid(const char *name)
 	return uid;
 }
 
-gid_t *people_groups_of(const char *user, gid_t gid, uint32_t *count)
+gid_t *people_groups_of(const struct passwd *user, gid_t gid, uint32_t *count)
 {
 	int room = 64, n = room;
 	gid_t *v = mem_alloc((size_t)room * sizeof(*v));
 
 	/* n comes back as the number that there are, and v is full then */
-	while (getgrouplist(user, gid, v, &n) < 0 && room < NGROUPS_MAX) {
+	while (getgrouplist(user->pw_name, user->pw_gid, v, &n) < 0 && room < NGROUPS_MAX) {
 		n = room = n > room && n < NGROUPS_MAX ? n : NGROUPS_MAX;
 		v = mem_realloc(v, (size_t)room * sizeof(*v));
 	}
 	*count = (uint32_t)(n < room ? n : room);
+	for (uint32_t i = 0; i < *count; i++)
+		if (v[i] == gid)
+			return v;
+	if (*count < NGROUPS_MAX)
+		v = mem_realloc(v, ++*count * sizeof(*v));
+	v[*count - 1] = gid;
 	return v;
 }
 

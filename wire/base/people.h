@@ -21,8 +21,9 @@ char *people_group_name(gid_t gid);
 /* A user's number; UINT32_MAX: nobody has that name. */
 uint32_t people_uid(const char *name);
 
-/* The groups of a user, gid among them; never NULL.  No more than a process can have. */
-gid_t *people_groups_of(const char *user, gid_t gid, uint32_t *count);
+/* The groups of a user who works in the group gid (newgrp): that one, his primary group, and those that list him.
+ * Never NULL.  No more than a process can have. */
+gid_t *people_groups_of(const struct passwd *user, gid_t gid, uint32_t *count);
 /* The uids of those whom the group lists and those whose primary group it is, ascending, each once. */
 uint32_t *people_members(const char *group, uint32_t *count);
 

@@ -29,7 +29,7 @@ enum err user_groups(struct step *s)
 {
 	const struct identity *id = &s->cred->id;
 	/* the directory service of a large site is asked only for what the credential lacks */
-	struct passwd *pw = id->pw_name && id->pw_dir ? NULL : getpwuid(s->uid);
+	struct passwd *pw = id->pw_name && id->pw_dir && id->gids_count ? NULL : getpwuid(s->uid);
 	const uint32_t *gids = id->gids;
 	uint32_t n = id->gids_count;
 	gid_t *own = NULL;
@@ -48,7 +48,7 @@ enum err user_groups(struct step *s)
 	if (!s->user)
 		return E_USER_ID_MISSING;
 	if (!n)
-		gids = own = people_groups_of(s->user, s->gid, &n);
+		gids = own = people_groups_of(pw ? pw : &(struct passwd){ .pw_name = s->user, .pw_gid = s->gid }, s->gid, &n);
 	s->gids = memcpy(arena_alloc(&s->mem, n * sizeof *s->gids), gids, n * sizeof *s->gids);
 	s->gid_count = n;
 	free(own);
