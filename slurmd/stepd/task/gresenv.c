@@ -14,6 +14,7 @@
 #include "slurmd/stepd/task/gresenv.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
+#include "wire/base/words.h"
 #include "wire/proto/step.h"
 
 static bool node_has(const struct step *s, const char *gres)
@@ -131,6 +132,16 @@ static void mps_env(struct step *s, const struct gres_have *h)
 		envv_unset(&s->env, name);
 }
 
+/* The environment comes from where sbatch or srun was typed, which may be another job, or another node of this one. */
+static void inherited_unset(struct step *s)
+{
+	envv_unset(&s->env, "SLURM_GPUS_ON_NODE");
+	envv_unset(&s->env, "SLURM_SHARDS_ON_NODE");
+	envv_unset(&s->env, "SLURM_STEP_GPUS");
+	if (gres_of_job(s))
+		envv_unset(&s->env, "SLURM_JOB_GPUS");
+}
+
 void gres_env_node(struct step *s)
 {
 	struct gres_have h;
@@ -138,12 +149,11 @@ void gres_env_node(struct step *s)
 	if (s->kind == KIND_EXTERN)
 		return;
 	others_env(s, NULL, &s->env);
+	if (words_have_nocase(s->conf->grestypes, "gpu"))
+		inherited_unset(s);
 	if (!node_has(s, "gpu"))
 		return;
 	variables_set(s, "gpu", &s->env, NULL, NULL);
-	envv_unset(&s->env, "SLURM_GPUS_ON_NODE");
-	envv_unset(&s->env, "SLURM_SHARDS_ON_NODE");
-	envv_unset(&s->env, "SLURM_STEP_GPUS");
 	h = gres_have(s, "gpu");
 	mps_env(s, &h);
 	if (h.shards)
