@@ -98,6 +98,13 @@ def mistakes():
                 "salloc -p normal : -p norml true", "sbatch -p normal : -p norml --wrap true"):
         r = run(cmd, c=c, user=USER, cwd="/")
         same((hints(r), r.out), (["partition norml: did you mean normal?"], ""), f"{cmd}: the hint", r)
+    run("sacctmgr -i add user alice account=chem", c=c)
+    wait_for(lambda: not run("sbatch --test-only --wrap true", c=c, user="alice", cwd="/").rc, 20, .3)
+    for who, accounts in (("", "root"), ("--uid=alice", "chem")):
+        r = run(f"sbatch {who} -A zzz --wrap true", c=c, cwd="/")
+        same(hints(r), [f"account that you may use: {accounts}"], f"root is told the accounts of the job's user: {accounts}", r)
+    r = run("sbatch -p xyz --wrap true", c=c, cwd="/")
+    same(hints(r), ["partition that you may use: normal, wide, quantum, closed"], "and his own partitions", r)
     run("scontrol update partitionname=wide state=down", c=c)
     r = run("sbatch --test-only -p wide --wrap true", c=c, user=USER, cwd="/")
     same((r.rc, hints(r)), (0, ["the job would wait until its partition changes: PartitionDown"]), "--test-only says why a job would wait", r)

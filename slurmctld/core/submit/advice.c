@@ -13,6 +13,7 @@
 #include "slurmctld/core/state/part_access.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/resv.h"
+#include "slurmctld/core/submit/submit.h"
 #include "wire/base/strbuf.h"
 #include "wire/base/words.h"
 #include "wire/proto/assoc.h"
@@ -30,7 +31,7 @@ struct advice {
 	const struct core *c;
 	const struct job_desc_msg *d;
 	const struct part *part;        /* the first that was asked for; NULL: none there */
-	uint32_t uid;
+	uint32_t uid, gid;              /* of the job */
 	bool sees_all;                  /* an operator */
 	struct strbuf *to;
 };
@@ -79,7 +80,7 @@ static void tell_names(const struct advice *a, const char *what, const char *wro
 
 static bool part_is_open(const struct advice *a, const struct part *p)
 {
-	struct part_user u = { .uid = a->uid, .gid = NO_VAL, .admin = a->uid == 0, .account = a->d->account,
+	struct part_user u = { .uid = a->uid, .gid = a->gid, .admin = a->uid == 0, .account = a->d->account,
 			       .alloc_node = a->d->alloc_node, .reservation = a->d->reservation };
 
 	return !p->deleted && p->state_up & PARTITION_SUBMIT && (a->sees_all || !(p->flags & PART_FLAG_HIDDEN)) &&
@@ -381,12 +382,10 @@ void advice_add(const struct core *c, const struct core_event *ev, const struct 
 {
 	struct arena mem = { 0 };
 	struct strbuf text = { 0 };
-	struct advice a = { .c = c, .d = d, .to = &text, .part = c->default_part, .sees_all = ev->caller.operator_,
-			    .uid = ev->caller.root_or_slurm && d->user_id != NO_VAL ? d->user_id
-										    : ev->caller.uid };
+	struct advice a = { .c = c, .d = d, .to = &text, .part = c->default_part, .sees_all = ev->caller.operator_ };
 	size_t n = strlen(why->text);
 
-	if (!conf_hints(c->conf))
+	if (!conf_hints(c->conf) || submit_valid_id(ev, d, &a.uid, &a.gid) != E_OK)
 		return;
 	if (d->partition && *d->partition) {
 		char first[256];
