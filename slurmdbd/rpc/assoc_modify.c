@@ -231,6 +231,8 @@ static enum err target_store(struct request *r, struct target *t, const struct s
 	struct slurmdb_assoc_rec plain = *m;
 	struct query q;
 
+	if (!limits_valid(assoc_limits, m))
+		return E_INVALID_TIME_VALUE;
 	limits_amend(assoc_limits, &plain, &t->rec, r->version, r->mem);
 	query_begin(&q, r->db, "UPDATE assoc SET mod_time=");
 	query_int(&q, "", r->now);

@@ -91,10 +91,16 @@ void limits_unset(const struct limit *t, void *rec)
 	}
 }
 
+/* sacctmgr sends "MaxWall=-2" as thousands of years. */
+static bool is_negative_time(const struct limit *l, const void *rec)
+{
+	return l->kind == LIMIT_NUM && *num_of(l, rec) > INT32_MAX && *num_of(l, rec) < NO_VAL && strstr(l->column, "_wall");
+}
+
 void limits_none(const struct limit *t, void *rec)
 {
 	for (; t->column; t++) {
-		if (t->kind == LIMIT_NUM && *num_of(t, rec) == NO_VAL)
+		if (t->kind == LIMIT_NUM && (*num_of(t, rec) == NO_VAL || is_negative_time(t, rec)))
 			*num_of(t, rec) = INFINITE;
 		else if (t->kind == LIMIT_REAL && *real_of(t, rec) == NO_VAL)
 			*real_of(t, rec) = INFINITE;
@@ -106,6 +112,14 @@ void limits_spell_out(const struct limit *t, void *rec)
 	for (; t->column; t++)
 		if (t->kind == LIMIT_TRES && !*tres_of(t, rec))
 			*tres_of(t, rec) = "";
+}
+
+bool limits_valid(const struct limit *t, const void *rec)
+{
+	for (; t->column; t++)
+		if (is_negative_time(t, rec))
+			return false;
+	return true;
 }
 
 /* ---- texts of TRES ----------------------------------------------------- */

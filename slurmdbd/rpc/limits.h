@@ -24,7 +24,7 @@ extern const struct limit assoc_limits[], qos_limits[];         /* end with colu
 bool limit_said(const struct limit *l, const void *rec);
 /* Every number NO_VAL, every text NULL: a change that changes nothing. */
 void limits_unset(const struct limit *t, void *rec);
-/* What a new record has where nothing was said: no limit. */
+/* What a new record has where nothing was said, or as in Slurm a time below zero: no limit. */
 void limits_none(const struct limit *t, void *rec);
 /* For a controller, to which NULL means "as before": "" where no resource is limited. */
 void limits_spell_out(const struct limit *t, void *rec);
@@ -32,6 +32,8 @@ void limits_spell_out(const struct limit *t, void *rec);
  * now (NULL: a new one). */
 void limits_amend(const struct limit *t, void *rec, const void *now, enum wire_version client,
 		  struct arena *mem);
+/* False for a change to a time below -1. */
+bool limits_valid(const struct limit *t, const void *rec);
 /* Append ",column=?" for what rec changes, given the record as it is now; *info gets
  * "column=value, ..." for the list of transactions.  True: something changes. */
 bool limits_change(struct query *q, const struct limit *t, const void *rec, const void *now,

@@ -156,6 +156,8 @@ static enum err qos_update(struct request *r, uint32_t id, const struct slurmdb_
 	struct slurmdb_qos_rec plain = *m;
 	struct query q;
 
+	if (!limits_valid(qos_limits, m))
+		return E_INVALID_TIME_VALUE;
 	limits_amend(qos_limits, &plain, now, r->version, r->mem);
 	query_begin(&q, r->db, "UPDATE qos SET deleted=0");
 	query_int(&q, ", mod_time=", r->now);
