@@ -29,6 +29,23 @@ static void count_in_turn(uint32_t nodes, const uint32_t *slots, uint32_t tasks,
 	}
 }
 
+/* The same, but tasks that have no CPU are shared out from the first round on: as in Slurm, small nodes get theirs
+ * before a large one is full. */
+static void count_cyclic(uint32_t nodes, const uint32_t *slots, uint32_t tasks, uint16_t *out)
+{
+	uint64_t room = 0, more;
+
+	for (uint32_t i = 0; i < nodes; i++)
+		room += slots[i];
+	more = tasks > room ? (tasks - room + nodes - 1) / nodes : 0;
+	for (uint32_t tid = 0; tid < tasks; )
+		for (uint32_t i = 0; i < nodes && tid < tasks; i++)
+			if (out[i] < slots[i] + more) {
+				out[i]++;
+				tid++;
+			}
+}
+
 static void count_packed(uint32_t nodes, const uint32_t *slots, uint32_t tasks, uint16_t *out)
 {
 	uint32_t tid = 0;
@@ -82,7 +99,7 @@ void layout_count(uint32_t dist, uint32_t plane, bool pack, uint32_t nodes,
 		count_planes(nodes, slots, tasks, plane ? plane : 1, out);
 		break;
 	case DIST_CYCLIC:
-		count_in_turn(nodes, slots, tasks, out);
+		count_cyclic(nodes, slots, tasks, out);
 		break;
 	default:
 		if (pack)

@@ -146,7 +146,7 @@ static void step_copy(struct step *s, const struct core_event *ev, const struct 
 	s->start_time = now;
 	s->peer = ev->caller.peer;
 	s->exit_code = NO_VAL;
-	copy_text(&s->name, m->name);
+	copy_text(&s->name, m->name && *m->name ? m->name : job_str(j, JS_NAME));
 	copy_text(&s->host, m->host);
 	copy_text(&s->network, m->network);
 	tres_copy(s, j, m);
