@@ -202,11 +202,16 @@ static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate
 	return passed ? E_RESERVATION_BUSY : E_NODES_BUSY;
 }
 
-/* Nodes are kept for others: who may not have that much anyway is told so. */
-static enum err why_reserved(struct core *c, const struct requirements *r, struct gate_ask *t)
+/* Nodes are kept for others: who may not have that much anyway is told so, and so is who has named one that is down. */
+static enum err why_reserved(struct core *c, struct requirements *r, struct gate_ask *t)
 {
 	uint32_t limit = t->plan || job_str(r->job, JS_RESERVATION) ? 0 : assoc_may_ask(c, r->job, r->part);
+	struct err_text down;
+	bool by_device;
 
+	if (!limit && t->desc && streq(t->desc->text, NODES_KEPT_TEXT) &&
+	    sched_unavailable(c, r, true, &down, &by_device) == WAIT_NODE_NOT_AVAIL)
+		*t->desc = down;
 	if (!limit)
 		return E_RESERVATION_BUSY;
 	t->reason = limit;
