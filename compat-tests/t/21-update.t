@@ -169,8 +169,21 @@ def pids():
     ok(len(mine) == 2 and mine <= tasks, "listpids names the tasks", r)
 
 
+def without_effect():
+    if not OURS:
+        return skip("the log names updates that have no effect", "stock does not")
+    j = sbatch("-p normal --hold", wrap="true")
+    run(f"scontrol update jobid={j} account=other")
+    run("scontrol create partitionname=noqos denyqos=high")
+    log = cluster().path("log", "slurmctld.log")
+    for line in (f"JobId={j}: an update of Account or QOS has no effect", "partition noqos: QOS, AllowQos and DenyQos have no effect"):
+        ok(wait_for(lambda: line in slurp(log), 5), f"without a database the log says: {line}")
+    run("scontrol delete partitionname=noqos")
+    run(["scancel", j])
+
+
 def end():
     ok(cancel_all(), "nothing is left behind")
 
 
-main(jobs, hold, requeue, nodes, partitions, script, pids, end)
+main(jobs, hold, requeue, nodes, partitions, script, pids, without_effect, end)

@@ -263,6 +263,8 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 	else if (!p->max_share && m->max_share == NO_VAL16 && ends_whole_nodes(m->flags))
 		p->max_share = 1;
 	change_strings(p, m);
+	if (!c->records && ((m->allow_qos && p->allow_qos) || (m->deny_qos && p->deny_qos) || (m->qos_char && p->qos)))
+		effect_log(out, 2, "partition %s: QOS, AllowQos and DenyQos have no effect without AccountingStorageType", p->name);
 	if (m->topology_name)
 		node_set_str(&p->topology, m->topology_name);
 	part_dirty(c, p);

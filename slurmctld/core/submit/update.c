@@ -590,6 +590,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		return E_ACCESS_DENIED;
 	if (k.d->wckey && job_is_pending(j) && !assoc_wckey_open(c, j->uid, k.d->wckey))
 		return E_INVALID_WCKEY;
+	if (!c->records && (d.account || d.qos) && job_is_pending(j))
+		effect_log(out, 2, "JobId=%u: an update of Account or QOS has no effect without AccountingStorageType", j->id);
 	raised = job_is_pending(j) && mem_limit_undo(j);
 	update_note_before(j, &k);
 	if (job_is_pending(j))
