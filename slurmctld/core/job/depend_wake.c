@@ -142,7 +142,7 @@ static void refresh(struct core *c, struct job *j, uint32_t task, struct effects
 	case DEPEND_NEVER:
 		depend_show_again(c, j);
 		if (j->reason != WAIT_DEP_INVALID && j->priority)
-			mail_event(c, j, MAIL_INVALID_DEPEND, out);
+			mail_never_starts(c, j, out);
 		if (j->priority || kill_invalid(c, j))
 			job_reason(c, j, WAIT_DEP_INVALID, NULL);
 		if (kill_invalid(c, j)) {

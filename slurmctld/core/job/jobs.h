@@ -327,8 +327,8 @@ enum mail_type {
 bool mail_address_valid(const char *list);
 /* Is none of these recipients an option, a command, a file or another header?  Only such a list costs a job its submission. */
 bool mail_address_harmless(const char *list);
-/* Send a letter of that type, if the user wants it. */
-void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out);
+/* The job's dependency cannot be met any more. */
+void mail_never_starts(struct core *c, const struct job *j, struct effects *out);
 /* The job started. */
 void mail_started(struct core *c, const struct job *j, struct effects *out);
 /* Would the mail about a whole array say something else without the record of this task, which has ended? */

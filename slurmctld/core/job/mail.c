@@ -242,7 +242,7 @@ static void mail_send(struct core *c, const struct job *j, uint16_t type, struct
 	e->timeout_sec = MAIL_TIMEOUT_SEC;
 }
 
-void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out)
+static void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out)
 {
 	if (j->rare->mail_type & type && c->conf->mailprog)
 		mail_send(c, j, type, out);
@@ -254,6 +254,11 @@ static const struct job *speaker(const struct core *c, const struct job *j)
 	const struct job *all = as_array(j) ? job_find(c, j->array_job_id) : NULL;
 
 	return all ? all : j;
+}
+
+void mail_never_starts(struct core *c, const struct job *j, struct effects *out)
+{
+	mail_event(c, speaker(c, j), MAIL_INVALID_DEPEND, out);
 }
 
 void mail_started(struct core *c, const struct job *j, struct effects *out)
