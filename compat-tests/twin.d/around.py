@@ -84,6 +84,15 @@ sleep 1; sacct -nP -j $SLURM_JOB_ID -o JobID,Account,AllocCPUS,Partition,ReqCPUF
 ulimit -a; umask; nice; ls /proc/self/fd
 """)
 
+# Jobs that inherit the variables of a script or task, and steps of several components
+NESTED = rows("""
+sbatch -J j{900-999} job.sh\nsbatch -J j{900-999} -p gpu job.sh\nsbatch -J j{900-999} -p gpu -G{1-2} job.sh
+sbatch -J j{900-999} -a 1-2 -c2 --mem=300 job.sh\nsbatch -J j{900-999} -n2 : -p shared job.sh
+srun -N1 -n1 sbatch -J j{900-999} -n{1-3} job.sh\nsrun -N1 -n1 sbatch -J j{900-999} -p gpu --gres=gpu:1 job.sh
+srun -l ./env.sh\nsrun -l -N1 -n1 --gres=none ./env.sh\nsrun -l -N1 -n1 srun --overlap -N1 -n1 ./task.sh
+srun -l --het-group=0,1 ./task.sh\nsrun -l --het-group=1 ./env.sh\nsrun -l -N1 -n1 ./task.sh : -N1 -n1 ./task.sh
+srun -N1 -n1 false : -N1 -n1 true\nid; srun -N1 -n1 id""")
+
 # -- sacctmgr -i, of which NOBODY takes all back -------------------------------------------------------------------
 BOOKS = rows("""
 add account sub parent=phys description='A b' organization=O fairshare=5 maxjobs=3 grptres=cpu=9,mem=1G

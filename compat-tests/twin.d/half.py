@@ -309,7 +309,7 @@ class Half(slcluster.Cluster):
         if self.others:         # most of these have nothing to do
             self.run(self.clients, ["sh", "-c", "".join(f"sacctmgr -i {o}\n" for o in rarer.NOBODY.splitlines())])
             self.others = False
-        if limited:
+        if limited and self.meta["conf"]["AccountingStorageType"]:
             self.sacctmgr(rarer.UNLIMITED + site.UNLIMITED + rarer.UNLIMITED_SINCE_24_11 * (self.clients >= "24.11"))
         self.sight.old |= set(said[::2])
         self.last_id = max(self.last_id, *map(int, [*said[::2], *self.sight.ids]), 0)

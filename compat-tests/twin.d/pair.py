@@ -332,7 +332,7 @@ class Pair:
         """Both are empty, and have these lines in slurm.conf, and no others that differ from the site's."""
         other, self.conf = conf != self.conf, conf
         for first, plain in zip(self.first, self.plain):
-            first["conf"] = plain["conf"] | {key: value for key, value in conf.items() if "=" not in key}
+            first["conf"] = plain["conf"] | {key: value or None for key, value in conf.items() if "=" not in key}
             for lines in ("part_lines", "node_lines"):
                 first[lines] = plain[lines]
                 for key, value in conf.items():

@@ -118,6 +118,8 @@ NODES = {"GresTypes": "gpu,disk,net", "AllowSpecResourcesUsage": "YES",
          "NodeName=a1": "Gres=disk:100,net:no_consume:10 TmpDisk=1000", "NodeName=a2": "Gres=disk:100 CoreSpecCount=1",
          "NodeName=a3": "MemSpecLimit=3000 Gres=net:no_consume:4", "NodeName=b1": "CpuSpecList=0-1 Gres=disk:40",
          "NodeName=g1": "Gres=gpu:a100:4,disk:100"}
+# A site that keeps no accounts, as small ones do
+BOOKLESS = dict.fromkeys(rows("AccountingStorageType AccountingStorageEnforce AccountingStorageTRES"), "")
 NEAR = rows("""
 --gres-flags=enforce-binding\n--gres-flags=enforce-binding\n--gres-flags=disable-binding\n--gpu-bind=closest\n--sockets-per-node=1
 --ntasks-per-socket=1""")

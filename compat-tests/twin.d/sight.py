@@ -23,7 +23,7 @@ FORESEEN = ("StartTime", "EndTime", "SchedNodeList")        # of a job that wait
 WITHOUT_PLAN = re.compile(r"JobHeld|Dependency|Partition(Down|Inactive|TimeLimit|NodeLimit)|job_requeued_in")
 NEAR = 110              # seconds by which the same moment may differ: stock scans its jobs once a minute
 ENV_HIDDEN = frozenset("SLURM_JOB_START_TIME SLURM_JOB_END_TIME SLURM_TASK_PID SLURM_JOB_SLUID "
-                       "SLURM_CONF SLURM_PRIO_PROCESS SLURM_JOB_GROUP".split())
+                       "SLURM_CONF SLURM_PRIO_PROCESS SLURM_JOB_GROUP SLURM_SRUN_COMM_PORT SLURM_STEP_LAUNCHER_PORT".split())
 NODE_HIDDEN = frozenset("CPULoad FreeMem Version OS BootTime SlurmdStartTime LastBusyTime CurrentWatts "
                         "AveWatts ReasonTime".split())
 STEP_SHOWN = ("State", "Partition", "NodeList", "Nodes", "CPUs", "Tasks", "TRES", "Name", "TimeLimit")

@@ -100,7 +100,8 @@ class Stream:
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
         of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move")
-        if kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "mishap", "layout") and not running or of_a_job and not job_states(seen):
+        of_running = kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "nested", "mishap", "layout")
+        if of_running and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
             kind = "end"
@@ -139,6 +140,6 @@ class Stream:
         if "-s " in text and kind in ("cancel", "mishap"):      # scancel asks stock for minutes to signal one that waits
             text = text.replace("{J}", "{%s}" % draw.choice([j for j in running if "_" not in j] or ["j0"]))
         typed = TYPED[kind].replace("{ALL}", ",".join({"{%s}" % re.split(r"[_+]", j)[0]: 0 for j in job_states(seen)}))
-        if kind == "task":
+        if "{R}" in typed:
             typed = typed.replace("{R}", "{%s}" % draw.choice(running))
         return self.fill(typed + text, seen, want)

@@ -164,7 +164,7 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE, "edit": rarer.EDITS,
          "pass": later.PASS, "away": later.AWAY, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
          "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES, "move": dials.MOVES, "rebook": dials.REBOOK,
-         "joiner": ways.JOINERS}
+         "joiner": ways.JOINERS, "nested": around.NESTED}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
@@ -172,7 +172,7 @@ TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps":
           "ofbob": "bob$ ", "rarereserve": TYPED["reserve"], "task": "in {R}: ", "book": "root# sacctmgr -i ",
           "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
           "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# ",
-          "move": TYPED["update"], "rebook": TYPED["reserve"],
+          "move": TYPED["update"], "rebook": TYPED["reserve"], "nested": "in {R}: ",
           "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes", "joiner"), "")}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
@@ -264,7 +264,11 @@ AREAS = {
     "weights": area("sbatch=56 end=34 reserve=10", "cpu=.7 place=.5 mem=.2", .25)._replace(sites=1, lines=ways.WEIGHTS),
     "layouts": area("sbatch=12 end=10 layout=78", "wide=1", .3),
     "joiners": area("sbatch=40 end=16 joiner=24 step=12 order=8", "cpu=.7 place=.3", .4, MaxNodeCount="200"),
-    "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3"),
+    "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3", ScronParameters="enable"),
+    "nested": area("sbatch=22 end=26 nested=52", "cpu=.5 mem=.3 array=.15 het=.3 license=.1 who=.2", .5),
+    "bookless": area("sbatch=44 end=14 step=4 update=8 rareupdate=5 order=5 cancel=4 reserve=6 partition=5 node=3 tool=2",
+                     "cpu=.6 mem=.2 time=.2 who=.5 when=.2 rare=.2 reserved=.1 license=.1 array=.1", .2, **rarer.BOOKLESS)._replace(
+        sites=1, lines=rarer.rows("PriorityType=priority/basic PriorityType=priority/multifactor EnforcePartLimits=ALL")),
 }
 MIXED = "mixed"     # a little of everything that needs no slurm.conf of its own, and no other clock
 
