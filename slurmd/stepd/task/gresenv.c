@@ -17,6 +17,9 @@
 #include "wire/base/words.h"
 #include "wire/proto/step.h"
 
+#define MPS_PERCENT "CUDA_MPS_ACTIVE_THREAD_PERCENTAGE"
+#define NIC_INCLUDE "OMPI_MCA_btl_openib_if_include"
+
 static bool node_has(const struct step *s, const char *gres)
 {
 	const struct conf_node *n = &s->here;
@@ -80,7 +83,7 @@ static void gpus_set(const struct step *s, struct envv *e, const struct gres_hav
 /* Network cards go by the numbers of their files, and by the name that stock gives them whatever their make. */
 static void nics_env(const struct step *s, struct envv *e, const struct gres_have *h)
 {
-	const char *const names[] = { gres_of_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", "OMPI_MCA_btl_openib_if_include" };
+	const char *const names[] = { gres_of_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", NIC_INCLUDE };
 	bool from_zero = gres_fenced(s) && !(s->flags & LAUNCH_TASK_SHARING);
 
 	for (int inside = 0; inside < 2; inside++) {
@@ -121,25 +124,21 @@ static void others_env(const struct step *s, const struct task *t, struct envv *
 	}
 }
 
-/* Where a node has no mps the variable is the user's own. */
-static void mps_env(struct step *s, const struct gres_have *h)
-{
-	static const char name[] = "CUDA_MPS_ACTIVE_THREAD_PERCENTAGE";
-
-	if (h->mps && h->count)
-		envv_set(&s->env, name, "%llu", (unsigned long long)gres_mps_percent(&s->here, h->v[0], h->mps));
-	else if (node_has(s, "mps"))
-		envv_unset(&s->env, name);
-}
-
-/* The environment comes from where sbatch or srun was typed, which may be another job, or another node of this one. */
+/* The environment comes from where sbatch or srun was typed, which may be another job, or another node of this one.
+ * Variables of a gres that the site does not have are the user's own. */
 static void inherited_unset(struct step *s)
 {
-	envv_unset(&s->env, "SLURM_GPUS_ON_NODE");
-	envv_unset(&s->env, "SLURM_SHARDS_ON_NODE");
-	envv_unset(&s->env, "SLURM_STEP_GPUS");
-	if (gres_of_job(s))
-		envv_unset(&s->env, "SLURM_JOB_GPUS");
+	static const struct { const char *gres, *name; bool of_job; } told[] = {
+		{ "gpu", "SLURM_GPUS_ON_NODE", false }, { "gpu", "SLURM_SHARDS_ON_NODE", false },
+		{ "gpu", "SLURM_STEP_GPUS", false }, { "gpu", "SLURM_JOB_GPUS", true },
+		{ "mps", MPS_PERCENT, false },
+		{ "nic", NIC_INCLUDE, false }, { "nic", "SLURM_STEP_NICS", false }, { "nic", "SLURM_JOB_NICS", true },
+	};
+
+	for (size_t i = 0; i < sizeof told / sizeof *told; i++)
+		if ((!told[i].of_job || gres_of_job(s)) &&
+		    (words_have_nocase(s->conf->grestypes, told[i].gres) || node_has(s, told[i].gres)))
+			envv_unset(&s->env, told[i].name);
 }
 
 void gres_env_node(struct step *s)
@@ -148,14 +147,14 @@ void gres_env_node(struct step *s)
 
 	if (s->kind == KIND_EXTERN)
 		return;
+	inherited_unset(s);
 	others_env(s, NULL, &s->env);
-	if (words_have_nocase(s->conf->grestypes, "gpu"))
-		inherited_unset(s);
 	if (!node_has(s, "gpu"))
 		return;
 	variables_set(s, "gpu", &s->env, NULL, NULL);
 	h = gres_have(s, "gpu");
-	mps_env(s, &h);
+	if (h.mps && h.count)
+		envv_set(&s->env, MPS_PERCENT, "%llu", (unsigned long long)gres_mps_percent(&s->here, h.v[0], h.mps));
 	if (h.shards)
 		envv_set(&s->env, "SLURM_SHARDS_ON_NODE", "%llu", (unsigned long long)h.shards);
 	if (h.count) {
