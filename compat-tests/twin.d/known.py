@@ -97,7 +97,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, BOOKLESS, r"^job \S+ jobcomp CLUSTER$", "empty", "linux", "stock takes the cluster's name from the job's association"),
     Known(ANY, BOOKLESS, r"^job \S+ jobcomp DB_FLAGS$", r"Sched\w+", r"Sched\w+", "which scheduler starts a job is the daemon's own rhythm"),
     Known(ANY, r"--begin=\S+ .*-H ", r"^job \S+ Ages$", "later", "no", "no held job ages on ours; stock names the begin time until its first look"),
-    Known(ANY, "^in .*srun .* sbatch ", r"^job \S+ env SLURM_STEP_GPUS$", r"[\d,]+", "", "stock leaves a script the GPUs of the step that submitted it"),
+    Known(ANY, "^in .*sbatch ", r"^job \S+ env SLURM_STEP_GPUS$", r"[\d,]+", "", "stock leaves a script the GPUs of the step that submitted it"),
     Known(ANY, "^in .*sbatch ", r"^job \S+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d$", r"\w+,\w+", r"\w+",
           "it is inherited from a component: stock has all its partitions there, ours the one where it runs"),
     Known(ANY, "srun .*--gres=none", "^command err$", r"(error: (Bind request|Not enough gres)[^\n]*\n?)+", "",
@@ -835,8 +835,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
-    Better("26.05", r"update partitionname=(\w+) allowqos=high", "Invalid qos specification", r"root# scontrol update partitionname=\1 allowqos=ALL",
-           "without a database ours takes any name, as 24.11 does"),
+    Better("26.05", r"update partitionname=(\w+) (?:\S+ )?((?:allow|deny)?qos)=(high|small)$", "Invalid qos specification",
+           r"root# scontrol update partitionname=\1 \2=", "without a database ours takes any name, as 24.11 does"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task)(?=.* -n[357] ).*--ntasks-per-node=[24]", "Requested node configuration is not available", r"\1",
            "with GPUs for each task the last node may not have fewer tasks on stock"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus=a100:1,v100:1)(?=.* -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
@@ -932,8 +932,8 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun .*--gpus-per-task=1 --exact", "Unspecified error", r"\1", "the job has these GPUs and their CPUs: stock refuses without a reason"),
 )
 APART: tuple[Apart, ...] = (
-    Apart(ANY, " -k ", "JobState", "RUNNING", "FAILED", "the node of its script was set down and has registered again: both kill the script, "
-          "and on stock the job keeps its other nodes until its time is over", "reconfigure|^set |^restart "),
+    Apart(ANY, " -k ", "JobState", "RUNNING|STOPPED", "FAILED", "the node of its script was set down and has registered again: both kill "
+          "the script, and on stock the job keeps its other nodes until its time is over", "reconfigure|^set |^restart |state=resume"),
     Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket"),
     Apart(ANY, r"(?=.* -N[2-9])(?!.* -n\d)", "NumCPUs", "2", "[4-9]", "stock counts the CPUs of one task for all nodes together", updated="CPUsPerTask=2"),
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
