@@ -126,5 +126,7 @@ bool sched_outlook(struct core *c, const struct sched_ops *ops);
  * time, a delayed backfill round.  Wall clock seconds, INT64_MAX never: the core
  * counts it into core_next_time() and sets wants_sched when it is due. */
 int64_t sched_next_time(const struct core *c);
+/* Has none of its partitions the nodes for a job, even when others end, because these are down or reserved? */
+bool sched_lacks_nodes(struct core *c, const struct job *j);
 
 #endif

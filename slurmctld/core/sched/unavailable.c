@@ -196,6 +196,23 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 	return first ? too_few_nodes(desc) : not_available(c, down, desc);
 }
 
+bool sched_lacks_nodes(struct core *c, const struct job *j)
+{
+	struct part *part[JOB_PARTS_MAX];
+	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
+
+	for (uint32_t i = 0; i < parts; i++) {
+		struct requirements r;
+		bool by_device;
+
+		placer_reset(c);
+		if (request_build(c, j, part[i], &r, NULL) == E_OK && !window_now(c, &r, NULL) && !window_too_small(c, &r) &&
+		    sched_unavailable(c, &r, false, NULL, &by_device) != WAIT_NODE_NOT_AVAIL)
+			return false;
+	}
+	return parts;
+}
+
 /* Would it have to wait though the cluster were empty?  A job that was held, or changed, since
  * it was submitted may. */
 static bool never_fits(struct core *c, const struct requirements *r)

@@ -285,15 +285,21 @@ void rpc_submit_batch(struct core *c, const struct core_event *ev, struct effect
 
 /* ---- allocations ------------------------------------------------------- */
 
-/* Nodes that it names are only kept for a job ahead of it. */
-static bool waits_for_turn(const struct core *c, const struct job *j)
+/* Nodes that it names are only kept for a job ahead of it.  Its reason reads the same where a reservation has them. */
+static bool waits_for_turn(struct core *c, const struct job *j)
 {
-	return !c->resv_first && streq(job_str(j, JS_STATE_DESC), NODES_KEPT_TEXT);
+	return streq(job_str(j, JS_STATE_DESC), NODES_KEPT_TEXT) && !sched_lacks_nodes(c, j);
+}
+
+/* Of a job that waits for "Resources": too few nodes are up. */
+static bool waits_for_repair(struct core *c, const struct job *j)
+{
+	return job_str(j, JS_STATE_DESC) && sched_lacks_nodes(c, j);
 }
 
 /* What srun and salloc print before "queued and waiting for resources": nothing
  * where the job only waits for its turn. */
-static enum err waiting_code(const struct core *c, const struct job *j, enum wire_version client, enum err later)
+static enum err waiting_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
 {
 	if (j->alloc)
 		return E_OK;
@@ -302,6 +308,8 @@ static enum err waiting_code(const struct core *c, const struct job *j, enum wir
 	switch (j->reason) {
 	case WAIT_NODE_NOT_AVAIL:
 		return waits_for_turn(c, j) ? later : E_NODE_NOT_AVAIL;
+	case WAIT_RESOURCES:
+		return waits_for_repair(c, j) ? E_NODE_NOT_AVAIL : later;
 	case WAIT_PART_DOWN:
 	case WAIT_PART_INACTIVE:
 		return E_PARTITION_DOWN;
@@ -314,15 +322,8 @@ static enum err waiting_code(const struct core *c, const struct job *j, enum wir
 	return later;
 }
 
-static bool waits_for_reserved(const struct core *c, const struct job *j)
-{
-	const char *why = job_str(j, JS_STATE_DESC);
-
-	return streq(why, NODES_MAINTAINED_TEXT) || (c->resv_first && streq(why, NODES_KEPT_TEXT));
-}
-
 /* Why not at once: what is not eligible "depends", on whatever it is. */
-static enum err not_now_code(const struct core *c, const struct job *j, enum err later)
+static enum err not_now_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
 {
 	if (j->bitflags & JOB_DEPENDENT || !j->priority || j->rare->begin_time > c->now)
 		return E_DEPENDENCY;
@@ -335,14 +336,21 @@ static enum err not_now_code(const struct core *c, const struct job *j, enum err
 		return E_PARTITION_DOWN;
 	case WAIT_PART_NODE_LIMIT:
 	case WAIT_PART_TIME_LIMIT:
+	case WAIT_PART_CONFIG:
+	case WAIT_PN_MEM_LIMIT:
+	case WAIT_ACCOUNT:
+	case WAIT_QOS:
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_NODE_NOT_AVAIL:
-		return waits_for_reserved(c, j) ? E_RESERVATION_BUSY : waits_for_turn(c, j) ? E_NOT_TOP_PRIORITY : E_NODE_NOT_AVAIL;
+		if (streq(job_str(j, JS_STATE_DESC), NODES_MAINTAINED_TEXT))
+			return E_RESERVATION_BUSY;
+		return waits_for_turn(c, j) ? E_NOT_TOP_PRIORITY : E_NODE_NOT_AVAIL;
 	case WAIT_CONSTRAINTS:
 		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 	case WAIT_LICENSES:
+		return wire_version_in(client, SINCE(23_02)) ? E_LICENSES_UNAVAILABLE : E_NODES_BUSY;
 	case WAIT_RESOURCES:
-		return E_NODES_BUSY;
+		return waits_for_repair(c, j) ? E_NODE_NOT_AVAIL : E_NODES_BUSY;
 	case WAIT_MPI_PORTS_BUSY:
 		return E_PORTS_BUSY;
 	}
@@ -371,7 +379,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 	sched_pass(c, &core_sched_ops, out, false);
 	c->alloc_reply_job = 0;
 	if (!j->alloc && immediate) {
-		rc = not_now_code(c, j, later);
+		rc = not_now_code(c, j, ev->caller.version, later);
 		job_reason(c, j, FAIL_BAD_CONSTRAINTS, NULL);
 		j->alloc_resp_port = j->other_port = 0;
 		job_run(j)->exit_code = 1;
