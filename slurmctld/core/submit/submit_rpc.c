@@ -313,6 +313,9 @@ static enum err waiting_code(struct core *c, const struct job *j, enum wire_vers
 	case WAIT_PART_DOWN:
 	case WAIT_PART_INACTIVE:
 		return E_PARTITION_DOWN;
+	case WAIT_ACCOUNT:
+	case WAIT_QOS:
+		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_PART_TIME_LIMIT:
 	case WAIT_PN_MEM_LIMIT:
 		return E_OK;
