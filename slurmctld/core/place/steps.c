@@ -731,6 +731,8 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		/* gres limit the tasks, not the threads that each leaves idle */
 		if (rounded <= q->usable[k] || q->by_tasks || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
 			cpus = rounded;
+		else if (rounded > s->cpus && by_core && !q->whole && !q->overcommit && !q->external)
+			return E_TOO_MANY_REQUESTED_CPUS;       /* more tasks to a core than it has asked for */
 		e = step_gres_give(q, out, i, k);
 		if (e)
 			break;
