@@ -29,8 +29,8 @@ static void count_in_turn(uint32_t nodes, const uint32_t *slots, uint32_t tasks,
 	}
 }
 
-/* The same, but tasks that have no CPU are shared out from the first round on: as in Slurm, small nodes get theirs
- * before a large one is full. */
+/* Nodes get a task each in turn.  Tasks beyond the slots are shared out from the first round on: as in Slurm, small nodes
+ * get theirs before a large one is full. */
 static void count_cyclic(uint32_t nodes, const uint32_t *slots, uint32_t tasks, uint16_t *out)
 {
 	uint64_t room = 0, more;

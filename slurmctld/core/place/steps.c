@@ -732,7 +732,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		if (rounded <= q->usable[k] || q->by_tasks || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
 			cpus = rounded;
 		else if (rounded > s->cpus && by_core && !q->whole && !q->overcommit && !q->external)
-			return E_TOO_MANY_REQUESTED_CPUS;       /* more tasks to a core than it has asked for */
+			return E_TOO_MANY_REQUESTED_CPUS;       /* a core would get more tasks than --ntasks-per-core */
 		e = step_gres_give(q, out, i, k);
 		if (e)
 			break;

@@ -291,7 +291,7 @@ static bool waits_for_turn(struct core *c, const struct job *j)
 	return streq(job_str(j, JS_STATE_DESC), NODES_KEPT_TEXT) && !sched_lacks_nodes(c, j);
 }
 
-/* Of a job that waits for "Resources": too few nodes are up. */
+/* Does a job with the reason "Resources" wait because too few nodes are up, and not because others use them? */
 static bool waits_for_repair(struct core *c, const struct job *j)
 {
 	return job_str(j, JS_STATE_DESC) && sched_lacks_nodes(c, j);
