@@ -134,6 +134,11 @@ def window():
     j = sbatch(f"{JOB} -w q1 --gres=qpu:1", wrap="true", c=c)
     waits(j, "^ReqNodeNotAvail, gres/qpu reserved for maintenance: calibration$", "who needs the QPU is told")
     go("-w q1", "the node has other work")
+    check("scontrol create reservation reservationname=course starttime=now duration=60 users=root,alice nodes=q1 flags=ignore_jobs",
+          c=c, out="Reservation created: course\n")
+    inside = sbatch(f"{JOB} --reservation=course", wrap="true", c=c)
+    same(wait_end(inside, 30, c=c), "COMPLETED", "also in another reservation")
+    ok(wait_for(lambda: run("scontrol delete reservation=course", c).rc == 0, 20), "that reservation is deleted")
     run("scontrol delete reservation=calibration", c)
     same(wait_end(j, 60, c=c), "COMPLETED", "its turn when the window is over")
     clear()

@@ -109,7 +109,8 @@ static void window_gres(struct core *c, struct requirements *r, int64_t from, in
 		if (!resv_goes_over(own, v) && v->gres && v->nodes && resv_start(c, v) < to &&
 		    resv_end(c, v) > from)
 			gres_keep_all(c, r, v, from);
-	if (own && own->gres && own->nodes && !(own->flags & RESV_FLEX))
+	/* A whole node comes with all its devices, also those that the job's reservation has left to nobody. */
+	if (own && own->gres && own->nodes && !(own->flags & RESV_FLEX) && !r->whole)
 		gres_keep_all(c, r, own, from);
 }
 
@@ -287,10 +288,13 @@ enum err sched_place_cores(struct core *c, const struct job *like, const struct 
 	r.blocked_gres = gres;
 	r.own = NULL;
 	r.by_number = true;
-	r.whole = r.whole_user = r.share = false;
+	r.whole = like->shared == JOB_SHARED_NONE;
+	r.whole_user = r.share = false;
 	r.rows = 1;
-	r.min_nodes = r.want_nodes = like->min_nodes;
+	r.min_nodes = like->min_nodes;
 	r.max_nodes = like->max_nodes == NO_VAL ? UINT32_MAX : like->max_nodes;
+	r.want_nodes = like->max_nodes == NO_VAL ? r.min_nodes : r.max_nodes;
+	r.one_node = r.max_nodes == 1;
 	r.max_cpus_node = INFINITE;
 	return fit_request(c, &r, FIT_EMPTY, mem, out);
 }

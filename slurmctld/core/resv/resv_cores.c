@@ -126,13 +126,12 @@ static enum err cores_each(struct change *k, const struct bitset *named, const s
 	return E_OK;
 }
 
-/* Who asked for gres alone gets the cores near them, or where that is all the same
- * every core: those that nobody else has. */
-static void cores_beside(const struct resv_try *t, const struct node *n, const uint64_t *units,
-			 const uint64_t *devs, struct bitset *set)
+/* The cores for jobs that are near these gres of a node, or where that is all the same every one; on the heap. */
+static struct bitset *cores_beside(const struct node *n, const uint64_t *units, const uint64_t *devs)
 {
-	const struct bitset *taken = t->taken[n->index];
+	struct bitset *set = bitset_new(n->cores), *spec = bitset_new(n->cores);
 
+	core_spec_of_node(n, spec);
 	for (uint32_t b = 0; b < n->cores; b++) {
 		bool near = !n->devices;
 
@@ -142,20 +141,42 @@ static void cores_beside(const struct resv_try *t, const struct node *n, const u
 			near = (devs[p->type] ? devs[p->type] & p->devs : units[p->type]) &&
 				(!p->cores || bitset_test(p->cores, b));
 		}
-		if (near && !(taken && bitset_test(taken, b)))
+		if (near && !bitset_test(spec, b))
 			bitset_set(set, b);
 	}
+	bitset_free(spec);
+	return set;
+}
+
+bool resv_shares_cores(const struct change *k, const struct resv *o, uint32_t node)
+{
+	struct bitset *near;
+	bool all;
+
+	if (!k->gres || k->core_cnt != NO_VAL || !resv_gres_of(o, node))
+		return false;
+	near = cores_beside(k->c->node[node], resv_gres_of(o, node), resv_devs_of(o, node));
+	all = bitset_subset(near, resv_cores_of(o, node));
+	bitset_free(near);
+	return all;
 }
 
 static void gres_of_placement(struct change *k, const struct resv_try *t, const struct job_share *s)
 {
 	const struct core *c = k->c;
 	uint64_t *units = resv_gres_alloc(c, k->r, s->node), *devs = k->r->devs[s->node];
+	struct bitset *near;
 
 	memcpy(units, s->gres, c->gres_type_count * sizeof(*units));
 	memcpy(devs, s->devs, c->gres_type_count * sizeof(*devs));
-	if (k->core_cnt == NO_VAL && !(k->flags & RESV_TRES_PER_NODE))
-		cores_beside(t, c->node[s->node], units, devs, k->r->cores[s->node]);
+	if (k->core_cnt != NO_VAL || k->flags & RESV_TRES_PER_NODE)
+		return;
+	/* A reservation of gres alone gets the cores near them that nobody else has. */
+	near = cores_beside(c->node[s->node], units, devs);
+	if (t->taken[s->node])
+		bitset_and_not(near, t->taken[s->node]);
+	bitset_or(k->r->cores[s->node], near);
+	bitset_free(near);
 }
 
 static void cores_of_placement(struct change *k, const struct resv_try *t,
@@ -180,21 +201,23 @@ static void cores_of_placement(struct change *k, const struct resv_try *t,
 	}
 }
 
-static struct job *as_job(struct change *k, uint32_t nodes)
+/* A job with a task for each core of the request, on `least` to `most` nodes; with NO_VAL for `most` on as few as will do. */
+static struct job *as_job(struct change *k, uint32_t least, uint32_t most)
 {
 	struct job *j = job_new();
 
-	j->num_tasks = j->min_cpus = k->core_cnt == NO_VAL ? nodes : k->core_cnt;
+	j->min_cpus = k->core_cnt == NO_VAL ? least : k->core_cnt;
+	j->num_tasks = k->core_cnt == NO_VAL && most == NO_VAL ? 0 : j->min_cpus;       /* gres alone decide on the nodes */
 	j->max_cpus = NO_VAL;
-	j->min_nodes = nodes;
-	j->max_nodes = k->node_cnt == NO_VAL ? NO_VAL : nodes;
+	j->min_nodes = least;
+	j->max_nodes = most;
 	j->cpus_per_task = job_rare(j)->ntasks_per_core = job_rare(j)->threads_per_core = 1;
 	j->pn_min_cpus = (uint16_t)(k->per_node ? k->per_node : 1);
-	if (k->per_node)
-		job_rare(j)->ntasks_per_node = (uint16_t)k->per_node;
+	if (k->per_node || (k->flags & RESV_TRES_PER_NODE && k->core_cnt == NO_VAL))
+		job_rare(j)->ntasks_per_node = j->pn_min_cpus;
 	j->pn_min_memory = NO_VAL64;
 	j->shared = NO_VAL16;
-	j->bitflags = JOB_NTASKS_SET | USE_MIN_NODES;
+	j->bitflags = JOB_NTASKS_SET;
 	j->batch = 1;
 	j->bitflags |= k->gres ? GRES_ENFORCE_BIND : 0;
 	job_str_set(j, k->flags & RESV_TRES_PER_NODE ? JS_TRES_PER_NODE : JS_TRES_PER_JOB, k->gres);
@@ -203,11 +226,10 @@ static struct job *as_job(struct change *k, uint32_t nodes)
 
 bool resv_pick_as_job(struct change *k, const struct part *p, const struct bitset *from, uint32_t count)
 {
-	struct job *j = as_job(k, count);
+	struct job *j = as_job(k, count, count);
 	struct placement pl;
 	enum err rc;
 
-	j->num_tasks = j->min_cpus = j->max_nodes = count;
 	rc = sched_place_cores(k->c, j, p, from, NULL, NULL, NULL, &k->out->mem, &pl);
 	job_free(j);
 	for (uint32_t i = 0; rc == E_OK && i < pl.node_count; i++)
@@ -215,8 +237,15 @@ bool resv_pick_as_job(struct change *k, const struct part *p, const struct bitse
 	return rc == E_OK;
 }
 
+/* Are the cores for a partition whose jobs take whole nodes?  None of them could use a part of a node.  Devices that
+ * are calibrated run no job. */
+static bool needs_whole_nodes(const struct change *k, const struct part *p, const struct bitset *nodes)
+{
+	return !(p->max_share & ~SHARED_FORCE) && bitset_subset(nodes, p->nodes) && !(k->gres && k->r->flags & RESV_MAINT);
+}
+
 static enum err cores_fit_on(struct change *k, const struct part *p, struct bitset *named,
-			     const struct resv_try *t, uint32_t nodes)
+			     const struct resv_try *t, uint32_t least, uint32_t most)
 {
 	struct placement pl;
 	struct feat_expr f;
@@ -226,7 +255,11 @@ static enum err cores_fit_on(struct change *k, const struct part *p, struct bits
 	rc = resv_features(k, &f);
 	if (rc != E_OK || f.need_count)
 		return rc != E_OK ? rc : E_INVALID_FEATURE;
-	j = as_job(k, nodes);
+	if (k->node_cnt != NO_VAL && resv_lacks_features(k, &f, t->nodes, least))
+		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+	j = as_job(k, least, most);
+	if (needs_whole_nodes(k, p, t->nodes))
+		j->shared = JOB_SHARED_NONE;
 	if (k->r->features)
 		job_str_set(j, JS_FEATURES, k->r->features);
 	rc = sched_place_cores(k->c, j, p, t->nodes, named, t->taken, t->gres,
@@ -248,13 +281,25 @@ static enum err cores_fit(struct change *k, const struct part *p, struct bitset 
 	if (k->core_each)
 		return cores_each(k, named, t);
 	many = k->core_cnt < many ? k->core_cnt : many;
-	if (!named && k->node_cnt == NO_VAL && !k->gres && many > 1)
-		rc = cores_fit_on(k, p, named, t, many);
-	return rc == E_OK ? rc : cores_fit_on(k, p, named, t, nodes);
+	if (!named && k->node_cnt == NO_VAL && !k->gres && many > 1 && !needs_whole_nodes(k, p, t->nodes))
+		rc = cores_fit_on(k, p, named, t, 1, many);
+	return rc == E_OK ? rc : cores_fit_on(k, p, named, t, nodes, k->node_cnt == NO_VAL ? NO_VAL : nodes);
+}
+
+/* Slurm takes idle nodes for gres alone.  It does for cores, too, where a job would have all memory of its node by
+ * default; a partition's default counts only when the request has named it.  Here nodes in use come after those. */
+static enum resv_spares spares_first(const struct change *k)
+{
+	const struct core *c = k->c;
+	const struct part *p = k->r->partition ? part_find(c, k->r->partition) : NULL;
+	bool all_memory = c->conf->selecttypeparameters & CR_MEMORY && !((p ? mem_default(c, p) : c->conf->def_mem_mb) & ~MEM_PER_CPU);
+
+	return k->core_cnt == NO_VAL || all_memory ? RESV_SPARES_NODES : RESV_SPARES_CORES;
 }
 
 enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bitset *but)
 {
+	enum resv_spares first = spares_first(k);
 	const struct part *p = NULL;
 	enum err rc = resv_pick_partition(k, &p);
 	struct bitset *from;
@@ -273,9 +318,8 @@ enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bi
 		bitset_and_not(from, but);
 	rc = E_NODES_BUSY;
 	for (enum resv_try_kind n = 0; n < RESV_TRIES && rc != E_OK; n++)
-		for (int jobs = 0; jobs < (k->r->flags & RESV_IGN_JOBS ? 2 : 1) &&
-		     rc != E_OK; jobs++)
-			if (resv_try_make(k, from, n, true, jobs, &t))
+		for (enum resv_spares spares = first; spares < RESV_SPARES_COUNT && rc != E_OK; spares++)
+			if (resv_try_make(k, from, n, true, spares, &t))
 				rc = cores_fit(k, p, named, &t);
 	bitset_free(from);
 	if (rc == E_OK)

@@ -45,6 +45,8 @@ void resv_nodes_named(struct resv *r, const struct core *c, struct arena *mem);
 bool resv_meets(const struct change *k, const struct resv *o);
 struct feat_expr;
 enum err resv_features(struct change *k, struct feat_expr *f);
+/* Does the reservation name features that fewer than `want` of these nodes have? */
+bool resv_lacks_features(struct change *k, const struct feat_expr *f, const struct bitset *nodes, uint32_t want);
 /* Nodes are looked for in so many ways, one after the other. */
 enum resv_try_kind {
 	RESV_TRY_EMPTY, RESV_TRY_NOT_RESERVED, RESV_TRY_OVERLAP, RESV_TRY_UP, RESV_TRY_ANY,
@@ -57,12 +59,17 @@ struct resv_try {
 	struct bitset **taken;          /* per node; by_core only */
 	struct gres_kept **gres;        /* the same */
 };
+/* What a try leaves to the jobs that still run when the reservation begins. */
+enum resv_spares { RESV_SPARES_NODES, RESV_SPARES_CORES, RESV_SPARES_NOTHING, RESV_SPARES_COUNT };
 /* False: not in this way. */
 bool resv_try_make(struct change *k, const struct bitset *from, enum resv_try_kind n,
-		   bool by_core, bool ignore_jobs, struct resv_try *t);
+		   bool by_core, enum resv_spares spares, struct resv_try *t);
 
 /* resv_cores.c: k->core_cnt cores of the named nodes, or of any but those. */
 enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bitset *but);
+/* May the request have the cores that reservation o has of that node, too?  Cores that came with gres are shared with
+ * requests for gres alone: otherwise the first GPU that is reserved would keep everybody from the others. */
+bool resv_shares_cores(const struct change *k, const struct resv *o, uint32_t node);
 /* The gres of a reservation on one node, "gpu:tesla:2,qpu:1"; heap, "" for none. */
 char *resv_gres_text(const struct core *c, const uint64_t *units);
 /* It has gres of nodes whose devices were not known then: choose them now. */

@@ -314,12 +314,12 @@ enum err resv_change_people(struct change *k)
 		rc = change_groups(k);
 	if (rc == E_OK && m->users)
 		rc = change_users(k);
+	if (rc == E_OK && r->users && r->groups)
+		rc = E_RESERVATION_USER_GROUP;
 	if (rc == E_OK && (m->users || m->accounts))
 		rc = people_known(k);
 	if (rc != E_OK)
 		return rc;
-	if (r->users && r->groups)
-		return E_RESERVATION_USER_GROUP;
 	return r->users || r->groups || r->accounts || r->qos || r->allowed_parts ? E_OK :
 		E_RESERVATION_EMPTY;
 }

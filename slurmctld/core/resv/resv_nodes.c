@@ -174,7 +174,7 @@ static void without_resvs(struct change *k, struct resv_try *t, uint32_t n, bool
 		if (!by_core)
 			continue;
 		bitset_foreach(i, o->nodes) {
-			if (resv_cores_of(o, i))
+			if (resv_cores_of(o, i) && !resv_shares_cores(k, o, i))
 				cores_taken(k, t, i, resv_cores_of(o, i), 0);
 			gres_taken(k, t, i, resv_gres_of(o, i), resv_devs_of(o, i), false);
 		}
@@ -185,12 +185,14 @@ static void without_resvs(struct change *k, struct resv_try *t, uint32_t n, bool
  * those of reservations that may be overlapped; with the flags for it any that
  * are up, then any. */
 bool resv_try_make(struct change *k, const struct bitset *from, enum resv_try_kind n,
-		   bool by_core, bool ignore_jobs, struct resv_try *t)
+		   bool by_core, enum resv_spares spares, struct resv_try *t)
 {
 	uint64_t f = k->r->flags;
 
 	if ((n == RESV_TRY_UP && !(f & (RESV_MAINT | RESV_OVERLAP))) ||
 	    (n == RESV_TRY_ANY && !(f & RESV_MAINT)) || (n == RESV_TRY_EMPTY && by_core))
+		return false;
+	if ((spares == RESV_SPARES_CORES && !by_core) || (spares == RESV_SPARES_NOTHING && !(f & RESV_IGN_JOBS)))
 		return false;
 	t->nodes = mem_set(k, from);
 	t->taken = by_core ? arena_zalloc(&k->out->mem, (k->c->node_count + 1) *
@@ -202,8 +204,8 @@ bool resv_try_make(struct change *k, const struct bitset *from, enum resv_try_ki
 			bitset_clear(t->nodes, i);
 	if (n < RESV_TRY_UP)
 		without_resvs(k, t, n, by_core);
-	if (!ignore_jobs)
-		without_jobs(k, t, by_core);
+	if (spares != RESV_SPARES_NOTHING)
+		without_jobs(k, t, spares == RESV_SPARES_CORES);
 	return true;
 }
 
@@ -214,8 +216,9 @@ enum err resv_features(struct change *k, struct feat_expr *f)
 		return E_OK;
 	fit_scratch(k->c);
 	arena_reset(&k->c->placer->mem);
-	return feature_parse(k->c, k->r->features, f, NULL) == E_OK ? E_OK :
-		E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+	if (feature_parse(k->c, k->r->features, f, NULL) == E_OK)
+		return E_OK;
+	return f->unknown ? E_REQUESTED_NODE_CONFIG_UNAVAILABLE : E_INVALID_FEATURE;
 }
 
 /* Nodes that have the features, when these name no numbers of nodes. */
@@ -229,6 +232,14 @@ static void only_with_features(struct change *k, const struct feat_expr *f, stru
 	for (uint32_t i = 0; i < f->alt_count; i++)
 		bitset_or(any, f->alt[i]);
 	bitset_and(set, any);
+}
+
+bool resv_lacks_features(struct change *k, const struct feat_expr *f, const struct bitset *nodes, uint32_t want)
+{
+	struct bitset *with = mem_set(k, nodes);
+
+	only_with_features(k, f, with);
+	return k->r->features && bitset_count(with) < want;
 }
 
 /* The nodes that a job would get.  With IGNORE_JOBS, or where no job fits, the first; those that are powered down last. */
@@ -257,8 +268,8 @@ static enum err take_of(struct change *k, const struct bitset *from, uint32_t *w
 	struct resv_try t;
 
 	for (enum resv_try_kind n = 0; n < RESV_TRIES && *want; n++)
-		for (int jobs = 0; jobs < (k->r->flags & RESV_IGN_JOBS ? 2 : 1) && *want; jobs++)
-			if (resv_try_make(k, from, n, false, jobs, &t))
+		for (enum resv_spares spares = 0; spares < RESV_SPARES_COUNT && *want; spares++)
+			if (resv_try_make(k, from, n, false, spares, &t))
 				resv_nodes_take(k, t.nodes, want);
 	return *want ? E_NODES_BUSY : E_OK;
 }
@@ -307,13 +318,12 @@ enum err resv_pick_more(struct change *k, const struct bitset *stay, const struc
 	rc = resv_features(k, &f);
 	if (rc != E_OK)
 		return rc;
-	if (f.need_count) {
+	if (f.need_count)
 		rc = take_needs(k, &f, set, stay, &want);
-	} else {
+	else if (resv_lacks_features(k, &f, set, left ? 1 : want))      /* a replacement takes as many as there are */
+		rc = E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+	else
 		only_with_features(k, &f, set);
-		if (bitset_next(set, 0) == UINT32_MAX && r->features)
-			return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
-	}
 	return rc == E_OK ? take_of(k, set, &want) : rc;
 }
 
@@ -460,8 +470,10 @@ enum err resv_first_nodes(struct change *k)
 			rc = E_INVALID_NODE_NAME;
 		else
 			rc = resv_pick_more(k, NULL, NULL, k->node_cnt);
-	} else if (k->core_cnt != NO_VAL || k->gres) {
+	} else if (k->core_cnt != NO_VAL) {
 		rc = E_INVALID_CPU_COUNT;
+	} else if (k->gres) {
+		rc = E_RESERVATION_INVALID;
 	}
 	if (rc != E_OK)
 		return rc;

@@ -14,7 +14,7 @@ static bool resv_overlaps(const struct core *c, const struct resv *r, int64_t fr
 }
 
 static void block_cores(const struct core *c, struct resv_blocked *s, uint32_t node,
-		       const struct bitset *cores, bool all_but)
+		       const struct bitset *cores, bool all_but, const struct bitset *spared)
 {
 	uint32_t n = c->node[node]->cores;
 	struct bitset *b;
@@ -27,17 +27,24 @@ static void block_cores(const struct core *c, struct resv_blocked *s, uint32_t n
 		bitset_init(b, n);
 	}
 	for (uint32_t i = 0; i < n; i++)
-		if (bitset_test(cores, i) != all_but)
+		if (bitset_test(cores, i) != all_but && !(spared && bitset_test(spared, i)))
 			bitset_set(b, i);
 }
 
-/* All cores of a reservation, or on its nodes all others. */
+/* All cores of a reservation, or on its nodes all others.  Those that `own` (or NULL) has as well stay open. */
 static void block_resv(const struct core *c, struct resv_blocked *s, const struct resv *r,
-		      bool all_but)
+		      bool all_but, const struct resv *own)
 {
 	bitset_foreach(i, r->nodes)
 		if (resv_cores_of(r, i))
-			block_cores(c, s, i, resv_cores_of(r, i), all_but);
+			block_cores(c, s, i, resv_cores_of(r, i), all_but, own ? resv_cores_of(own, i) : NULL);
+}
+
+/* Devices are calibrated, and nobody computes there meanwhile: the node's cores, be it a single
+ * one, are for others.  place/window.c keeps the devices. */
+static bool is_of_devices(const struct resv *r)
+{
+	return r->flags & RESV_MAINT && r->gres && r->core_text;
 }
 
 bool resv_goes_over(const struct resv *own, const struct resv *r)
@@ -68,19 +75,12 @@ static enum resv_answer window_own(const struct core *c, const struct job *j, co
 			continue;
 		if (!r->core_text)
 			bitset_or(s->nodes, r->nodes);
-		else
-			block_resv(c, s, r, false);
+		else if (!is_of_devices(r) || s->whole)
+			block_resv(c, s, r, false, r->flags & RESV_MAINT ? NULL : own);
 	}
 	if (own->core_text && !(own->flags & RESV_FLEX))
-		block_resv(c, s, own, true);
+		block_resv(c, s, own, true, NULL);
 	return RESV_CLOSED;
-}
-
-/* Devices are calibrated, and nobody computes there meanwhile: the node's cores, be it a single
- * one, are for others.  place/window.c keeps the devices. */
-static bool is_of_devices(const struct resv *r)
-{
-	return r->flags & RESV_MAINT && r->gres && r->core_text;
 }
 
 /* The whole partition is gone: a job of it has nothing to look for. */
@@ -114,7 +114,7 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 		if (takes_all(r, p))
 			return RESV_MAINTAINED;
 		if (r->core_text && !s->whole)
-			block_resv(c, s, r, false);
+			block_resv(c, s, r, false, NULL);
 		else
 			bitset_or(s->nodes, r->nodes);
 	}
