@@ -17,6 +17,7 @@
 #define NEW_PAST_SEC 600        /* so long ago a new one may have begun */
 #define PAST_SEC 60             /* clocks and typing may be that slow */
 #define PURGE_SEC 300
+#define YEAR_MIN (365 * 1440)   /* the length of Duration=INFINITE */
 #define KNOWN (RESV_MAINT | RESV_FLEX | RESV_OVERLAP | RESV_IGN_JOBS | RESV_REPEATS | RESV_STATIC | \
 	       RESV_ANY_NODES | RESV_PART_NODES | RESV_TIME_FLOAT | RESV_PURGE_COMP | RESV_REPLACE | \
 	       RESV_REPLACE_DOWN | RESV_NO_HOLD_JOBS | RESV_MAGNETIC | RESV_USER_DEL | \
@@ -249,7 +250,7 @@ static enum err first_times(struct change *k)
 			return E_INVALID_TIME_VALUE;
 		r->end = m->end_time;
 	} else if (m->duration == INFINITE || m->duration == NO_VAL) {
-		r->end = r->start + 365 * 86400;
+		r->end = r->start + YEAR_MIN * 60;
 	} else if (m->duration) {
 		r->end = r->start + (int64_t)m->duration * 60;
 	} else {
@@ -258,6 +259,14 @@ static enum err first_times(struct change *k)
 	if (r->flags & RESV_TIME_FLOAT)
 		r->start -= now;
 	return E_OK;
+}
+
+/* How many minutes a reservation lasts, whether it was given a duration or an end. */
+static uint32_t length_min(const struct core *c, const struct resv *r)
+{
+	if (r->duration_min == NO_VAL)
+		return r->end > resv_start(c, r) ? (uint32_t)((r->end - resv_start(c, r)) / 60) : 0;
+	return r->duration_min == INFINITE ? YEAR_MIN : r->duration_min;
 }
 
 static enum err change_times(struct change *k)
@@ -274,7 +283,7 @@ static enum err change_times(struct change *k)
 		r->start = m->start_time;
 		r->utc_offset = resv_utc_offset(k->c, r->start);
 		if (r->duration_min != NO_VAL)
-			r->end = r->start + (int64_t)r->duration_min * 60;
+			r->end = r->start + (int64_t)length_min(k->c, r) * 60;
 	}
 	if (m->end_time != (int64_t)NO_VAL) {
 		if (m->end_time < now - PAST_SEC)
@@ -283,9 +292,7 @@ static enum err change_times(struct change *k)
 		r->duration_min = NO_VAL;
 	}
 	if (m->duration != NO_VAL) {
-		uint32_t d = m->duration == INFINITE ? 365 * 1440 : m->duration;
-		uint32_t had = r->duration_min != NO_VAL ? r->duration_min :
-			(uint32_t)((r->end - r->start) / 60);
+		uint32_t d = m->duration == INFINITE ? YEAR_MIN : m->duration, had = length_min(k->c, r);
 
 		if (m->duration != INFINITE && k->flags & RESV_DUR_PLUS)
 			d = had + d;
@@ -593,9 +600,9 @@ static bool in_use(const struct core *c, const struct resv *r)
 static uint32_t shut_out(const struct core *c, const struct resv *old, const struct resv *r)
 {
 	for (const struct job *j = c->job_first; j; j = j->next) {
-		const char *own = job_str(j, JS_RESERVATION);
+		const char *own = resv_name_at(c, j);
 
-		if (job_is_finished(j) || !own || strcmp(own, old->name) != 0)
+		if (job_is_finished(j) || !resv_listed(own, old->name))
 			continue;
 		if (!resv_allows(c, r, j->uid, job_str(j, JS_ACCOUNT)))
 			return j->id;

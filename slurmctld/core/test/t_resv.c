@@ -433,8 +433,33 @@ static void triggers(void)
 	world_end(&w);
 }
 
+/* The minutes that a reservation of Duration=INFINITE lasts after this update of its duration or start. */
+static int64_t endless_after(uint64_t flags, uint32_t minutes, int64_t later_sec)
+{
+	struct update_resv_msg m = blank("endless");
+	const struct resv *r;
+	struct world w;
+	int64_t length;
+
+	world_begin(&w, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=c1\nPartitionName=normal Nodes=c1 Default=YES\n");
+	register_all(&w);
+	make(&w, m.name, w.now + 60, INFINITE, NO_VAL64, "c1");
+	m.flags = flags;
+	m.duration = minutes;
+	if (later_sec)
+		m.start_time = w.now + later_sec;
+	request(&w, REQUEST_UPDATE_RESERVATION, &m);
+	r = resv_find(w.c, m.name);
+	length = r && reply_rc(&w) == 0 ? (r->end - r->start) / 60 : -1;
+	world_end(&w);
+	return length;
+}
+
 int main(void)
 {
+	ok(endless_after(RESV_DUR_PLUS, 60, 0) == 365 * 1440 + 60, "an hour is added to a reservation without an end");
+	ok(endless_after(RESV_DUR_MINUS, 60, 0) == 365 * 1440 - 60, "an hour is taken from it");
+	ok(endless_after(NO_VAL64, NO_VAL, 3600) == 365 * 1440, "it keeps its length when it begins later");
 	repeats();
 	summer_night();
 	ends();
