@@ -184,8 +184,13 @@ static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate
 	if (t->reason)
 		return E_ACCOUNTING_POLICY;
 	if (window_too_small(c, r)) {
-		t->reason = WAIT_RESERVATION;
-		if (!job_str(r->job, JS_RESERVATION)) {
+		struct requirements afterwards = *r;    /* the end of a reservation does not help where its nodes are down */
+
+		afterwards.closed = NULL;
+		afterwards.blocked_cores = NULL;
+		afterwards.blocked_gres = NULL;
+		t->reason = job_str(r->job, JS_RESERVATION) ? WAIT_RESERVATION : sched_unavailable(c, &afterwards, true, t->desc, &passed);
+		if (!t->reason) {
 			t->reason = WAIT_NODE_NOT_AVAIL;
 			err_set(t->desc, E_OK, "%s", NODES_KEPT_TEXT);
 		}
