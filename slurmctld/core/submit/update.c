@@ -492,6 +492,15 @@ static enum err change_account(struct core *c, struct job *j, struct change *k, 
 	return rc;
 }
 
+/* Is the least time that the job would have above its limit, or above what its partitions allow? */
+static bool time_min_too_long(const struct core *c, const struct job *j, const struct job_desc_msg *d)
+{
+	uint32_t least = d->time_min != NO_VAL ? d->time_min : j->rare->time_min_min;
+
+	return least != NO_VAL && (least > (d->time_limit != NO_VAL ? d->time_limit : j->time_limit_min) ||
+				   (least > longest_time(c, j) && !assoc_lifts(c, j, QOS_PART_TIME)));
+}
+
 /* Reservation, partition, account and QOS are allowed or not in view of each other: all change, or none. */
 static enum err change_belonging(struct core *c, struct job *j, struct change *k)
 {
@@ -514,6 +523,9 @@ static enum err change_belonging(struct core *c, struct job *j, struct change *k
 		rc = change_part(c, j, k);
 	if (rc == E_OK)
 		rc = change_account(c, j, k, limited);
+	if (rc == E_OK && !k->admin && c->conf->accountingstorageenforce & ENFORCE_LIMITS &&
+	    (j->part != before.part || j->assoc_id != before.assoc_id || j->qos_id != before.qos_id) && time_min_too_long(c, j, k->d))
+		rc = E_INVALID_TIME_MIN_LIMIT;
 	if (rc == E_OK && reserved)
 		rc = reservation_allowed(c, j, k->d->reservation);
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
