@@ -203,13 +203,15 @@ static void coord_tell(struct request *r, enum change_type type, const char *use
 	change_add(r->changes, type, &u);
 }
 
+/* The account need not be there yet: sacctmgr load makes a known user the coordinator of a new account first. */
 void coord_make(struct request *r, const char *user, const char *account)
 {
 	struct query q;
 
-	query_begin(&q, r->db, "INSERT OR IGNORE INTO coordinator (account, user) SELECT name, ");
-	query_str(&q, "", user);
-	query_str(&q, " FROM account WHERE deleted=0 AND name=", account);
+	query_begin(&q, r->db, "INSERT OR IGNORE INTO coordinator (account, user) VALUES (");
+	query_str(&q, "", account);
+	query_str(&q, ",", user);
+	query_add(&q, ")");
 	query_run(&q);
 	txn_note(r, DBD_ADD_ACCOUNT_COORDS, NULL, user, account);
 }

@@ -252,7 +252,7 @@ enum err res_add(struct request *r)
 		for (uint32_t k = 0; k < m->list[i].clus_res_list_count && !e; k++) {
 			const struct slurmdb_clus_res_rec *p = &m->list[i].clus_res_list[k];
 
-			e = part_set(r, &rec, p->cluster, p->allowed == NO_VAL ? 0 : p->allowed);
+			e = p->allowed == NO_VAL ? E_OVER_ALLOCATE : part_set(r, &rec, p->cluster, p->allowed);
 			if (e)
 				break;
 			res_tell(r, CHANGE_ADD_RES, &rec, p->cluster, p->allowed);

@@ -503,6 +503,7 @@ static enum err user_defaults(struct request *r, const struct dbd_modify_users *
 enum err user_modify(struct request *r)
 {
 	const struct dbd_modify_users *m = r->body;
+	struct slurmdb_user_cond whom = m->cond;
 	enum err e = modify_refuse(r, m);
 	const char **name;
 	uint32_t n;
@@ -512,7 +513,10 @@ enum err user_modify(struct request *r)
 	if (!m->rec.name && m->rec.admin_level == ADMIN_NOTSET && !m->rec.default_acct &&
 	    !m->rec.default_wckey)
 		return E_NO_CHANGE_IN_DATA;
-	n = users_found(r, &m->cond, &name);
+	/* sacctmgr -i sends "where name=ann account=new" as a condition on her default account, which it is to become. */
+	if (whom.assoc_cond.user_list_count)
+		whom.def_acct_list_count = 0;
+	n = users_found(r, &whom, &name);
 	if (m->rec.name && n > 1)
 		return E_ONE_CHANGE;
 	if (m->rec.name && n && who_is_below(r, name[0]))       /* the new name would be an administrator's */

@@ -268,6 +268,6 @@ enum err wckey_remove(struct request *r)
 		answer_name(r, arena_printf(r->mem, "C = %-10s W = %-20s U = %-9s", v[i].cluster,
 					    v[i].name, v[i].user));
 	}
-	answer_end(r, 0);
-	return e ? e : n ? E_OK : E_NO_CHANGE_IN_DATA;
+	answer_end(r, n ? 0 : (uint32_t)E_NO_CHANGE_IN_DATA);
+	return e;
 }
