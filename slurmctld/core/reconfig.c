@@ -157,6 +157,8 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 		back = n->keep;
 		if (back)
 			node_forget(n);
+		if (back && cn->reason)
+			node_reason(c, n, cn->reason, 0, 0);
 		node_follow(c, n, cn, quiet);
 		conf_unref(n->keep);
 		n->keep = NULL;

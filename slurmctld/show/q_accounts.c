@@ -194,6 +194,8 @@ static void by_fill(const struct core *c, const struct qos *q, struct slurmdb_qo
 
 	for (const struct used_by *b = q->by; b; b = b->next)
 		n++;
+	if (!n)                 /* scontrol says "No Accounts" and "No Users" of lists that are not there */
+		return;
 	u->user_limit_list = arena_alloc(mem, n * sizeof *u->user_limit_list + 1);
 	u->acct_limit_list = arena_alloc(mem, n * sizeof *u->acct_limit_list + 1);
 	for (const struct used_by *b = q->by; b; b = b->next) {
@@ -255,14 +257,15 @@ static void qos_fill(const struct core *c, const struct qos *q,
 static void user_fill(const struct core *c, const struct slurmdb_user_rec *u,
 		      struct slurmdb_user_rec *o)
 {
-	const struct assoc *a = u->default_acct ? NULL : assoc_of_user(c, u->uid, NULL, NULL);
+	uint32_t count;
+	struct assoc *const *own = assoc_all_of_user(c, u->uid, &count);
 
 	*o = *u;
 	o->default_wckey = account_wckey(c, u->uid);
 	if (!o->default_wckey)
 		o->default_wckey = "";
-	if (a)
-		o->default_acct = a->rec->acct;
+	if (!o->default_acct && u->uid != NO_VAL)
+		o->default_acct = assoc_default_account(c, u->uid, own, count);
 }
 
 static void assocs_answer(const struct ctld *c, struct request *r,

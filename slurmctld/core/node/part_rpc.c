@@ -103,7 +103,8 @@ static void change_strings(struct part *p, const struct update_partition_msg *m)
 	};
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
-		const char *unset = all[i].to == &p->alternate ? "NONE" : all[i].to == &p->deny_accounts ? "" : "ALL";
+		bool denies = all[i].to == &p->deny_accounts || all[i].to == &p->deny_qos;
+		const char *unset = all[i].to == &p->alternate ? "NONE" : denies ? "" : "ALL";
 
 		if (all[i].from)
 			node_set_str(all[i].to, strcasecmp(all[i].from, unset) ? all[i].from : NULL);
@@ -265,6 +266,8 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 	change_strings(p, m);
 	if (!c->records && ((m->allow_qos && p->allow_qos) || (m->deny_qos && p->deny_qos) || (m->qos_char && p->qos)))
 		effect_log(out, 2, "partition %s: QOS, AllowQos and DenyQos have no effect without AccountingStorageType", p->name);
+	if (m->deny_qos && !strcasecmp(m->deny_qos, "ALL"))
+		effect_log(out, 2, "partition %s: DenyQos=ALL denies no QOS; State=DRAIN closes a partition", p->name);
 	if (m->topology_name)
 		node_set_str(&p->topology, m->topology_name);
 	part_dirty(c, p);
