@@ -895,6 +895,8 @@ BETTER: tuple[Better, ...] = (
     Better("24.11|26.05", r"create reservationname=(\w+) (?!.*partitionname=).*(corecnt|tres)=", "Requested nodes are busy",
            r"root# scontrol delete reservationname=\1",
            "stock wants all memory of a node for some of its cores, unless a partition with DefMemPerCPU is named"),
+    Better("24.11|26.05", r"create reservationname=(\w+) .*tres(pernode)?=gres/gpu=\d ", "Requested nodes are busy", r"root# scontrol delete reservationname=\1",
+           "stock reserves no free GPU of a node that has a job; ours does when idle nodes have too few"),
     Better("22.05|24.11", r"sbatch -J (\w+) .*-L '[^']*\|", "Invalid license specification", r"root# scancel -n \1",
            "a choice of licenses came with 25.05"),
     Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*--prefer=", "Requested nodes are busy", r"\1",

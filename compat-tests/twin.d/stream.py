@@ -6,6 +6,7 @@ import random
 import re
 from collections.abc import Sequence
 
+import composed
 import dials
 import rarer
 import ways
@@ -99,7 +100,7 @@ class Stream:
             return self.first.pop(0)
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move")
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move", "shift")
         of_running = kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "nested", "mishap", "layout")
         if of_running and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
@@ -128,7 +129,7 @@ class Stream:
                 return self.fill(" ".join(["alice$ timeout 12 srun", f"--jobid={{{job}}}", *words, "./task.sh"]), seen)
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
         want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind in ("ofsteps", "mishap") else ""
-        text = draw.choice(POOLS[kind])
+        text = composed.expand(draw, draw.choice(POOLS[kind]))
         if "{off}" in text:
             states = {name[5:]: state for (name, field), state in seen.items() if field == "State" and name.startswith("node ")}
             idle = [node for node, state in states.items() if state.startswith(("IDLE", "DOWN")) and "COMPLETING" not in state]
