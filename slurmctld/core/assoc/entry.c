@@ -259,16 +259,19 @@ const char *assoc_reason_name(uint32_t reason)
 	return "AccountingPolicy";
 }
 
-/* EnforcePartLimits: ALL partitions of a list have to take the account and QOS, or ANY. */
+/* EnforcePartLimits: ALL partitions of a list have to take the account and each QOS that the job names, or ANY. */
 static enum err enter_parts(const struct core *c, const struct job *j)
 {
+	const struct qos *named[JOB_QOS_MAX];
+	uint32_t reason = 0, count = job_is_pending(j) ? qos_ranked(c, job_str(j, JS_QOS_LIST), named) : 0;
 	const struct part *part;
-	uint32_t reason = 0;
 
 	if (!c->conf->enforcepartlimits)        /* it waits until the partition lets it in */
 		return E_OK;
 	for (const char *names = job_str(j, JS_PARTITION); (part = part_next_named(c, &names)); ) {
 		reason = assoc_part_refuses(c, j, part);
+		for (uint32_t i = 0; i < count && !reason; i++)
+			reason = part_refuses_of(c, part, NULL, named[i]->rec->name);
 		if (!reason != (c->conf->enforcepartlimits == ENFORCE_ALL))
 			break;
 	}

@@ -42,9 +42,6 @@ void job_part_take(struct job *j);
  * none does, the job stays.  True: its QOS has changed.
  * in_pass: the scheduler asks, so limits are also tested with the nodes that the job would get. */
 bool job_qos_choose(struct core *c, struct job *j, bool in_pass);
-struct qos;
-/* Move the job to q, one of the QOS that it names, with the priority that follows. */
-void job_qos_take(struct core *c, struct job *j, const struct qos *q);
 
 /* ---- launch.c: the job gets its nodes ------------------------------------ */
 

@@ -71,7 +71,7 @@ bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t m
 	}
 	for (struct job *k = j; k; k = k->ties->het_next) {
 		job_run(k)->preempt_time = c->now;
-		if (c->now + grace < k->run->end_time)
+		if (c->now + grace < k->run->end_time || !job_is_running(k))   /* a suspended job's end is out of date */
 			job_run(k)->end_time = c->now + grace;
 		job_dirty(c, k);
 		if ((grace || has_own_signal(c, k)) && k->alloc)

@@ -114,7 +114,7 @@ static int64_t job_due(const struct core *c, const struct job *j)
 	case JOB_RUNNING:
 		return running_due(c, j);
 	case JOB_SUSPENDED:
-		return NEVER;
+		return j->run->preempt_time ? j->run->end_time : NEVER;
 	default:
 		/* components go with their leader */
 		if (!c->conf->minjobage || (het_is_part(j) && het_leader(c, j)))
@@ -246,6 +246,9 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 			job_timed_out(c, j, reservation_over(c, j, out), out);
 		else
 			steps_time_limits(c, j, out);
+	} else if (job_base(j) == JOB_SUSPENDED) {
+		if (c->now >= job_due(c, j))
+			job_preempt_due(c, j, out);
 	} else if (job_is_finished(j) && c->now >= purge_due(c, j)) {
 		job_purge(c, j, out);
 		return;

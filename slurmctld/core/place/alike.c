@@ -50,6 +50,15 @@ static void alike_note(struct core *c, uint32_t i)
 		bitset_set(s->alike, i);
 }
 
+/* Jobs that share cores count their CPUs each, so the sum may reach the node's while some cores are nobody's. */
+static bool has_free_core(const struct node *n)
+{
+	for (uint32_t k = 0; n->sharing_jobs && n->core_sharers && k < n->cores; k++)
+		if (!n->core_sharers[k] && !bitset_test(n->cores_used, k))
+			return true;
+	return n->cpus_alloc < n->cpus;
+}
+
 static void node_look(struct core *c, uint32_t i)
 {
 	const struct node *n = c->node[i];
@@ -61,7 +70,7 @@ static void node_look(struct core *c, uint32_t i)
 	if (!n || !node_usable(n))
 		return;
 	bitset_set(s->usable, i);
-	if (n->cpus_alloc < n->cpus)
+	if (has_free_core(n))
 		bitset_set(s->open, i);
 	if (n->cpus && !n->cpus_alloc)
 		bitset_set(s->idle, i);

@@ -184,7 +184,7 @@ static bool sees_alike(const struct core *c, const struct differences *d, uint32
 	return (!d->load || loads_alike(&d->load[i - 1], &d->load[i], d->types)) &&
 		(!d->cores || (!d->cores[i - 1] && !d->cores[i])) &&
 		(!d->gres || (!d->gres[i - 1] && !d->gres[i])) &&
-		(!d->jobs || !(c->node[i]->run_jobs + c->node[i]->comp_jobs));
+		(!d->jobs || !(c->node[i]->run_jobs + c->node[i]->comp_jobs + c->node[i - 1]->run_jobs));
 }
 
 /* CPUs usable by this request, of all its nodes.  Number of nodes with any. */
@@ -485,11 +485,7 @@ static enum err fit_within_limits(struct core *c, struct requirements *r, enum f
 		return E_NODES_BUSY;
 	if (r->prefers && view == FIT_NOW) {
 		liked = *r;
-		liked.alt = r->prefer.alt;
-		liked.choice = NULL;
-		liked.alt_count = r->prefer.alt_count;
-		liked.feat = r->prefer.need;
-		liked.feat_count = r->prefer.need_count;
+		request_prefer(&liked);
 		e = fit_sized(c, &liked, view, mem, out);
 		if (e == E_OK)
 			e = fit_limits(c, r, mem, out);

@@ -9,6 +9,18 @@ uint64_t node_memory(const struct node *n)
 		n->real_memory_mb - n->mem_spec_limit_mb : 0;
 }
 
+uint32_t node_cpus_closed(const struct core *c, const struct node *n, const struct bitset *set, uint32_t first, uint32_t count)
+{
+	uint32_t unit = c->conf->selecttypeparameters & CR_SOCKET && n->cores_per_socket ? n->cores_per_socket : 1, cores = 0;
+
+	for (uint32_t k = 0; k < count; k++)
+		if (bitset_test(set, first + k)) {
+			cores += unit;
+			k += unit - 1 - k % unit;
+		}
+	return cores * node_tpc(n);
+}
+
 /* In the view these cores are used, too. */
 static void view_use(struct core *c, const struct node *n, const struct bitset *cores, struct core_view *v)
 {
@@ -75,16 +87,25 @@ static void view_socket_limit(struct core *c, const struct requirements *r, cons
 	v->used = used;
 }
 
-/* What the load has beyond the cores that are in use, promises and sharing jobs, is known by number only. */
-static void view_lifted(const struct node *n, const struct load *l, struct core_view *v)
+/* The cores that jobs have, and those that the partition's limits close. */
+static void view_cores(struct core *c, const struct requirements *r, const struct node *n, struct core_view *v)
 {
-	uint32_t held;
+	v->used = share_view(c, r, n);
+	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE)
+		v->part_used = share_part_cores(c, r->part, n);
+	v->used_cores = bitset_count(v->used);
+	view_socket_limit(c, r, n, v);
+}
+
+/* Only promises are known by number.  Where there is one, a job joins no others on their cores: see plan_loads(). */
+static void view_lifted(struct core *c, const struct requirements *r, const struct node *n, const struct load *l, struct core_view *v)
+{
+	uint32_t held = node_cpus_closed(c, n, n->cores_used, 0, n->cores_used->bits);
 
 	v->gres.live = true;
-	v->used = n->cores_used;
-	v->used_cores = bitset_count(v->used);
-	held = v->used_cores * node_tpc(n);
-	v->reserved_cpus = l->cpus > held ? l->cpus - held : 0;
+	view_cores(c, r, n, v);
+	if (l->cpus > held)
+		v->reserved_cpus = r->share && n->sharing_jobs && l->jobs > 1 ? n->cpus : l->cpus - held;
 }
 
 static void view_all(struct core *c, const struct requirements *r, const struct node *n,
@@ -109,17 +130,13 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 		v->mem_used = l->mem;
 		v->jobs = l->jobs;
 		v->gres.used = l->gres;
-		if (s->trial && r->max_cpus_node != INFINITE)
-			v->part_used = share_part_cores(c, r->part, n);
 		if (s->trial_lifted)
-			view_lifted(n, l, v);
+			view_lifted(c, r, n, l, v);
+		else if (s->trial && r->max_cpus_node != INFINITE)
+			v->part_used = share_part_cores(c, r->part, n);
 		return;
 	}
-	v->used = share_view(c, r, n);
-	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE)
-		v->part_used = share_part_cores(c, r->part, n);
-	v->used_cores = bitset_count(v->used);
-	view_socket_limit(c, r, n, v);
+	view_cores(c, r, n, v);
 	v->mem_used = n->mem_alloc_mb;
 	v->jobs = r->sharer_key && !v->used_cores && !n->cpus_alloc ? n->comp_jobs : node_jobs_there(n);
 	if (s->extra_counts && s->extra) {

@@ -31,6 +31,9 @@ struct core_view {
 };
 /* Memory that jobs may have of the node. */
 uint64_t node_memory(const struct node *n);
+/* The CPUs of a node that are closed to others by cores, of which `count` stand in the set from `first` on.  With
+ * CR_Socket these are whole sockets, also where a job with GPUs has only some of their cores. */
+uint32_t node_cpus_closed(const struct core *c, const struct node *n, const struct bitset *set, uint32_t first, uint32_t count);
 void node_view(struct core *c, const struct requirements *r, const struct node *n,
 	       enum fit_view view, struct core_view *v);
 /* fit.c: may this user's job go there, whoever runs there now? */

@@ -254,6 +254,8 @@ uint64_t request_kind(const struct core *c, const struct job *j);
 
 enum err request_build(struct core *c, const struct job *j, const struct part *p,
 		       struct requirements *r, struct err_text *why);
+/* What the job prefers takes the place of its constraint. */
+void request_prefer(struct requirements *r);
 /* Minutes a job may run in this partition; INFINITE. */
 uint32_t request_limit_min(const struct core *c, const struct job *j, const struct part *p);
 
@@ -326,6 +328,11 @@ struct job *share_job(const struct core *c, uint32_t id, const struct node *n);
 void devices_number_late(struct core *c, struct node *n);
 /* Nothing runs on the node but this user's jobs. */
 bool share_only_user(struct core *c, const struct node *n, uint32_t uid);
+/* Is a trial of preemption being asked, in which that job has given way? */
+static inline bool gone_in_trial(const struct placer *s, const struct job_alloc *a)
+{
+	return s->trial && a->gone_in == s->trial;
+}
 /* In a trial of preemption: does a job that stays keep the request from the node, by its user or label? */
 bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n);
 /* Does this job keep the request from its nodes, for its user or label? */
@@ -352,6 +359,10 @@ const char *node_lacks(const struct job *j, const struct node *n);
 /* window.c: reservations.  Sets r->closed for a start at that time; false when
  * it cannot start then. */
 bool window_set(struct core *c, struct requirements *r, int64_t at);
+/* Sets r->own to the next of the reservations in which the request is tried, or to NULL for outside.  The caller sets
+ * `when` and `magnets` of *at, and zeroes the rest.  False: there is no more. */
+struct resv_choice;
+bool window_next_own(const struct core *c, struct requirements *r, struct resv_choice *at);
 /* Seconds the job is wanted for at least. */
 int64_t window_length_sec(const struct core *c, const struct requirements *r);
 #define NODES_MAINTAINED_TEXT "ReqNodeNotAvail, Reserved for maintenance"

@@ -251,6 +251,15 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 	return E_OK;
 }
 
+void request_prefer(struct requirements *r)
+{
+	r->alt = r->prefer.alt;
+	r->alt_count = r->prefer.alt_count;
+	r->choice = NULL;
+	r->feat = r->prefer.need;
+	r->feat_count = r->prefer.need_count;
+}
+
 /* ---- numbers ----------------------------------------------------------- */
 static void request_nodes(struct core *c, struct requirements *r)
 {

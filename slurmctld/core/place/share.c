@@ -118,9 +118,12 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 	bitset_foreach(k, n->cores_used)
 		bitset_set(s->share_used, k);
 	links_build(c);
-	links_foreach(i, s, n)
-		if (job_shares(s->link[i].job) && !(r->sharer_key && s->link[i].job->alloc->open_to == r->sharer_key))
-			add_job(s, r, s->link[i].job, s->link[i].share);
+	links_foreach(i, s, n) {
+		const struct job *k = s->link[i].job;
+
+		if (job_shares(k) && !(r->sharer_key && k->alloc->open_to == r->sharer_key) && !gone_in_trial(s, k->alloc))
+			add_job(s, r, k, s->link[i].share);
+	}
 	return s->share_used;
 }
 
@@ -197,7 +200,7 @@ bool share_stayer_shuts(struct core *c, const struct requirements *r, const stru
 	links_foreach(i, s, n) {
 		const struct job *k = s->link[i].job;
 
-		if (k->alloc->gone_in == s->trial && k->alloc->gone_whole)
+		if (gone_in_trial(s, k->alloc) && k->alloc->gone_whole)
 			continue;
 		if (share_job_shuts(c, r, k))
 			return true;
@@ -213,8 +216,9 @@ const uint64_t *share_resv_gres(struct core *c, const struct resv *v, const stru
 	links_build(c);
 	links_foreach(i, s, n) {
 		const uint64_t *has = s->link[i].share->gres;
+		const struct job *k = s->link[i].job;
 
-		if (!has || resv_of_job(c, s->link[i].job) != v)
+		if (!has || resv_of_job(c, k) != v || (gone_in_trial(s, k->alloc) && k->alloc->gone_whole))
 			continue;
 		for (uint32_t t = 0; t < c->gres_type_count; t++)
 			units[t] += has[t];
@@ -234,7 +238,7 @@ struct bitset *share_part_cores(struct core *c, const struct part *p, const stru
 		const struct job_alloc *a = s->link[i].job->alloc;
 
 		if (!s->link[i].job->part || s->link[i].job->part->index != p->index || (a->yields_cores && !a->shares_cores) ||
-		    (s->trial && a->gone_in == s->trial))
+		    gone_in_trial(s, a))
 			continue;
 		for (uint32_t k = 0; k < sh->cores && k < n->cores; k++)
 			if (bitset_test(a->cores, sh->core_off + k))

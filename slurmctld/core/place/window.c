@@ -142,6 +142,17 @@ bool window_set(struct core *c, struct requirements *r, int64_t at)
 	return a == RESV_FREE || a == RESV_CLOSED;
 }
 
+bool window_next_own(const struct core *c, struct requirements *r, struct resv_choice *at)
+{
+	at->length_sec = c->resv_first ? window_length_sec(c, r) : 0;
+	while (resv_next_choice(c, r->job, at))
+		if (resv_leads_to(c, r->job, at->own, r->part)) {
+			r->own = at->own;
+			return true;
+		}
+	return false;
+}
+
 uint32_t window_now(struct core *c, struct requirements *r, struct err_text *desc)
 {
 	switch (window_ask(c, r, c->now)) {

@@ -18,8 +18,6 @@
 #include "slurmctld/core/sched/backfill_i.h"
 #include "slurmctld/core/sched/history.h"
 #include "slurmctld/core/sched/preempt.h"
-#include "slurmctld/core/state/resv.h"
-#include "wire/proto/assoc.h"
 
 #define SLICE_WORK    150000    /* nodes looked at */
 #define SLICE_GROUPS  4000      /* requests asked */
@@ -230,33 +228,35 @@ static bool start_now(struct core *c, struct backfill *b, const struct sched_ops
 	return true;
 }
 
-static bool has_other_qos(const struct job *j)
+/* Takes the job's promise out of the plan, and returns it; NULL: it has none. */
+static struct promise *promise_lift(struct core *c, struct backfill *b, const struct job *j)
 {
-	return job_str(j, JS_QOS_LIST) && !sched_is_het(j);
+	struct promise *own = b->plan.promises;
+
+	while (own && own->job_id != j->id)
+		own = own->next;
+	if (own) {
+		plan_remove(&b->plan, own);
+		plan_renew(c, &b->plan);
+	}
+	return own;
 }
 
-/* The job changes its QOS only by starting: else all that wait would go where there is room for one. */
 static bool start_in_other_qos(struct core *c, struct backfill *b, const struct sched_ops *ops,
 			       struct effects *out, const struct part_queue *q, struct job *j)
 {
-	const struct qos *named[JOB_QOS_MAX];
-	uint32_t count = qos_ranked(c, job_str(j, JS_QOS_LIST), named);
-	struct job there = *j;
-	struct plan_answer a;
+	struct plan_answer a = { .start = INT64_MAX };
+	struct promise *own;
 
-	for (uint32_t i = 0; i < count; i++) {
-		there.qos_id = named[i]->rec->id;
-		assoc_time_follow(c, &there);
-		arena_reset(&b->plan.place);
-		if (there.qos_id == j->qos_id ||
-		    resv_job_valid(c, j, job_str(j, JS_RESERVATION), named[i]->rec->name) == E_RESERVATION_ACCESS ||
-		    plan_job(c, &b->plan, &there, q->part, q->part_count, false, false, &a))
-			continue;
-		a.place.qos_id = there.qos_id;
+	if (!has_other_qos(j))
+		return false;
+	own = promise_lift(c, b, j);
+	arena_reset(&b->plan.place);
+	if (plan_in_other_qos(c, &b->plan, j, q->part, q->part_count, false, &a))
 		start_placed(c, ops, out, j, &a.place);
-		return true;
-	}
-	return false;
+	else if (own)
+		plan_add(c, &b->plan, own);
+	return a.start == c->now;
 }
 
 /* Those who had to go were suspended: their cores are there now. */
@@ -436,20 +436,6 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	return j->array && make_room(c, b, ops, out, e) == BF_STARTED ? BF_STARTED : BF_PROMISED;
 }
 
-/* Takes the job's promise out of the plan, and returns it; NULL: it has none. */
-static struct promise *promise_lift(struct core *c, struct backfill *b, const struct job *j)
-{
-	struct promise *own = b->plan.promises;
-
-	while (own && own->job_id != j->id)
-		own = own->next;
-	if (own) {
-		plan_remove(&b->plan, own);
-		plan_renew(c, &b->plan);
-	}
-	return own;
-}
-
 /* A job that was promised a start in one partition has its turn in the others: that promise is not in its own way, and
  * is void when it starts. */
 static enum outcome bf_try_elsewhere(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -489,7 +475,7 @@ static enum outcome bf_try(struct core *c, struct backfill *b, const struct sche
 
 		return soon != BF_WAITS || !group_of_job(j) ? soon : bf_try_elsewhere(c, b, ops, out, j->queued);
 	}
-	if (start_now(c, b, ops, out, q, j)) {
+	if (start_now(c, b, ops, out, q, j) || start_in_other_qos(c, b, ops, out, q, j)) {
 		rooms_close(c, NULL);
 		return BF_STARTED;
 	}
@@ -554,7 +540,7 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->dirty = false;
 	b->walk.last_set = false;
 	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
-	b->move_looks = b->spare = b->spare_beside = b->comeback_count = 0;
+	b->move_looks = b->spare = b->spare_beside = b->comeback_count = b->qos_turns.count = 0;
 	b->later_sorted = false;
 	b->round_work = turns_give(c, part_refuses);
 	b->turns = b->round_work;
@@ -799,6 +785,35 @@ static void comeback_step(struct core *c, struct backfill *b, const struct sched
 	}
 }
 
+/* Where a further QOS makes the job the first of a partition it starts, or is promised its start if that is sooner. */
+static void qos_visit_step(struct core *c, struct backfill *b, const struct sched_ops *ops, struct effects *out, struct qos_visit *v)
+{
+	struct promise *own;
+	struct plan_answer a;
+	bool must;
+
+	if (rooms_kept_for(c, v->job) || !may_promise(c, b, &v->queue, &v->there, &must))
+		return;
+	own = promise_lift(c, b, v->job);
+	attempt_count(b, &v->queue, v->job);
+	arena_reset(&b->plan.place);
+	if (plan_job(c, &b->plan, &v->there, &v->part, 1, true, must, &a) != E_OK || (own && own->start <= a.start)) {
+		if (own)
+			plan_add(c, &b->plan, own);
+		return;
+	}
+	misses_clear(&b->misses);
+	if (a.start == c->now) {
+		a.place.qos_id = v->there.qos_id;
+		start_placed(c, ops, out, v->job, &a.place);
+		b->starts++;
+		plan_started(c, &b->plan);
+	} else {
+		promise_note(c, b, ops, v->job, &v->key, &a.place, a.start, a.limit_sec);
+		parts_count(c, b, &v->queue, v->job);
+	}
+}
+
 /* ---- steps of a round -------------------------------------------------- */
 /* One entry of the round. */
 static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -821,6 +836,8 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		b->later_at += !in_order;
 		return;
 	}
+	if (in_order && has_other_qos(j) && !g->later)
+		qos_turns_add(c, &b->qos_turns, j);
 	if (in_order && q->part_all > 1)
 		lists_withhold(c, e, 0, walk_rival(c->sched, e));
 	if (in_order && put_aside(c, b, e)) {
@@ -830,8 +847,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 	c->stats.bf_depth++;
 	c->stats.bf_depth_try++;
 	result = bf_try(c, b, ops, out, e);
-	if (!in_order && (result == BF_SKIPPED || result == BF_WAITS) && has_other_qos(j) && group_of_job(j) &&
-	    start_in_other_qos(c, b, ops, out, q, j))
+	if (!in_order && (result == BF_SKIPPED || result == BF_WAITS) && group_of_job(j) && start_in_other_qos(c, b, ops, out, q, j))
 		result = BF_STARTED;
 	g = result == BF_STARTED ? NULL : group_of_job(j);
 	if (g && !g->later && queue_is_withheld(q) && b->comeback_count < COMEBACKS_MAX) {
@@ -839,7 +855,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		comeback_set(c, &b->comeback[b->comeback_count++], g, q->part_count);
 	}
 	/* in its other partitions and QOS when those ahead there have their promises */
-	if (g && (queue_is_withheld(q) || (in_order && result != BF_PROMISED && has_other_qos(j))))
+	if (g && (queue_is_withheld(q) || (in_order && has_other_qos(j))))
 		later_add(c, b, j->queued);
 	q->part_count = q->part_all;
 	if (g && j->reason == WAIT_LICENSES)
@@ -927,11 +943,16 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 	for (uint32_t n = 0; c->placer->work - start < SLICE_WORK && n < SLICE_GROUPS &&
 	     (e = bf_next(c, b)) != NULL; n++) {
 		struct comeback *k = b->later_sorted ? NULL : comeback_before(b, &e->tree.key);
+		struct qos_visit v;
 
-		if (k)
+		if (k) {
 			comeback_step(c, b, ops, out, k, e->tree.key);
-		else
+		} else if (b->qos_turns.count && qos_visit_begin(c, &b->qos_turns, b->later_sorted ? NULL : &e->tree.key, &v)) {
+			qos_visit_step(c, b, ops, out, &v);
+			qos_visit_end(&v);
+		} else {
 			bf_step(c, b, ops, out, e);
+		}
 	}
 	b->round_work += c->placer->work - start;
 	if (e)

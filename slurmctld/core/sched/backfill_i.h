@@ -6,6 +6,7 @@
 
 #include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/misses.h"
+#include "slurmctld/core/sched/other_qos.h"
 
 #define AHEAD_MAX 64    /* groups with several jobs among the promised */
 
@@ -71,6 +72,7 @@ struct backfill {
 	uint32_t later_count, later_cap, later_at;
 	struct comeback comeback[COMEBACKS_MAX];
 	uint32_t comeback_count;
+	struct qos_turns qos_turns;
 	bool later_sorted;              /* the walk is done: now these */
 	bool turns;                     /* not everybody is looked at in this round */
 	uint64_t round_work;

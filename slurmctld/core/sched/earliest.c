@@ -133,8 +133,8 @@ static enum err plan_now(struct core *c, struct plan *p, struct requirements *r,
 	return e;
 }
 
-/* limit 0: at that time, were nothing promised. */
-static enum err request_at(struct core *c, struct plan *p, struct requirements *r, int64_t at,
+/* In r->own, or outside of all reservations. */
+static enum err request_in(struct core *c, struct plan *p, struct requirements *r, int64_t at,
 			   int64_t limit, struct placement *out)
 {
 	struct arena_mark before;
@@ -156,6 +156,23 @@ static enum err request_at(struct core *c, struct plan *p, struct requirements *
 	c->placer->busy_first = false;
 	c->placer->load = NULL;
 	arena_back(&c->placer->mem, before);
+	return e;
+}
+
+/* In any reservation that is open to it then.  limit 0: at that time, were nothing promised or reserved. */
+static enum err request_at(struct core *c, struct plan *p, struct requirements *r, int64_t at,
+			   int64_t limit, struct placement *out)
+{
+	struct resv_choice in = { .when = at };
+	const struct resv *first = r->own;
+	enum err e = E_NODES_BUSY;
+
+	if (!limit || !c->resv_first)
+		return request_in(c, p, r, at, limit, out);
+	in.magnets = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_allow_magnetic_slot));
+	while (e != E_OK && window_next_own(c, r, &in))
+		e = request_in(c, p, r, at, limit, out);
+	r->own = first;
 	return e;
 }
 
@@ -332,6 +349,12 @@ static bool fills_gaps(const struct core *c, const struct job *j)
 	return assoc_lifts(c, j, QOS_NO_RESERVE) && preempt_enabled(c);
 }
 
+/* Now, for all its time or else for less. */
+static enum err plan_start(struct core *c, struct plan *p, struct requirements *r, int64_t *limit_sec, struct placement *out)
+{
+	return plan_now(c, p, r, fills_gaps(c, r->job) ? 60 : *limit_sec, out) == E_OK ? E_OK : plan_shorter(c, p, r, limit_sec, out);
+}
+
 /* Nodes are not kept for a job that would be refused them: whole nodes may be more than it may have, and what it asks
  * for less than it must. */
 static bool within_limits(struct core *c, struct plan *p, const struct requirements *r, struct placement *pl)
@@ -403,8 +426,7 @@ static enum err plan_parts(struct core *c, struct plan *p, const struct job *j,
 		arena_reset(&c->placer->mem);
 		if (request_build(c, j, part[i], &r, NULL))
 			continue;
-		if (!wait && k.from <= c->now && (plan_now(c, p, &r, fills_gaps(c, j) ? 60 : limit, &pl) == E_OK ||
-						  plan_shorter(c, p, &r, &limit, &pl) == E_OK)) {
+		if (!wait && k.from <= c->now && plan_start(c, p, &r, &limit, &pl) == E_OK) {
 			*out = (struct plan_answer){c->now, limit, pl};
 			return E_OK;
 		}
@@ -456,7 +478,7 @@ static bool het_one(struct core *c, struct job *j, struct placement *pl, void *a
 		    request_build(c, j, part[i], &r, NULL))
 			continue;
 		if (!w->at)
-			e = plan_now(c, w->p, &r, limit, pl);
+			e = plan_start(c, w->p, &r, &limit, pl);
 		else
 			e = request_at(c, w->p, &r, w->at, w->promises ? limit : 0, pl);
 		if (e == E_OK && (!w->at || !w->promises || within_limits(c, w->p, &r, pl)))
@@ -517,13 +539,13 @@ char *placement_nodes(struct core *c, const struct placement *pl)
 
 #define PROMISES_MOST 4         /* with more, a trial would cost as much as a round */
 
-/* Has the promise been made by plan_job(), in the job's only partition? */
+/* Has the promise been made by plan_job(), in the job's only partition and QOS? */
 static bool can_move(struct core *c, const struct promise *m)
 {
 	const struct job *j = job_find(c, m->job_id);
 
 	return j && job_is_pending(j) && !sched_is_het(j) && !het_is_part(j) && !rooms_kept_for(c, j) &&
-	       !strchr(job_str(j, JS_PARTITION), ',');
+	       !strchr(job_str(j, JS_PARTITION), ',') && !job_str(j, JS_QOS_LIST);
 }
 
 static bool fits_without_promises(struct core *c, struct arena *mem, const struct sched_entry *e, uint32_t most_nodes)

@@ -271,15 +271,12 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 static enum err gate_place_any(struct core *c, struct requirements *r, struct gate_ask *t)
 {
 	const struct resv *first = r->own;
-	int64_t length = window_length_sec(c, r);
 	enum err e = E_RESERVATION_BUSY;        /* where none lets it in, it keeps no nodes from others */
 
 	t->reason = WAIT_RESERVATION;
-	for (struct resv_choice at = {0}; e != E_OK && resv_next_choice(c, r->job, length, &at);) {
-		if (!resv_leads_to(c, r->job, at.own, r->part))
-			continue;
-		r->own = at.own;
+	for (struct resv_choice at = { .when = c->now, .magnets = true }; e != E_OK && window_next_own(c, r, &at);) {
 		e = gate_place_in(c, r, t);
+		t->busy_in_resv |= at.own && e == E_NODES_BUSY;
 	}
 	r->own = first;
 	return e;

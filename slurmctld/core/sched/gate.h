@@ -35,6 +35,7 @@ struct gate_ask {
 	struct err_text *desc;          /* in words; may be NULL */
 	bool by_node;                   /* the job waits for nodes that it named, and needs no others */
 	bool busy;                      /* the job waits for nodes in one of its partitions */
+	bool busy_in_resv;              /* or in a reservation that it names or that draws it */
 };
 /* E_RESERVATION_BUSY, E_ACCOUNTING_POLICY, E_PORTS_BUSY, E_NODES_BUSY: not now. */
 enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t);

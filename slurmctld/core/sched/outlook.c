@@ -78,6 +78,15 @@ static void outlook_note(struct core *c, struct plan *p, const struct sched_ops 
 	free(nodes);
 }
 
+/* The earliest start in any QOS of the job. */
+static enum err plan_any_qos(struct core *c, struct plan *p, const struct job *j, struct part *const *part, uint32_t parts,
+			     bool must, struct plan_answer *out)
+{
+	enum err e = plan_job(c, p, j, part, parts, true, must, out);
+
+	return plan_in_other_qos(c, p, j, part, parts, true, out) ? E_OK : e;
+}
+
 /* False: no time is known. */
 static bool outlook_job(struct core *c, struct plan *p, const struct sched_ops *ops,
 			struct sched_entry *e, bool must)
@@ -91,7 +100,7 @@ static bool outlook_job(struct core *c, struct plan *p, const struct sched_ops *
 	arena_reset(&p->place);
 	if (!sched_is_het(e->job)) {
 		if (job_may_start_in_any(c, e->job, q->part, q->part_count, true) ||
-		    plan_job(c, p, e->job, q->part, q->part_count, true, must, &a))
+		    plan_any_qos(c, p, e->job, q->part, q->part_count, must, &a))
 			return false;
 		outlook_note(c, p, ops, e->job, &e->tree.key, &a.place, a.start, a.limit_sec);
 		return true;
@@ -118,7 +127,7 @@ static void outlook_tasks(struct core *c, struct plan *p, struct sched_entry *e,
 	p->preempts = false;
 	for (uint32_t i = 1; i < n && i < ARRAY_TASKS && c->placer->work < work_most; i++) {
 		arena_reset(&p->place);
-		if (plan_job(c, p, e->job, q->part, q->part_count, true, true, &at))
+		if (plan_any_qos(c, p, e->job, q->part, q->part_count, true, &at))
 			return;
 		plan_promise(c, p, e->job, &e->tree.key, &at.place, at.start, at.limit_sec);
 	}
@@ -373,7 +382,7 @@ enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 		plan_copy_ahead(c, &own, &outlook_get(c->sched)->plan, j);
 	/* When a limit lets it through nobody knows, and it is no reason to refuse the job. */
 	c->placer->limits_aside = true;
-	result = plan_job(c, &own, j, part, parts, true, true, &a);
+	result = plan_any_qos(c, &own, j, part, parts, true, &a);
 	if (result != E_OK) {
 		c->placer->part_aside = true;
 		result = plan_job(c, &own, j, part, parts, true, true, &a);

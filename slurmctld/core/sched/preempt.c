@@ -13,6 +13,7 @@
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/resv.h"
 
 #define SPARE_TRIES 64          /* how many are tried to be spared */
 #define ALONE_TRIES 32          /* candidates tried each by itself */
@@ -47,6 +48,8 @@ struct trial {
 	bool going;                     /* jobs make room already */
 	bool over;                      /* so do some who were promised their start */
 	bool licenses;                  /* it waits for some that others have */
+	bool shared_or_stopped;         /* some job shares its cores, or has given them up */
+	bool preferred;                 /* only the nodes of --prefer count */
 	struct claim *claim;
 	uint32_t claims;
 	struct candidate *v;
@@ -129,8 +132,7 @@ static void candidates_find(struct trial *t)
 		struct job *k = e->job;
 		struct preempt_rank r;
 
-		if (!job_is_running(k) || preempt_is_going(k) || !k->alloc || het_is_part(k) ||
-		    !may_go(t, k))
+		if (!preempt_would_free(c, k) || het_is_part(k) || !may_go(t, k))
 			continue;
 		preempt_rank_of(c, k, NULL, &r);
 		t->v[t->all++] = (struct candidate){
@@ -170,26 +172,52 @@ static void trial_lift(struct core *c, bool back)
 	c->placer->trial_lifted = !back;
 }
 
-/* One request beside what is left. */
-static bool request_fits(struct trial *t, struct requirements *r, int64_t limit_sec,
-			 struct placement *out)
+static bool some_cores_are_reserved(const struct core *c)
 {
-	bool exact = r->any_gres || r->tps || r->cfg_cores > 1 || r->cfg_sockets > 1, fits;
-	struct core *c = t->c;
-	struct arena_mark before;
+	for (const struct resv *v = c->resv_first; v; v = v->next)
+		if (v->core_text)
+			return true;
+	return false;
+}
 
-	stopped_keep_cores(c, r);
-	before = arena_mark(&c->placer->mem);
+/* Does it matter which cores and devices are free, and not only how many? */
+static bool must_lift(const struct trial *t, const struct requirements *r)
+{
+	return t->shared_or_stopped || r->any_gres || r->tps || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->cr_type & CR_SOCKET ||
+		value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || some_cores_are_reserved(t->c);
+}
+
+static bool fits_in_any_window(struct core *c, struct requirements *r, struct placement *out)
+{
+	for (struct resv_choice at = { .when = c->now, .magnets = true }; window_next_own(c, r, &at);) {
+		if (!window_set(c, r, c->now))
+			continue;
+		stopped_keep_cores(c, r);
+		if (fit_request(c, r, FIT_LOAD, &c->sched->preempt_mem, out) == E_OK)
+			return true;
+	}
+	return false;
+}
+
+/* One request beside what is left. */
+static bool request_fits(struct trial *t, struct requirements r, struct placement *out)
+{
+	bool exact = must_lift(t, &r), fits;
+	struct core *c = t->c;
+	const struct arena_mark before = arena_mark(&c->placer->mem);
+
+	if (t->preferred && r.prefers)
+		request_prefer(&r);
 	if (t->plan)
-		profile_loads(c, t->p, r->part, r->alone ? r->alone->nodes : r->cand, c->now,
-			      c->now + limit_sec + t->leave_sec,
-			      PL_PROMISES | (r->any_gres || r->whole ? PL_GRES : 0));
+		profile_loads(c, t->p, r.part, r.alone ? r.alone->nodes : r.cand, c->now,
+			      c->now + plan_limit_sec(c, r.job, r.part) + t->leave_sec,
+			      PL_PROMISES | (r.any_gres || r.whole ? PL_GRES : 0));
 	c->placer->load = t->plan ? t->p->load : t->p->base;
 	c->placer->coming = c->placer->usable;
 	c->placer->trial = c->placer->trials;
 	if (exact)
 		trial_lift(c, false);
-	fits = fit_request(c, r, FIT_LOAD, &c->sched->preempt_mem, out) == E_OK;
+	fits = fits_in_any_window(c, &r, out);
 	if (exact)
 		trial_lift(c, true);
 	c->placer->trial = 0;
@@ -209,9 +237,7 @@ static bool component_fits(struct core *c, struct job *j, struct placement *out,
 
 		arena_reset(&c->placer->mem);
 		if ((!wait || job_wait_is_planned(wait)) &&
-		    !request_build(c, j, part[i], &r, NULL) &&
-		    window_set(c, &r, c->now) &&
-		    request_fits(arg, &r, plan_limit_sec(c, j, part[i]), out))
+		    !request_build(c, j, part[i], &r, NULL) && request_fits(arg, r, out))
 			return true;
 	}
 	return false;
@@ -245,7 +271,7 @@ static bool trial_fits(struct trial *t)
 	if (t->licenses && !licenses_suffice(t))
 		return false;
 	if (t->part) {
-		if (!request_fits(t, &t->r, plan_limit_sec(t->c, t->job, t->part), &pl))
+		if (!request_fits(t, t->r, &pl))
 			return false;
 		t->place[0] = pl;
 		return true;
@@ -454,6 +480,10 @@ static void trial_loads(struct trial *t)
 	profile_build(c, t->p, 1);
 	c->placer->trials += c->placer->trials == UINT32_MAX ? 2 : 1;
 	c->placer->trial_owners = false;
+	for (const struct holder *e = c->placer->holders; e && !t->shared_or_stopped; e = e->next)
+		t->shared_or_stopped = e->job->alloc && (e->job->alloc->shares || e->job->alloc->yields_cores);
+	if (t->shared_or_stopped)
+		profile_weigh_anew(c, t->p);
 	for (const struct holder *e = c->placer->holders; e; e = e->next) {
 		c->placer->trial_owners |= job_owns(e->job);
 		if (!preempt_is_going(e->job) || !e->job->alloc)
@@ -475,6 +505,15 @@ static void trial_loads(struct trial *t)
 	}
 }
 
+/* Do reservations leave the request anything to look for? */
+static bool has_window(struct core *c, struct requirements r)
+{
+	for (struct resv_choice at = { .when = c->now, .magnets = true }; window_next_own(c, &r, &at);)
+		if (window_set(c, &r, c->now))
+			return true;
+	return false;
+}
+
 static bool trial_begin(struct trial *t)
 {
 	struct core *c = t->c;
@@ -490,14 +529,34 @@ static bool trial_begin(struct trial *t)
 	}
 	if (t->licenses && !conf_sub_set(c->conf, CONF_SUB(preemptparameters, reclaim_licenses)))
 		return false;
-	if (t->part && ((wait && !job_wait_is_planned(wait)) ||
-			request_build(c, j, t->part, &t->r, NULL) || !window_set(c, &t->r, c->now)))
+	if (t->part && ((wait && !job_wait_is_planned(wait)) || request_build(c, j, t->part, &t->r, NULL) || !has_window(c, t->r)))
 		return false;
 	if (!t->part)
 		het_gather(c, j, &c->sched->preempt_mem, &t->het);
 	claims_find(t);
 	trial_loads(t);
 	return true;
+}
+
+/* Nobody gives way for --prefer alone.  But where some have to, they are sought on the preferred nodes first. */
+static bool fits_already(struct trial *t)
+{
+	if (trial_fits(t))
+		return true;
+	for (const struct job *k = t->job; k; k = k->ties->het_next)
+		t->preferred |= job_str(k, JS_PREFER) != NULL;
+	return t->preferred && trial_fits(t);
+}
+
+static uint32_t enough_anywhere(struct trial *t)
+{
+	uint32_t n = enough_of(t);
+
+	if (n || !t->preferred)
+		return n;
+	t->preferred = false;
+	first_go(t, 0, t->all);
+	return enough_of(t);
 }
 
 enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p,
@@ -510,9 +569,9 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 	out->count = out->grace_sec = 0;
 	if (!trial_begin(&t))
 		return PREEMPT_NONE;
-	if (!trial_fits(&t)) {
+	if (!fits_already(&t)) {
 		candidates_find(&t);
-		n = t.all ? enough_of(&t) : 0;
+		n = t.all ? enough_anywhere(&t) : 0;
 		if (!n)
 			return PREEMPT_NONE;
 		if (n > 1 && !youngest_first(c) && !strict_order(c))

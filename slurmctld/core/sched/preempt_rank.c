@@ -108,20 +108,22 @@ uint16_t preempt_mode_of(const struct core *c, const struct job *j)
 	return r.mode;
 }
 
-/* The job's reservation, if that lends its nodes (MaxStartDelay). */
-static const struct resv *lender_of(const struct core *c, const struct job *j)
+/* Has a reservation that j names lent nodes to k (MaxStartDelay)?  k NULL: may it lend any? */
+static bool lends_to(const struct core *c, const struct job *j, const struct job *k)
 {
-	const struct resv *v = resv_of_job(c, j);
+	for (struct resv_choice at = { .when = c->now }; resv_next_choice(c, j, &at);) {
+		const struct resv *v = at.own;
 
-	return v && v->max_start_delay && v->nodes ? v : NULL;
+		if (v && v->max_start_delay && v->nodes &&
+		    (!k || (v != resv_of_job(c, k) && k->rare->warn_time <= v->max_start_delay && bitset_overlap(k->alloc->nodes, v->nodes))))
+			return true;
+	}
+	return false;
 }
 
 bool preempt_borrows(const struct core *c, const struct job *k, const struct job *from)
 {
-	const struct resv *v = k->rare->warn_flags & KILL_JOB_RESV ? lender_of(c, from) : NULL;
-
-	return v && v != resv_of_job(c, k) && k->rare->warn_time <= v->max_start_delay && k->alloc &&
-	       bitset_overlap(k->alloc->nodes, v->nodes);
+	return k->rare->warn_flags & KILL_JOB_RESV && k->alloc && lends_to(c, from, k);
 }
 
 uint32_t preempt_grace(const struct core *c, const struct job *k, const struct job *by)
@@ -143,7 +145,7 @@ bool preempt_has_below(const struct core *c, const struct job *j, const struct p
 {
 	struct preempt_rank r;
 
-	if (lender_of(c, j))
+	if (lends_to(c, j, NULL))
 		return true;
 	preempt_rank_of(c, j, p, &r);
 	if (preempt_by_qos(c))
@@ -167,7 +169,13 @@ int64_t preempt_from(const struct core *c, const struct job *j)
 
 bool preempt_is_going(const struct job *j)
 {
-	return job_is_completing(j) || (j->run->preempt_time && job_is_running(j));
+	return job_is_completing(j) || (j->run->preempt_time && !job_is_pending(j) && !job_is_finished(j));
+}
+
+bool preempt_would_free(const struct core *c, const struct job *j)
+{
+	return j->alloc && !preempt_is_going(j) &&
+		(job_is_running(j) || (job_base(j) == JOB_SUSPENDED && preempt_mode_of(c, j) != PREEMPT_MODE_SUSPEND));
 }
 
 int64_t preempt_gives_way_from(const struct core *c, const struct preempt_rank *mine, const struct job *j, const struct job *k)
@@ -193,7 +201,7 @@ int64_t preempt_frees_at(const struct core *c, const struct job *j, const struct
 	const struct job *leader = het_is_part(k) ? het_leader(c, k) : k;
 	int64_t from = 0;
 
-	if (!leader || !job_is_running(k) || !k->alloc || preempt_is_going(k))
+	if (!leader || !preempt_would_free(c, k))
 		return 0;
 	for (const struct job *m = j; m; m = p ? NULL : m->ties->het_next) {
 		const struct part *in = p ? p : m->part;

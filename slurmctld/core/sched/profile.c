@@ -119,25 +119,13 @@ static void times_sort(struct profile *p)
 	p->time_count = n;
 }
 
-/* The CPUs of a node that are closed to others by cores, of which `count` stand in the set from `first` on.  With
- * CR_Socket these are whole sockets, also where a job with GPUs has only some of their cores. */
-static uint32_t cpus_closed(const struct core *c, const struct node *n, const struct bitset *set, uint32_t first,
-			    uint32_t count)
-{
-	uint32_t unit = c->conf->selecttypeparameters & CR_SOCKET && n->cores_per_socket ? n->cores_per_socket : 1, cores = 0;
-
-	for (uint32_t k = 0; k < count; k++)
-		if (bitset_test(set, first + k)) {
-			cores += unit;
-			k += unit - 1 - k % unit;
-		}
-	return cores * node_tpc(n);
-}
-
 static uint32_t share_cpus(const struct core *c, const struct job_alloc *a,
 			   const struct job_share *s)
 {
-	return cpus_closed(c, c->node[s->node], a->cores, s->core_off, s->cores);
+	const struct node *n = c->node[s->node];
+
+	/* a whole node is taken with its specialized cores */
+	return a->whole_node ? s->cores * node_tpc(n) : node_cpus_closed(c, n, a->cores, s->core_off, s->cores);
 }
 
 static uint32_t count_change(uint32_t have, uint32_t by, bool add)
@@ -184,16 +172,28 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 
 		if (a->completing && !bitset_test(a->completing, s->node))
 			continue;
-		l->cpus = count_change(l->cpus, share_cpus(c, a, s), there);
-		if (!all) {             /* the last one leaves the whole node when it is suspended */
-			l->jobs = l->cpus ? (l->jobs ? l->jobs : 1) : c->node[s->node]->comp_jobs;
-			continue;
+		if (!a->yields_cores) {
+			l->cpus = count_change(l->cpus, a->shares ? 0 : share_cpus(c, a, s), there);
+			l->jobs = count_change(l->jobs, 1, there);
 		}
-		l->jobs = count_change(l->jobs, 1, there);
+		if (!all)
+			continue;
 		l->mem = there ? l->mem + s->mem_mb : l->mem > s->mem_mb ? l->mem - s->mem_mb : 0;
 		for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++)
 			l->gres[t] = there ? l->gres[t] + s->gres[t] :
 				l->gres[t] > s->gres[t] ? l->gres[t] - s->gres[t] : 0;
+	}
+}
+
+void profile_weigh_anew(struct core *c, struct profile *p)
+{
+	for (uint32_t i = 0; i < p->node_count; i++)
+		p->base[i].cpus = p->base[i].jobs = 0;
+	for (const struct holder *e = c->placer->holders; e; e = e->next) {
+		if (!e->job->alloc)
+			continue;
+		alone_weigh(c, p, e->job, true);
+		profile_weigh(c, p, e->job, false, true);
 	}
 }
 
@@ -300,7 +300,7 @@ static void base_read(const struct core *c, struct profile *p, uint32_t node)
 	const struct node *n = c->node[node];
 	struct load *b = &p->base[node];
 
-	b->cpus = c->conf->selecttypeparameters & CR_SOCKET ? cpus_closed(c, n, n->cores_used, 0, n->cores_used->bits) :
+	b->cpus = c->conf->selecttypeparameters & CR_SOCKET ? node_cpus_closed(c, n, n->cores_used, 0, n->cores_used->bits) :
 		bitset_count(n->cores_used) * node_tpc(n);
 	if (n->sharing_jobs && b->cpus < n->cpus_alloc)
 		b->cpus = n->cpus_alloc < n->cpus ? n->cpus_alloc : n->cpus;
@@ -592,7 +592,7 @@ static struct share_kept share_promised(const struct core *c, const struct place
 
 	if (pl->kept)
 		return pl->kept[i];
-	return (struct share_kept){ cpus_closed(c, c->node[s->node], pl->cores, s->core_off, s->cores), s->mem_mb };
+	return (struct share_kept){ node_cpus_closed(c, c->node[s->node], pl->cores, s->core_off, s->cores), s->mem_mb };
 }
 
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,

@@ -80,6 +80,8 @@ void profile_add(struct core *c, struct profile *p, const struct promise *pr);
 struct bitset *profile_alone_nodes(struct core *c, const struct job *j, const struct part *p, const struct bitset *nodes);
 /* What is in use now, as if this job were (not) there; all: its memory and gres too. */
 void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool all, bool there);
+/* profile_weigh() counts neither shared cores nor suspended jobs.  Where there are any, this has to come first. */
+void profile_weigh_anew(struct core *c, struct profile *p);
 /* For all nodes of set: the highest load in [from, to) into p->load, for a request in that partition.
  * PL_GRES: gres too, else NULL. */
 #define PL_GRES     1u

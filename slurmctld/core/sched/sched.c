@@ -9,6 +9,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/foresee.h"
 #include "slurmctld/core/sched/history.h"
+#include "slurmctld/core/sched/other_qos.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/sched/sched_i.h"
@@ -206,13 +207,8 @@ static enum err place_when_empty(struct core *c, const struct job *j, const stru
 	e = request_build(c, j, p, &r, why);
 	if (e)
 		return e;
-	if (r.prefers && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_prefer_validation))) {
-		r.alt = r.prefer.alt;   /* that takes the place of its constraint */
-		r.alt_count = r.prefer.alt_count;
-		r.choice = NULL;
-		r.feat = r.prefer.need;
-		r.feat_count = r.prefer.need_count;
-	}
+	if (r.prefers && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, ignore_prefer_validation)))
+		request_prefer(&r);
 	if (r.max_nodes < r.min_nodes || cand_count(&r) < r.min_nodes)
 		return too_large(c, &r, why);
 	c->placer->topo_never = false;
@@ -474,10 +470,9 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 		return;
 	c->placer->blocked = c->placer->closed_nodes;
 	if (job_str(j, JS_RESERVATION)) {       /* only those who wait for the same */
-		const struct resv *v = resv_of_job(c, j);
-
-		if (v && v->nodes)
-			bitset_or(c->placer->closed_nodes, v->nodes);
+		for (struct resv_choice at = { .when = c->now }; resv_next_choice(c, j, &at);)
+			if (at.own && at.own->nodes && resv_admits(c, at.own, j, NULL))
+				bitset_or(c->placer->closed_nodes, at.own->nodes);
 		return;
 	}
 	if (by_node) {
@@ -543,6 +538,11 @@ static void hold_back_het(struct core *c, struct part_queue *q, const struct job
 	}
 }
 
+static bool others_are_in_the_way(enum err e, const struct gate_ask *t)
+{
+	return e != E_OK && (e == E_NODES_BUSY || t->busy || t->busy_in_resv || t->reason == WAIT_LICENSES);
+}
+
 struct main_het {
 	struct gate_ask ask;            /* of the component that was last asked for */
 	struct err_text desc;
@@ -569,8 +569,7 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 
 	het_gather(c, j, &c->sched->out_mem, &h);
 	started = het_place(c, &h, main_het_try, &m);
-	if (!started && (m.err == E_NODES_BUSY || m.ask.reason == WAIT_LICENSES) &&
-	    preempt_make_room(c, ops, out, q, j)) {
+	if (!started && others_are_in_the_way(m.err, &m.ask) && preempt_make_room(c, ops, out, q, j)) {
 		c->placer->usable_valid = false;
 		started = het_place(c, &h, main_het_try, &m);
 	}
@@ -602,15 +601,39 @@ static bool fits_in_later_turn(struct core *c, const struct part_queue *q, struc
 	return fits;
 }
 
+/* Starts j in the partitions of q, if need be where others are suspended for it.  `as` is j, or j in another QOS. */
+static enum err main_start(struct core *c, const struct sched_ops *ops, struct effects *out, const struct part_queue *q,
+			   struct job *j, struct job *as, struct gate_ask *t)
+{
+	struct placement pl;
+	enum err err;
+
+	t->mem = &c->sched->out_mem;
+	t->place = &pl;
+	err = place_job(c, as, q->part, q->part_count, t);
+	if (others_are_in_the_way(err, t) && !fits_in_later_turn(c, q, as) && preempt_make_room(c, ops, out, q, as)) {
+		c->placer->usable_valid = false;
+		err = place_job(c, as, q->part, q->part_count, t);
+	}
+	if (err == E_OK) {
+		pl.qos_id = as == j ? 0 : as->qos_id;
+		ops->start(c, j, &pl, false, out);
+		sched_follow(c);
+		fit_started(c, &pl);
+	}
+	t->place = NULL;
+	arena_reset(&c->sched->out_mem);
+	return err;
+}
+
 /* Try the best job of a group.  True: it has left that, as a rule because it started. */
 static bool main_try(struct core *c, const struct sched_ops *ops, struct effects *out,
 		     struct sched_group *g)
 {
 	struct part_queue *q = g->queue;
 	struct job *j = group_head(g)->job;
-	struct placement pl;
 	struct err_text desc;
-	struct gate_ask t = { .mem = &c->sched->out_mem, .place = &pl, .desc = &desc };
+	struct gate_ask t = { .desc = &desc };
 	enum err err;
 
 	q->cursor = g->tree.key;
@@ -623,27 +646,15 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 		q->cursor_set = sched_key_compare(&now, &q->cursor) > 0;        /* else it comes before again */
 		return true;
 	}
-	err = place_job(c, j, q->part, q->part_count, &t);
-	if ((err == E_NODES_BUSY || t.busy || t.reason == WAIT_LICENSES) && !fits_in_later_turn(c, q, j) &&
-	    preempt_make_room(c, ops, out, q, j)) {
-		c->placer->usable_valid = false;
-		err = place_job(c, j, q->part, q->part_count, &t);
-	}
-	if (err == E_OK) {
-		ops->start(c, j, &pl, false, out);
-		sched_follow(c);
-		fit_started(c, &pl);
-		arena_reset(&c->sched->out_mem);
-		return true;
-	}
-	arena_reset(&c->sched->out_mem);
-	if (!group_of_job(j))
+	err = main_start(c, ops, out, q, j, j, &t);
+	if (err == E_OK || !group_of_job(j))
 		return true;
 	if (t.reason == WAIT_RESOURCES && is_behind(c, q, j))
 		note_head(c, ops, j->queued, WAIT_PRIORITY, NULL, false);
 	else
 		note_head(c, ops, j->queued, t.reason, desc.text, t.by_node);
-	if (must_hold_back(c, err, t.reason) && (!queue_is_withheld(q) || possible_in_turn(c, q, j)))
+	if ((must_hold_back(c, err, t.reason) || (t.busy_in_resv && job_str(j, JS_RESERVATION))) &&
+	    (!queue_is_withheld(q) || possible_in_turn(c, q, j)))
 		hold_back(c, q, j, t.by_node);
 	return false;
 }
@@ -684,6 +695,29 @@ static bool main_try_turn(struct core *c, const struct sched_ops *ops, struct ef
 	return left;
 }
 
+/* Gives jobs those turns in further QOS that come before `next`.  True: one has started. */
+static bool main_try_other_qos(struct core *c, const struct sched_ops *ops, struct effects *out, struct qos_turns *turns,
+			       const struct sched_key *next)
+{
+	enum err err = E_NODES_BUSY;
+	struct qos_visit v;
+
+	while (err != E_OK && qos_visit_begin(c, turns, next, &v)) {
+		const struct bitset *blocked = c->placer->blocked;
+		struct gate_ask t = { 0 };
+
+		c->placer->blocked = rooms_shut(c, &v.queue, &v.there, blocked);
+		err = main_start(c, ops, out, &v.queue, v.job, &v.there, &t);
+		c->placer->blocked = blocked;
+		if (err == E_OK)
+			rooms_used(c, v.there.id);
+		else if (group_of_job(v.job) && must_hold_back(c, err, t.reason))
+			hold_back(c, &v.queue, &v.there, t.by_node);
+		qos_visit_end(&v);
+	}
+	return err == E_OK;
+}
+
 #define MAIN_WORK 1000000       /* nodes looked at in one slice */
 
 static void main_pass(struct core *c, const struct sched_ops *ops, struct effects *out)
@@ -692,7 +726,9 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	uint64_t work = c->placer->work;
 	struct sched_group *g;
 	struct sched_key key;
+	struct qos_turns turns;
 
+	turns.count = 0;
 	s->main_left = false;
 	s->pass++;
 	queue_rewind(s);
@@ -705,26 +741,28 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	while ((g = queue_next(c, NULL, &key)) != NULL) {
 		struct part_queue *q = g->queue;
 		struct sched_key before = q->cursor;
-		bool set = q->cursor_set;
+		bool set = q->cursor_set, waits;
 		struct job *j = group_head(g)->job;
 		uint32_t left = j->array ? j->array->left : 0;
 
 		if (preempt_go_on(c, ops, out, j, key.tier & ~TIER_EXPEDITED))
 			sched_follow(c);
 		g = group_of_job(j);
-		if (g && !main_try_turn(c, ops, out, g))
-			continue;
+		waits = g && !main_try_turn(c, ops, out, g);
+		if (waits && !q->turn && has_other_qos(j) && group_of_job(j))
+			qos_turns_add(c, &turns, j);
 		/* an array's record stays while tasks are left: it is next again */
-		if (left > 1 && q->cursor_set) {
+		if (!waits && left > 1 && q->cursor_set) {
 			q->cursor = before;
 			q->cursor_set = set;
 		}
+		/* a job that starts in another QOS holds nobody back any more: the pass begins anew */
+		s->main_left = turns.count && main_try_other_qos(c, ops, out, &turns, queue_next(c, NULL, &key) ? &key : NULL);
 		/* Thousands that start at once keep others waiting: the next slice goes
 		 * on from the best job that is left. */
-		if (c->placer->work - work > MAIN_WORK) {
-			s->main_left = true;
+		s->main_left |= !waits && c->placer->work - work > MAIN_WORK;
+		if (s->main_left)
 			return;
-		}
 	}
 	if (preempt_go_on(c, ops, out, NULL, 0))
 		sched_follow(c);

@@ -76,6 +76,11 @@ void widths_find(struct core *c);
 int64_t widths_due(const struct core *c);
 /* In the main pass: would the nodes that are free give the job more, or less, than a limit of accounts allows? */
 bool sched_limit_refuses(struct core *c, const struct job *j);
+struct qos;
+/* Move the job to q, one of the QOS that it names, with the priority that follows. */
+void job_qos_take(struct core *c, struct job *j, const struct qos *q);
+/* The same with a copy of the job, to ask questions about.  job_texts_free() ends it. */
+void job_as_in_qos(struct core *c, const struct job *j, const struct qos *q, struct job *there);
 /* possible.c.  Was a request like the job's found possible there since nodes or the partition
  * changed; and: it was. */
 bool possible_known(struct core *c, const struct job *j, const struct part *p);

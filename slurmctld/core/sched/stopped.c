@@ -58,7 +58,7 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 		const struct job *k = c->placer->stopped[i]->job;
 		bool may;
 
-		if (runs_uncounted(k))
+		if (runs_uncounted(k) && !gone_in_trial(c->placer, k->alloc))
 			close_cores(c, r, k->alloc);
 		if (!suspends || !waits_to_go_on(k))
 			continue;

@@ -373,7 +373,7 @@ bool license_kept(const struct core *c, const struct job *j, const struct resv *
 		j->part ? j->part->max_time_min : INFINITE;
 	int64_t end = c->now + (min > 365 * 1440 ? 365 * 1440 : min) * INT64_C(60);
 
-	if (!job_str(j, JS_RESERVATION) && resv_draws(c, r, j, end - c->now))
+	if (!job_str(j, JS_RESERVATION) && resv_draws(c, r, j, c->now, end))
 		return false;
 	return r != resv_of_job(c, j) && resv_start(c, r) < end && resv_end(c, r) > c->now;
 }

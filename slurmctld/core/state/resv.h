@@ -181,13 +181,14 @@ struct resv_blocked {
 enum resv_answer resv_window(const struct core *c, const struct job *j, const struct part *p,
 			     const struct resv *own, int64_t from, int64_t to,
 			     struct resv_blocked *s);
-/* Reservations to try the job in, in turn; NULL for outside.  At least one.  Begin with a zeroed
- * *at; false: there is no more. */
+/* Reservations to try the job in, in turn; NULL for outside.  At least one.  False: there is no more. */
 struct resv_choice {
-	const struct resv *own;
+	int64_t when, length_sec;       /* the job's start, and its time */
+	bool magnets;                   /* magnetic reservations count for a job that names none */
+	const struct resv *own;         /* the answer; zero at first, like `last` */
 	bool last;
 };
-bool resv_next_choice(const struct core *c, const struct job *j, int64_t limit_sec, struct resv_choice *at);
+bool resv_next_choice(const struct core *c, const struct job *j, struct resv_choice *at);
 /* Who names several reservations and no partition is tried in each one's own: are these the
  * job's?  Which are they, and does this reservation lead to that one, and let the job in there? */
 bool resv_names_parts(const struct core *c, const struct job *j);
@@ -200,7 +201,7 @@ void resv_draw_in(struct core *c, struct job *j, uint32_t id);
 bool resv_goes_over(const struct resv *own, const struct resv *r);
 /* A magnetic reservation takes in jobs that did not ask for it, if they end
  * before it does. */
-bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t limit_sec);
+bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t from, int64_t to);
 /* The reservation where the job runs; all that it named while it has no nodes. */
 const char *resv_name_at(const struct core *c, const struct job *j);
 /* Next moment after t at which an answer of resv_window may change. */

@@ -173,26 +173,34 @@ bool resv_one_is_to_come(const struct core *c, const struct job *j)
 	return false;
 }
 
-bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t limit_sec)
+/* With FLEX a job may start before its reservation does. */
+static bool is_open_at(const struct core *c, const struct resv *r, int64_t when)
 {
-	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id && resv_admits(c, r, j, NULL) &&
-		(r->flags & RESV_FLEX ? r->end > c->now : resv_is_active(c, r) && c->now + limit_sec <= r->end);
+	return (r->flags & RESV_FLEX || resv_start(c, r) <= when) && when < r->end;
 }
 
-bool resv_next_choice(const struct core *c, const struct job *j, int64_t limit_sec, struct resv_choice *at)
+bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t from, int64_t to)
+{
+	return r->flags & RESV_MAGNETIC && !j->rare->het_job_id && resv_admits(c, r, j, NULL) &&
+		is_open_at(c, r, from) && (r->flags & RESV_FLEX || to <= r->end);
+}
+
+bool resv_next_choice(const struct core *c, const struct job *j, struct resv_choice *at)
 {
 	const char *names = c->resv_first ? job_str(j, JS_RESERVATION) : NULL;
 
 	if (at->last)
 		return false;
 	for (const struct resv *r = at->own ? at->own->next : c->resv_first; r; r = r->next)
-		if (names ? resv_listed(names, r->name) && resv_is_active(c, r) : resv_draws(c, r, j, limit_sec)) {
+		if (names ? resv_listed(names, r->name) && is_open_at(c, r, at->when) :
+		    at->magnets && resv_draws(c, r, j, at->when, at->when + at->length_sec)) {
 			at->own = r;
 			return true;
 		}
 	if (names && at->own)
 		return false;
-	*at = (struct resv_choice){ resv_of_job(c, j), true };
+	at->own = resv_of_job(c, j);
+	at->last = true;
 	return true;
 }
 

@@ -435,7 +435,7 @@ static enum err will_start(struct core *c, const struct core_event *ev, struct j
 		struct will_run_response_msg *m = effect_reply(out, ev, RESPONSE_JOB_WILL_RUN);
 		struct bitset *set = effects_bitset(out, c->node_count);
 		const struct part *part = p.part ? p.part : j->part;
-		uint32_t wait = part_refuses(c, j, part);
+		uint32_t wait = p.qos_id ? 0 : part_refuses(c, j, part);
 
 		if (wait)               /* Slurm tells a start, too; this one makes sbatch -M choose another cluster */
 			start = c->now + UNKNOWN_START_SEC;

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * The cluster of requests.h under a policy that is drawn at random: two partitions, two QOS, reservations, and a crowd
+ * of running jobs.  The same seed makes the same scene. */
+#ifndef CORE_TEST_CROWD_H
+#define CORE_TEST_CROWD_H
+
+#include "slurmctld/core/state/resv.h"
+#include "slurmctld/core/test/accounts.h"
+#include "slurmctld/core/test/requests.h"
+
+#define CROWD_MOST 30
+#define ONE_OF(v) ((v)[rnd(sizeof(v) / sizeof *(v))])
+
+static struct crowd {
+	uint32_t id[CROWD_MOST], count;
+	bool by_qos;            /* its QOS makes a job urgent, not its partition */
+	bool reserved;          /* there are the reservations r1 and r2 */
+	struct strbuf words;    /* for who reads a failure */
+} crowd;
+
+/* "urgent" may preempt "cheap". */
+static void crowd_accounts(void)
+{
+	struct slurmdb_assoc_rec a[3];
+	struct slurmdb_qos_rec q[2];
+	struct accounts_lists all = { NULL, a, q, NULL, 0, 3, 2, 0, NULL, 0 };
+	struct bitset *below = bitset_new(3);
+
+	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
+	assoc(&a[1], 2, 1, "root", "ann", 1000);
+	assoc(&a[2], 3, 1, "root", "ben", 1001);
+	qos(&q[0], 1, "cheap");
+	qos(&q[1], 2, "urgent");
+	bitset_set(below, 1);
+	q[1].preempt_bitstr = below;
+	step(&W, &(struct core_event){ .kind = EV_ACCOUNTS, .accounts = &all });
+	bitset_free(below);
+}
+
+static void crowd_reserve(const char *name, const char *nodes)
+{
+	static const char *const tres[] = { NULL, NULL, "cpu=4", "cpu=4,gres/gpu=2" };
+	const char *some = ONE_OF(tres);
+	uint64_t flags = chance(25) ? RESV_MAGNETIC : chance(15) ? RESV_FLEX : 0;
+
+	world_reserve(&W, name, nodes, some, flags, W.now);
+	strbuf_printf(&crowd.words, "#   reservation %s on %s %s%s\n", name, nodes, some ? some : "",
+		      flags == RESV_MAGNETIC ? " magnetic" : flags ? " flex" : "");
+}
+
+/* mode: the PreemptMode, or NULL for no preemption. */
+static void crowd_site(const char *mode)
+{
+	static const char *const select[] = { "CR_Core_Memory", "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory", "CR_Core" };
+	static const char *const rule[] = { "", "", "", "OverSubscribe=FORCE:1", "OverSubscribe=FORCE:2", "OverSubscribe=YES:3",
+					    "OverSubscribe=EXCLUSIVE", "MaxCPUsPerNode=6", "MaxCPUsPerSocket=4", "ExclusiveUser=YES" };
+	const char *low = ONE_OF(rule), *high = ONE_OF(rule), *unit = ONE_OF(select);
+	uint32_t special = chance(15);
+	struct strbuf text = { 0 };
+
+	crowd.by_qos = chance(50);
+	strbuf_printf(&text, "%s\nAccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageTRES=gres/gpu\n"
+		      "PartitionName=low Nodes=ALL DefMemPerCPU=200 %s\nPartitionName=high Nodes=ALL DefMemPerCPU=200 PriorityTier=%u %s",
+		      unit, low, crowd.by_qos ? 1 : 2, high);
+	if (mode)
+		strbuf_printf(&text, "\nPreemptMode=%s\nPreemptType=preempt/%s", mode, crowd.by_qos ? "qos" : "partition_prio");
+	strbuf_printf(&text, "\nNodeName=DEFAULT CoreSpecCount=%u", special);
+	strbuf_printf(&crowd.words, "#   %s; low: %s; high: %s; CoreSpecCount=%u\n", unit, low, high, special);
+	begin(text.s, false, chance(30));
+	strbuf_fini(&text);
+	crowd_accounts();
+	crowd.reserved = chance(35);
+	if (crowd.reserved) {
+		crowd_reserve("r1", "n4");
+		crowd_reserve("r2", "n6");
+	}
+}
+
+static bool crowd_is_urgent(const struct job *j)
+{
+	return j->qos_id == 2;
+}
+
+/* Submits a request that is drawn; NULL: it was refused.  `words` gets its options. */
+static struct job *crowd_submit(bool urgent, struct strbuf *words)
+{
+	static const char *const named[] = { "r1", "r2", "r1,r2" };
+	struct request q;
+
+	W.uid = 1000 + chance(25);
+	for (draw(&q); is_exempt(&q.d); draw(&q))
+		strbuf_fini(&q.words);
+	q.d.time_limit = 5 + rnd(20);
+	q.d.account = "root";
+	q.d.qos = urgent ? "urgent" : "cheap";
+	q.d.partition = (crowd.by_qos ? chance(20) : urgent) ? "high" : "low";
+	strbuf_printf(&q.words, " -t%u -p %s -q %s --uid=%u", q.d.time_limit, q.d.partition, q.d.qos, W.uid);
+	if (crowd.reserved && chance(40))
+		strbuf_printf(&q.words, " --reservation=%s", q.d.reservation = ONE_OF(named));
+	if (q.d.shared == NO_VAL16 && chance(40)) {
+		q.d.shared = chance(85) ? JOB_SHARED_OK : JOB_SHARED_USER;
+		strbuf_add(&q.words, q.d.shared == JOB_SHARED_OK ? " -s" : " --exclusive=user");
+	}
+	strbuf_add(words, q.words.s);
+	strbuf_fini(&q.words);
+	return job_find(W.c, submit(&W, &q.d));
+}
+
+/* Fills the cluster with jobs that start without anybody's giving way. */
+static void crowd_begin(uint32_t scene, const char *mode)
+{
+	seed = scene * 2654435761u;
+	crowd = (struct crowd){ 0 };
+	crowd_site(mode);
+	for (uint32_t i = 0; i < CROWD_MOST; i++) {
+		struct strbuf words = { 0 };
+		const struct job *j = crowd_submit(chance(20), &words);
+		uint32_t nodes = j ? would_get(j) : 0;
+
+		if (nodes)
+			sched(&W);
+		if (j && j->alloc) {
+			crowd.id[crowd.count++] = j->id;
+			strbuf_printf(&crowd.words, "#   %u on %s: %s\n", j->id, nodes_of(nodes), words.s);
+		} else if (j) {
+			job_gone(j->id);
+		}
+		strbuf_fini(&words);
+	}
+	tick(&W, 0);
+}
+
+static void crowd_end(void)
+{
+	strbuf_fini(&crowd.words);
+	world_end(&W);
+}
+
+#endif

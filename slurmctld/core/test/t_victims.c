@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * Laws of preemption, in scenes that are drawn at random.  An urgent job comes to a full cluster.
+ *
+ *   useful    it starts when its first victims have left, and takes no further ones
+ *   needed    it could not start if one of them stayed
+ *   tried     if it takes none, it could not start without all that it may preempt
+ *
+ *   t_victims [FIRST_SCENE [SCENES]] */
+#include "slurmctld/core/test/crowd.h"
+
+enum law { KEPT, USEFUL, NEEDED, TRIED, LAWS };
+
+static void suspend(uint32_t id)
+{
+	struct suspend_msg m;
+
+	wire_init(&suspend_msg_desc, &m);
+	m.op = SUSPEND_JOB;
+	m.step_id.job_id = id;
+	rpc_as(&W, 0, REQUEST_SUSPEND, &m);
+	strbuf_printf(&crowd.words, "#   %u is suspended\n", id);
+}
+
+/* The urgent job of a scene, before the scheduler has seen it; NULL: it was refused. */
+static const struct job *scene_begin(uint32_t scene, const char *mode)
+{
+	crowd_begin(scene, mode);
+	if (crowd.count && chance(25))
+		suspend(crowd.id[rnd(crowd.count)]);
+	tick(&W, 0);
+	strbuf_add(&crowd.words, "#   then ");
+	return crowd_submit(true, &crowd.words);
+}
+
+/* The jobs of the crowd that are in this state, a bit for each. */
+static uint32_t crowd_in(uint32_t state)
+{
+	uint32_t set = 0;
+
+	for (uint32_t i = 0; i < crowd.count; i++)
+		set |= (uint32_t)((state_of(&W, crowd.id[i]) & JOB_STATE_BASE) == state) << i;
+	return set;
+}
+
+static bool fits_without(uint32_t scene, const char *mode, uint32_t set)
+{
+	const struct job *j;
+
+	crowd_end();
+	j = scene_begin(scene, mode);
+	for (uint32_t i = 0; i < crowd.count; i++)
+		if (set >> i & 1 && !crowd_is_urgent(job_find(W.c, crowd.id[i])))
+			job_gone(crowd.id[i]);
+	return would_get(j);
+}
+
+static enum law scene_play(uint32_t scene, const char *mode, uint32_t *victims)
+{
+	const struct job *j = scene_begin(scene, mode);
+
+	*victims = 0;
+	if (!j || would_get(j))
+		return KEPT;
+	sched(&W);
+	*victims = crowd_in(JOB_PREEMPTED);
+	if (!*victims)
+		return fits_without(scene, mode, UINT32_MAX) ? TRIED : KEPT;
+	for (uint32_t i = 0; i < crowd.count; i++)
+		clean(&W, crowd.id[i]);
+	sched(&W);
+	if (!j->alloc || crowd_in(JOB_PREEMPTED) != *victims)
+		return USEFUL;
+	for (uint32_t i = 0; i < CROWD_MOST; i++)
+		if (*victims >> i & 1 && fits_without(scene, mode, *victims ^ 1u << i))
+			return NEEDED;
+	return KEPT;
+}
+
+static void run(const char *mode, uint32_t first, uint32_t scenes)
+{
+	static const char *const name[LAWS] = { "", "useful", "needed", "tried" };
+	uint32_t broken[LAWS] = { 0 }, preempted = 0;
+
+	for (uint32_t scene = first; scene < first + scenes; scene++) {
+		uint32_t victims;
+		enum law law = scene_play(scene, mode, &victims);
+
+		broken[law]++;
+		preempted += victims != 0;
+		if (law != KEPT) {
+			printf("# %s, scene %u: not %s; victims:", mode, scene, name[law]);
+			for (uint32_t i = 0; i < crowd.count; i++)
+				if (victims >> i & 1)
+					printf(" %u", crowd.id[i]);
+			printf("\n%s\n", crowd.words.s);
+		}
+		crowd_end();
+	}
+	ok(preempted > scenes / 10, "%s: jobs gave way in %u of %u scenes", mode, preempted, scenes);
+	for (enum law law = USEFUL; law < LAWS; law++)
+		ok(!broken[law], "%s: the law \"%s\" was broken %u times", mode, name[law], broken[law]);
+}
+
+int main(int argc, char **argv)
+{
+	uint32_t first = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 1;
+	uint32_t scenes = argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 2000;
+
+	run("CANCEL", first, scenes);
+	run("CANCEL,GANG", first + scenes, scenes);
+	return tap_done();
+}
