@@ -103,20 +103,6 @@ static void bf_options(const struct core *c, struct backfill *b)
 	b->order = bf_order(c);
 }
 
-bool sched_holds_place(const struct core *c, const struct job *j)
-{
-	int64_t prio = assoc_min_prio(c, j), age;
-
-	if (assoc_lifts(c, j, QOS_NO_RESERVE))
-		return false;
-	if (!c->conf->schedulerparameters)
-		return j->priority >= prio;
-	if (!prio)
-		prio = NUMBER(bf_min_prio_reserve);
-	age = NUMBER(bf_min_age_reserve);
-	return j->priority >= prio && (!age || c->now - j->eligible_time >= age);
-}
-
 /* ---- one job ----------------------------------------------------------- */
 /* A partition that would not have the job promises it nothing. */
 static bool gives_place(const struct core *c, const struct part_queue *q, const struct job *j,

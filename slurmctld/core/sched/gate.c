@@ -96,6 +96,20 @@ uint32_t part_refuses(const struct core *c, const struct job *j, const struct pa
 	return wait ? wait : part_people_refuse(c, j, p, access);
 }
 
+bool sched_holds_place(const struct core *c, const struct job *j)
+{
+	int64_t prio = assoc_min_prio(c, j), age;
+
+	if (assoc_lifts(c, j, QOS_NO_RESERVE))
+		return false;
+	if (!c->conf->schedulerparameters)
+		return j->priority >= prio;
+	if (!prio)
+		prio = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, bf_min_prio_reserve));
+	age = conf_sub_number(c->conf, CONF_SUB(schedulerparameters, bf_min_age_reserve));
+	return j->priority >= prio && (!age || c->now - j->eligible_time >= age);
+}
+
 void job_claims_licenses(struct core *c, const struct job *j)
 {
 	struct sched_key key = sched_job_key(c, j);

@@ -8,11 +8,6 @@
 
 #define VAIN_TRIES 4            /* orders in a row in which no more components found nodes than before */
 
-bool sched_is_het(const struct job *j)
-{
-	return j->rare->het_job_id && j->rare->het_job_id == j->id;
-}
-
 /* Who would come first in the queue chooses its nodes first. */
 static bool component_precedes(const struct core *c, const struct job *a, const struct job *b)
 {
@@ -101,17 +96,4 @@ bool het_place(struct core *c, struct het *h, het_try *one, void *arg)
 		h->order[0] = k;
 	}
 	return false;
-}
-
-void het_start(struct core *c, const struct sched_ops *ops, struct effects *out,
-	       const struct het *h, bool backfill)
-{
-	/* The leader comes last: its PrologSlurmctld is told the nodes of all. */
-	for (uint32_t n = 1; n <= h->count; n++) {
-		uint32_t i = n % h->count;
-
-		ops->start(c, h->job[i], &h->pl[i], backfill, out);
-		sched_follow(c);
-		fit_started(c, &h->pl[i]);
-	}
 }

@@ -27,6 +27,18 @@ uint32_t sched_priority_among(const struct core *c, const struct job *j, struct 
 	return p < most ? p : most;
 }
 
+uint32_t prefers_among_parts(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts)
+{
+	uint32_t n = 1;
+
+	if (parts < 2 || !job_str(j, JS_PREFER) || !*job_str(j, JS_PREFER))
+		return 0;
+	while (n < parts && part[n]->priority_tier == part[0]->priority_tier &&
+	       sched_priority_among(c, j, &part[n], 1, UINT32_MAX) == sched_priority_among(c, j, part, 1, UINT32_MAX))
+		n++;
+	return n > 1 ? n : 0;
+}
+
 /* Only partitions that would have the job give it their rank. */
 static void rank_in_list(const struct core *c, const struct job *j, struct sched_key *k)
 {

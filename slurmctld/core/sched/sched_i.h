@@ -217,6 +217,14 @@ void queue_resolve(struct core *c);
 /* Partitions were changed: those who wait for several may have another rank. */
 void queue_rank_again(struct core *c);
 
+/* part_order.c: the two halves of job_parts(). */
+#define PARTS_TEXT 4096         /* names of a job's partitions */
+const char *text_of_resvs(const struct core *c, const struct job *j, char *text, size_t size);
+uint32_t parts_of_text(const struct core *c, const char *text, bool of_resvs, struct part **part, uint32_t max);
+
+/* ask.c.  Where could the job start now, in one of these partitions? */
+enum err place_job(struct core *c, const struct job *j, struct part *const *part, uint32_t parts, struct gate_ask *t);
+
 /* lists.c.  The best group that the main pass has not passed, of all queues `but` one, and its place there;
  * NULL when the pass is done. */
 struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key);
@@ -256,7 +264,10 @@ struct het {
 };
 /* Place one component; the nodes of those before it are closed (sched->taken). */
 typedef bool het_try(struct core *c, struct job *j, struct placement *pl, void *arg);
-bool sched_is_het(const struct job *j);
+static inline bool sched_is_het(const struct job *j)
+{
+	return j->rare->het_job_id && j->rare->het_job_id == j->id;
+}
 void het_gather(struct core *c, struct job *leader, struct arena *mem, struct het *h);
 /* All, in some order: h->pl is filled. */
 bool het_place(struct core *c, struct het *h, het_try *one, void *arg);

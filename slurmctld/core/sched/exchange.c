@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * Promises that move.
+ *
+ * A promise takes nodes that are in use before idle ones, which leaves the most to the jobs behind it in its own partition.
+ * Another job may need just those nodes, for its partition, features or devices.  It starts if the promises can be kept on others. */
+#include "slurmctld/core/sched/earliest.h"
+
+#define PROMISES_MOST 4         /* with more, a trial would cost as much as a round */
+
+/* Has the promise been made by plan_job(), in the job's only partition and QOS? */
+static bool can_move(struct core *c, const struct promise *m)
+{
+	const struct job *j = job_find(c, m->job_id);
+
+	return j && job_is_pending(j) && !sched_is_het(j) && !het_is_part(j) && !rooms_kept_for(c, j) &&
+	       !strchr(job_str(j, JS_PARTITION), ',') && !job_str(j, JS_QOS_LIST);
+}
+
+static bool fits_without_promises(struct core *c, struct arena *mem, const struct sched_entry *e, uint32_t most_nodes)
+{
+	const struct part_queue *q = e->group->queue;
+
+	for (uint32_t i = 0; i < q->part_count; i++) {
+		struct placement pl;
+		struct gate_ask t = { .mem = mem, .place = &pl };
+		struct requirements r;
+
+		arena_reset(&c->placer->mem);
+		if (!job_may_start(c, e->job, q->part[i]) && request_build(c, e->job, q->part[i], &r, NULL) == E_OK &&
+		    gate_place(c, &r, &t) == E_OK && pl.node_count <= most_nodes)
+			return true;
+	}
+	return false;
+}
+
+uint32_t plan_spare_nodes(struct core *c, const struct plan *p)
+{
+	struct bitset *set;
+	uint32_t count = 0;
+
+	if (p->count > PROMISES_MOST)
+		return 0;
+	set = bitset_new(c->node_count);
+	for (const struct promise *m = p->promises; m; m = m->next) {
+		const struct job *j = job_find(c, m->job_id);
+
+		if (j && j->part)
+			bitset_or(set, j->part->nodes);
+	}
+	bitset_and(set, c->placer->open);
+	bitset_foreach(i, set)
+		count += fit_is_idle(c, i) && !profile_is_promised(&p->prof, i, INT64_MAX);
+	bitset_free(set);
+	return count;
+}
+
+bool plan_could_move(struct core *c, struct plan *p, const struct sched_entry *e, uint32_t most_nodes)
+{
+	if (!p->count || p->count > PROMISES_MOST)
+		return false;
+	for (const struct promise *m = p->promises; m; m = m->next)
+		if (m->job_id == e->job->id || !can_move(c, m))
+			return false;
+	return fits_without_promises(c, &p->place, e, most_nodes);
+}
+
+/* Is each promise of `from` kept in `to`, no later? */
+static bool promise_again(struct core *c, const struct plan *from, struct plan *to)
+{
+	for (const struct promise *m = from->promises; m; m = m->next) {
+		const struct job *j = job_find(c, m->job_id);
+		struct plan_answer a;
+
+		if (plan_job(c, to, j, &j->part, 1, true, true, &a) != E_OK || a.start > m->start)
+			return false;
+		plan_promise(c, to, j, &m->key, &a.place, a.start, a.limit_sec);
+	}
+	return true;
+}
+
+/* A promise may keep more than the numbers by which it was placed, as for --exclusive=user.  So the job gives up the place
+ * that it has held meanwhile, and has to fit beside the new promises like any other. */
+static bool starts_beside(struct core *c, struct plan *p, const struct promise *held, const struct sched_entry *e, struct plan_answer *out)
+{
+	const struct part_queue *q = e->group->queue;
+
+	plan_remove(p, held);
+	plan_renew(c, p);
+	return plan_job(c, p, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now;
+}
+
+bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
+{
+	const struct part_queue *q = e->group->queue;
+	struct plan other = { .window_sec = p->window_sec, .resolution_sec = p->resolution_sec, .busy_first = p->busy_first,
+			      .preempts = p->preempts };
+	struct promise *own = NULL;
+
+	plan_clear(&other);
+	plan_renew(c, &other);
+	if (plan_job(c, &other, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now)
+		own = plan_promise(c, &other, e->job, &e->tree.key, &out->place, out->start, out->limit_sec);
+	if (!own || !promise_again(c, p, &other) || !starts_beside(c, &other, own, e, out)) {
+		plan_fini(&other);
+		return false;
+	}
+	plan_fini(p);
+	*p = other;
+	plan_renew(c, p);
+	return true;
+}
