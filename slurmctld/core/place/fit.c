@@ -144,6 +144,8 @@ static struct differences differences_of(const struct core *c, const struct requ
 			r->part->max_cpus_per_socket != INFINITE;
 	} else {
 		d.load = view == FIT_LOAD ? s->load : NULL;
+		if (view == FIT_LOAD && s->load_cores)  /* the nodes with reserved cores are among these */
+			d.cores = s->load_cores;
 		if (!r->any_gres)       /* twins may differ in their gres */
 			d.alike = s->twins;
 		else if (s->trial_lifted || bitset_next(c->touched, 0) != UINT32_MAX)

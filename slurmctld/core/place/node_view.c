@@ -33,30 +33,12 @@ static void view_use(struct core *c, const struct node *n, const struct bitset *
 	v->used = used;
 }
 
-/* Cores reserved for others count as used.  Which cores a load has is not
- * known: those of the reserved that are in use now are taken to be in it, and
- * with a reservation of one's own all that can be. */
-static void view_blocked(struct core *c, const struct requirements *r, const struct node *n,
-		      enum fit_view view, struct core_view *v)
+/* Cores reserved for others count as used.  On such a node it is always known which cores a load has. */
+static void view_blocked(struct core *c, const struct requirements *r, const struct node *n, struct core_view *v)
 {
-	const struct bitset *blocked = r->blocked_cores ? r->blocked_cores[n->index] : NULL;
-	uint32_t count;
-
-	if (!blocked)
+	if (!r->blocked_cores || !r->blocked_cores[n->index])
 		return;
-	count = bitset_count(blocked);
-	if (view == FIT_LOAD) {
-		uint32_t both = 0;
-
-		for (uint32_t i = 0; i < n->cores; i++)
-			both += bitset_test(blocked, i) && (r->own ||
-							    bitset_test(n->cores_used, i));
-		v->used_cores += count - (both < v->used_cores ? both : v->used_cores);
-		if (v->used_cores > n->cores)
-			v->used_cores = n->cores;
-		return;
-	}
-	view_use(c, n, blocked, v);
+	view_use(c, n, r->blocked_cores[n->index], v);
 	v->used_cores = bitset_count(v->used);
 }
 
@@ -87,12 +69,18 @@ static void view_socket_limit(struct core *c, const struct requirements *r, cons
 	v->used = used;
 }
 
-/* The cores that jobs have, and those that the partition's limits close. */
-static void view_cores(struct core *c, const struct requirements *r, const struct node *n, struct core_view *v)
+/* The cores that jobs have, now or else `later`, and those that the partition's limits close. */
+static void view_cores(struct core *c, const struct requirements *r, const struct node *n, const struct bitset *later,
+		       struct core_view *v)
 {
-	v->used = share_view(c, r, n);
-	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE)
-		v->part_used = share_part_cores(c, r->part, n);
+	v->used = later ? later : share_view(c, r, n);
+	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE) {
+		struct bitset *own = share_part_cores(c, r->part, n);
+
+		if (later)
+			bitset_and(own, later);
+		v->part_used = own;
+	}
 	v->used_cores = bitset_count(v->used);
 	view_socket_limit(c, r, n, v);
 }
@@ -103,9 +91,18 @@ static void view_lifted(struct core *c, const struct requirements *r, const stru
 	uint32_t held = node_cpus_closed(c, n, n->cores_used, 0, n->cores_used->bits);
 
 	v->gres.live = true;
-	view_cores(c, r, n, v);
+	view_cores(c, r, n, NULL, v);
 	if (l->cpus > held)
 		v->reserved_cpus = r->share && n->sharing_jobs && l->jobs > 1 ? n->cpus : l->cpus - held;
+}
+
+static void view_later(struct core *c, const struct requirements *r, const struct node *n, const struct load *l, struct core_view *v)
+{
+	const struct bitset *later = c->placer->load_cores[n->index];
+	uint32_t held = node_cpus_closed(c, n, later, 0, later->bits);
+
+	view_cores(c, r, n, later, v);
+	v->reserved_cpus = l->cpus > held ? l->cpus - held : 0;
 }
 
 static void view_all(struct core *c, const struct requirements *r, const struct node *n,
@@ -132,11 +129,13 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 		v->gres.used = l->gres;
 		if (s->trial_lifted)
 			view_lifted(c, r, n, l, v);
+		else if (s->load_cores && s->load_cores[n->index])
+			view_later(c, r, n, l, v);
 		else if (s->trial && r->max_cpus_node != INFINITE)
 			v->part_used = share_part_cores(c, r->part, n);
 		return;
 	}
-	view_cores(c, r, n, v);
+	view_cores(c, r, n, NULL, v);
 	v->mem_used = n->mem_alloc_mb;
 	v->jobs = r->sharer_key && !v->used_cores && !n->cpus_alloc ? n->comp_jobs : node_jobs_there(n);
 	if (s->extra_counts && s->extra) {
@@ -221,10 +220,10 @@ void node_view(struct core *c, const struct requirements *r, const struct node *
 	       enum fit_view view, struct core_view *v)
 {
 	view_all(c, r, n, view, v);
-	if (view == FIT_LOAD && c->placer->trial_lifted)
+	if (view == FIT_LOAD && v->used)
 		view = FIT_NOW;
 	view_spec(c, r, n, view, v);
-	view_blocked(c, r, n, view, v);
+	view_blocked(c, r, n, v);
 	view_gres(c, r, n, v);
 	view_gpu_cores(c, r, n, view, v);
 }

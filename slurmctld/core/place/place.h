@@ -181,6 +181,7 @@ struct placer {
 	bool trial_owners;              /* some job keeps other users from its nodes */
 	uint32_t cand_size;
 	struct load *load;              /* per node: view FIT_LOAD */
+	struct bitset **load_cores;     /* per node: which cores the jobs of that load have; NULL where that is not known */
 	struct load *extra;             /* per node: reserved for others (backfill) */
 	bool extra_counts;              /* ... and this question respects it */
 	bool limits_aside;              /* those of accounts and QOS do not count: it only asks when */

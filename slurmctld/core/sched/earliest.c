@@ -98,6 +98,22 @@ static const struct bitset *cores_contested(struct core *c, const struct plan *p
 	return set;
 }
 
+/* Numbers do not protect a promise from a job that keeps its nodes for one user or label.  Nor do they on a node with
+ * reserved cores: those that come free there may be of no use to who was promised. */
+static void promised_nodes_close(struct core *c, struct plan *pl, const struct requirements *r, int64_t before)
+{
+	bool reserved = c->resv_first && r->blocked_cores && !r->own;
+
+	for (const struct promise *m = r->whole_user || c->conf->mcsplugin || reserved ? pl->promises : NULL; m; m = m->next) {
+		const struct job *k = m->start < before ? job_find(c, m->job_id) : NULL;
+		bool shuts = k && share_job_shuts(c, r, k);
+
+		for (const struct promise_node *n = m->node; k && n < m->node + m->node_count; n++)
+			if (shuts || (reserved && r->blocked_cores[n->node] && !job_str(k, JS_RESERVATION)))
+				pl->prof.load[n->node].cpus = c->node[n->node]->cpus;
+	}
+}
+
 void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, int64_t limit)
 {
 	struct profile *p = &pl->prof;
@@ -118,6 +134,7 @@ void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, i
 		if (contested && !bitset_test(contested, i))
 			l->cpus = 0;
 	}
+	promised_nodes_close(c, pl, r, c->now + limit);
 	c->placer->extra = p->load;
 }
 
@@ -147,14 +164,16 @@ static enum err request_in(struct core *c, struct plan *p, struct requirements *
 		return E_NODES_BUSY;
 	before = arena_mark(&c->placer->mem);
 	profile_loads(c, &p->prof, r->part, nodes_asked(c, r, r->cand), at, limit ? at + limit : at + 1,
-		      gres_flag(r) | (limit ? PL_PROMISES : 0));
+		      gres_flag(r) | (limit ? PL_PROMISES : 0) | (r->share ? PL_SHARES : 0));
 	profile_loads_for(c, &p->prof, r, at);
 	c->placer->load = p->prof.load;
+	c->placer->load_cores = profile_cores_at(c, &p->prof, r, at);
 	c->placer->coming = c->placer->usable;
 	c->placer->busy_first = p->busy_first;
 	e = fit_request(c, r, FIT_LOAD, &p->place, out);
 	c->placer->busy_first = false;
 	c->placer->load = NULL;
+	c->placer->load_cores = NULL;
 	arena_back(&c->placer->mem, before);
 	return e;
 }

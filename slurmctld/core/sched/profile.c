@@ -252,6 +252,9 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 
 	alone_weigh(c, p, j, true);
 	p->owners |= job_owns(j);
+	for (const struct job_share *s = j->alloc->share; j->alloc->shares && s < j->alloc->share + j->alloc->node_count; s++)
+		if (!j->alloc->completing || bitset_test(j->alloc->completing, s->node))
+			p->sharers[s->node].sum += share_cpus(c, j->alloc, s);
 	if (job_base(j) == JOB_SUSPENDED && j->alloc->shares && j->priority) {
 		end = round_up(j->run->end_time + c->now - j->run->suspend_time, c->now, step);
 	} else if (job_base(j) == JOB_SUSPENDED) {
@@ -280,7 +283,7 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 		if (!events_repeat(p, &last, s->node, cpus, mem, gres))
 			event_add(p, s->node, &(struct profile_event){
 				.at = end, .cpus = -(int32_t)cpus, .jobs = -1,
-				.mem = -(int64_t)mem, .gres = gres, .job = j, .sign = -1});
+				.mem = -(int64_t)mem, .gres = gres, .job = j, .sign = -1, .of_sharer = j->alloc->shares});
 	}
 	for (uint32_t i = alone ? bitset_next(alone, 0) : UINT32_MAX; i != UINT32_MAX;
 	     i = bitset_next(alone, i + 1))
@@ -302,8 +305,10 @@ static void base_read(const struct core *c, struct profile *p, uint32_t node)
 
 	b->cpus = c->conf->selecttypeparameters & CR_SOCKET ? node_cpus_closed(c, n, n->cores_used, 0, n->cores_used->bits) :
 		bitset_count(n->cores_used) * node_tpc(n);
-	if (n->sharing_jobs && b->cpus < n->cpus_alloc)
-		b->cpus = n->cpus_alloc < n->cpus ? n->cpus_alloc : n->cpus;
+	p->sharers[node].held = 0;
+	for (uint32_t k = 0; n->sharing_jobs && n->core_sharers && k < n->cores; k++)
+		p->sharers[node].held += n->core_sharers[k] && !bitset_test(n->cores_used, k) ? node_tpc(n) : 0;
+	b->cpus += p->sharers[node].held;
 	b->jobs = node_jobs_there(n);
 	b->mem = n->mem_alloc_mb;
 	for (uint32_t t = 0; t < c->gres_type_count; t++)
@@ -367,11 +372,14 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 	p->ev_count = p->time_count = p->end_count = 0;
 	p->owners = false;
 	gres = arena_alloc(&p->mem, (size_t)c->node_count * types * sizeof(*gres) + 1);
+	p->sharers = arena_zalloc(&p->mem, (c->node_count + 1) * sizeof(*p->sharers));
 	for (uint32_t i = 0; i < c->node_count; i++, gres += types) {
 		bool same = types == 1 && fit_is_as_before(c, i);
 
-		if (same)
+		if (same) {
 			p->base[i] = p->base[i - 1];
+			p->sharers[i] = p->sharers[i - 1];
+		}
 		p->base[i].gres = gres;
 		if (!same)
 			base_read(c, p, i);
@@ -431,7 +439,7 @@ void profile_add(struct core *c, struct profile *p, const struct promise *pr)
 	}
 }
 
-/* Running totals; ends of jobs that shared what they used may go below zero. */
+/* Running totals. */
 struct sums {
 	int64_t cpus, jobs, mem;
 };
@@ -470,6 +478,16 @@ static void load_gres(struct core *c, struct profile *p, uint32_t node, int64_t 
 	}
 }
 
+/* The change of a node's closed CPUs when a job ends that had so many of the shared ones.  `rows` jobs close a core. */
+static int64_t sharer_leaves(struct profile_sharers *left, uint32_t cpus, uint32_t rows)
+{
+	uint32_t before = left->held;
+
+	left->sum = count_change(left->sum, cpus, false);
+	left->held = left->sum / rows < before ? left->sum / rows : before;
+	return (int64_t)left->held - before;
+}
+
 void profile_loads(struct core *c, struct profile *p, const struct part *part, const struct bitset *set,
 		   int64_t from, int64_t to, unsigned what)
 {
@@ -480,6 +498,8 @@ void profile_loads(struct core *c, struct profile *p, const struct part *part, c
 		struct load *l = &p->load[n];
 		const struct load *b = &p->base[n];
 		struct sums s = {b->cpus, b->jobs, (int64_t)b->mem};
+		struct profile_sharers left;
+		uint32_t rows;
 
 		if (known && p->head[n] == head && b->cpus == base->cpus && b->jobs == base->jobs &&
 		    b->mem == base->mem) {
@@ -489,6 +509,9 @@ void profile_loads(struct core *c, struct profile *p, const struct part *part, c
 		known = what & PL_GRES ? NULL : l;
 		base = b;
 		head = p->head[n];
+		left = p->sharers[n];
+		rows = what & PL_SHARES && c->node[n]->sharing_part == part->index ? part->max_share & ~(uint32_t)SHARED_FORCE : 1;
+		s.cpus += rows > 1 ? sharer_leaves(&left, 0, rows) : 0;
 		memset(l, 0, sizeof(*l));
 		for (uint32_t i = p->head[n]; i && p->ev[i].at < to; i = p->ev[i].next) {
 			const struct profile_event *e = &p->ev[i];
@@ -497,7 +520,7 @@ void profile_loads(struct core *c, struct profile *p, const struct part *part, c
 				continue;
 			if (e->at > from)
 				sums_max(l, &s);
-			s.cpus += e->cpus;
+			s.cpus += e->of_sharer ? sharer_leaves(&left, (uint32_t)-e->cpus, rows) : e->cpus;
 			if (e->rest_in == part->index + 1)
 				s.cpus += e->sign * (int64_t)e->rest;
 			s.jobs += e->jobs;
@@ -509,21 +532,42 @@ void profile_loads(struct core *c, struct profile *p, const struct part *part, c
 	}
 }
 
-/* CPUs of a node that the jobs of the request's partition may have together. */
-static int64_t part_quota(const struct requirements *r, const struct node *n)
+static void cores_mark(struct bitset *set, const struct job_alloc *a, uint32_t node, bool used)
 {
-	int64_t each = value_or(r->part->max_cpus_per_socket, INFINITE), all = (each - each % node_tpc(n)) * n->sockets;
+	const struct job_share *s = &a->share[alloc_find(a, node)];
 
-	return all < r->max_cpus_node ? all : r->max_cpus_node;
+	for (uint32_t k = 0; k < s->cores && k < set->bits; k++)
+		if (a->whole_node || bitset_test(a->cores, s->core_off + k))
+			(used ? bitset_set : bitset_clear)(set, k);
+}
+
+struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at)
+{
+	bool by_socket = value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE;
+	struct bitset **used;
+
+	if (!by_socket && !r->blocked_cores)
+		return NULL;
+	used = arena_zalloc(&c->placer->mem, (c->node_count + 1) * sizeof(*used));
+	bitset_foreach(n, r->cand) {
+		const struct bitset *now = c->node[n]->cores_used;
+
+		if (!(r->blocked_cores && r->blocked_cores[n]) && !(by_socket && p->load[n].cpus && p->load[n].cpus < c->node[n]->cpus))
+			continue;
+		used[n] = memcpy(arena_alloc(&c->placer->mem, bitset_sizeof(now->bits)), now, bitset_sizeof(now->bits));
+		for (uint32_t i = p->head[n]; i; i = p->ev[i].next)     /* by time: those that stay come last */
+			if (p->ev[i].job)
+				cores_mark(used[n], p->ev[i].job->alloc, n, p->ev[i].at > at);
+	}
+	return used;
 }
 
 void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at)
 {
-	if (r->max_cpus_node == INFINITE && value_or(r->part->max_cpus_per_socket, INFINITE) == INFINITE &&
-	    !r->whole_user && !p->owners && !c->conf->mcsplugin)
+	if (r->max_cpus_node == INFINITE && !r->whole_user && !p->owners && !c->conf->mcsplugin)
 		return;
 	bitset_foreach(n, r->cand) {
-		int64_t cpus = c->node[n]->cpus, quota = part_quota(r, c->node[n]), left = quota;
+		int64_t cpus = c->node[n]->cpus, quota = r->max_cpus_node, left = quota;
 
 		for (uint32_t i = p->head[n]; i && left > 0; i = p->ev[i].next) {
 			const struct job *k = p->ev[i].at > at ? p->ev[i].job : NULL;

@@ -18,6 +18,7 @@ struct profile_event {
 	const struct job *job;          /* that ends; NULL for a promise */
 	int32_t sign;
 	bool promised;
+	bool of_sharer;                 /* the job that ends may share its cores with others */
 	bool shared;                    /* of a first one: other nodes have this list, too */
 };
 
@@ -25,6 +26,12 @@ struct profile_event {
 struct profile_end {
 	int64_t at;
 	uint64_t cpus;
+};
+
+/* The jobs of a node that share cores.  Until `sum` has fallen below `held`, the end of one is not sure to free any. */
+struct profile_sharers {
+	uint32_t held;                  /* CPUs of all their cores, each counted once */
+	uint32_t sum;                   /* the same, counted for each job */
 };
 
 struct profile {
@@ -35,6 +42,7 @@ struct profile {
 	struct arena mem;
 	uint32_t node_count;
 	struct load *base;              /* now; gres always set */
+	struct profile_sharers *sharers;        /* by node */
 	uint32_t *head;                 /* first event of each node */
 	struct profile_event *ev;       /* from 1 on */
 	uint32_t ev_count, ev_cap;
@@ -86,11 +94,15 @@ void profile_weigh_anew(struct core *c, struct profile *p);
  * PL_GRES: gres too, else NULL. */
 #define PL_GRES     1u
 #define PL_PROMISES 2u          /* promises count */
+#define PL_SHARES   4u          /* for a job that may join those of its partition on their cores */
 void profile_loads(struct core *c, struct profile *p, const struct part *part, const struct bitset *set,
 		   int64_t from, int64_t to, unsigned what);
 /* Add to p->load what the jobs that still run at that time close to this request beyond their own CPUs: the rest of
- * a node that is for one user or label, and what is beyond MaxCPUsPerNode or MaxCPUsPerSocket of its partition. */
+ * a node that is for one user or label, and what is beyond MaxCPUsPerNode of its partition. */
 void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at);
+/* By node, in scratch space: the cores that are still in use at that time, where reserved cores or MaxCPUsPerSocket make it
+ * matter to the request which they are.  NULL where it does not. */
+struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at);
 /* Does a promise of the node begin before that time? */
 bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before);
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,

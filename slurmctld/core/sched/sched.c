@@ -218,6 +218,30 @@ void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_g
 	note_all(c, ops, g->jobs, wait ? wait : WAIT_PRIORITY, NULL);
 }
 
+static void hold_back_unreserved(struct core *c, const struct part *p)
+{
+	struct bitset *set = bitset_dup(p->nodes);
+
+	for (const struct resv *v = c->resv_first; v; v = v->next)
+		if (v->nodes && !v->core_text && resv_is_active(c, v))
+			bitset_and_not(set, v->nodes);
+	bitset_or(c->placer->closed_nodes, set);
+	bitset_free(set);
+}
+
+/* With FLEX or ANY_NODES a job of a reservation waits for nodes outside of it, too. */
+static void hold_back_resvs(struct core *c, const struct part_queue *q, const struct job *j)
+{
+	for (struct resv_choice at = { .when = c->now }; resv_next_choice(c, j, &at);) {
+		if (!at.own || !resv_admits(c, at.own, j, NULL))
+			continue;
+		if (at.own->nodes)
+			bitset_or(c->placer->closed_nodes, at.own->nodes);
+		for (uint32_t i = 0; at.own->flags & (RESV_FLEX | RESV_ANY_NODES) && i < q->part_count; i++)
+			hold_back_unreserved(c, q->part[i]);
+	}
+}
+
 /* After a job that must wait no other of its partition may pass it here
  * (backfill knows when that does no harm), nor take its nodes from elsewhere.
  * A job that waits for nodes it named holds back only those. */
@@ -226,10 +250,8 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 	if (!sched_holds_place(c, j))
 		return;
 	c->placer->blocked = c->placer->closed_nodes;
-	if (job_str(j, JS_RESERVATION)) {       /* only those who wait for the same */
-		for (struct resv_choice at = { .when = c->now }; resv_next_choice(c, j, &at);)
-			if (at.own && at.own->nodes && resv_admits(c, at.own, j, NULL))
-				bitset_or(c->placer->closed_nodes, at.own->nodes);
+	if (job_str(j, JS_RESERVATION)) {
+		hold_back_resvs(c, q, j);
 		return;
 	}
 	if (by_node) {

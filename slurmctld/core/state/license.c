@@ -420,7 +420,7 @@ static bool license_enough(const struct core *c, const struct job *j, const char
 		return true;            /* that depends on its nodes */
 
 	for (uint32_t i = 0; i < w->count; i++)
-		if (job_is_running(w->job[i]) || job_is_completing(w->job[i]))
+		if (licenses_are_out(w->job[i]))
 			back += count_of(licenses_taken(w->job[i]), name, len);
 	return licenses_in_use(c, name, len) + licenses_deficit(c, name, len) + wanted_before(c, j, name, len) +
 		kept_for_others(c, j, name, len) + want <= licenses_count(c, name, len) + back;

@@ -22,14 +22,15 @@ static struct crowd {
 /* "urgent" may preempt "cheap". */
 static void crowd_accounts(void)
 {
-	struct slurmdb_assoc_rec a[3];
+	struct slurmdb_assoc_rec a[4];
 	struct slurmdb_qos_rec q[2];
-	struct accounts_lists all = { NULL, a, q, NULL, 0, 3, 2, 0, NULL, 0 };
+	struct accounts_lists all = { NULL, a, q, NULL, 0, 4, 2, 0, NULL, 0 };
 	struct bitset *below = bitset_new(3);
 
 	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
 	assoc(&a[1], 2, 1, "root", "ann", 1000);
-	assoc(&a[2], 3, 1, "root", "ben", 1001);
+	assoc(&a[2], 3, 1, "chem", NULL, NO_VAL);
+	assoc(&a[3], 4, 3, "chem", "ben", 1001);
 	qos(&q[0], 1, "cheap");
 	qos(&q[1], 2, "urgent");
 	bitset_set(below, 1);
@@ -55,18 +56,21 @@ static void crowd_site(const char *mode)
 	static const char *const select[] = { "CR_Core_Memory", "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory", "CR_Core" };
 	static const char *const rule[] = { "", "", "", "OverSubscribe=FORCE:1", "OverSubscribe=FORCE:2", "OverSubscribe=YES:3",
 					    "OverSubscribe=EXCLUSIVE", "MaxCPUsPerNode=6", "MaxCPUsPerSocket=4", "ExclusiveUser=YES" };
-	const char *low = ONE_OF(rule), *high = ONE_OF(rule), *unit = ONE_OF(select);
+	static const char *const more[] = { "", "", "", "MCSPlugin=mcs/account\nMCSParameters=enforced,select",
+					    "MCSPlugin=mcs/account\nMCSParameters=enforced,ondemandselect", "PreemptParameters=youngest_first" };
+	const char *keys = ONE_OF(more), *low = ONE_OF(rule), *high = ONE_OF(rule), *unit = ONE_OF(select);
 	uint32_t special = chance(15);
 	struct strbuf text = { 0 };
 
 	crowd.by_qos = chance(50);
-	strbuf_printf(&text, "%s\nAccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageTRES=gres/gpu\n"
+	strbuf_printf(&text, "%s\nSchedulerParameters=bf_allow_magnetic_slot\n"
+		      "AccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageTRES=gres/gpu\n"
 		      "PartitionName=low Nodes=ALL DefMemPerCPU=200 %s\nPartitionName=high Nodes=ALL DefMemPerCPU=200 PriorityTier=%u %s",
 		      unit, low, crowd.by_qos ? 1 : 2, high);
 	if (mode)
 		strbuf_printf(&text, "\nPreemptMode=%s\nPreemptType=preempt/%s", mode, crowd.by_qos ? "qos" : "partition_prio");
-	strbuf_printf(&text, "\nNodeName=DEFAULT CoreSpecCount=%u", special);
-	strbuf_printf(&crowd.words, "#   %s; low: %s; high: %s; CoreSpecCount=%u\n", unit, low, high, special);
+	strbuf_printf(&text, "\nNodeName=DEFAULT CoreSpecCount=%u\n%s", special, keys);
+	strbuf_printf(&crowd.words, "#   %s; low: %s; high: %s; CoreSpecCount=%u %s\n", unit, low, high, special, strchr(keys, '\n') ? strchr(keys, '\n') + 1 : keys);
 	begin(text.s, false, chance(30));
 	strbuf_fini(&text);
 	crowd_accounts();
@@ -77,9 +81,36 @@ static void crowd_site(const char *mode)
 	}
 }
 
-static bool crowd_is_urgent(const struct job *j)
+static inline bool crowd_is_urgent(const struct job *j)
 {
 	return j->qos_id == 2;
+}
+
+static void crowd_wish(struct request *q)
+{
+	switch (rnd(16)) {
+	case 0:
+		strbuf_printf(&q->words, " -C %s", q->d.features = "f");
+		break;
+	case 1:
+		strbuf_printf(&q->words, " --prefer=%s", q->d.prefer = "f");
+		break;
+	case 2:
+		strbuf_printf(&q->words, " -w %s", q->d.req_nodes = "n5");
+		break;
+	case 3:
+		strbuf_printf(&q->words, " --time-min=%u", q->d.time_min = 3);
+		break;
+	case 4:
+		strbuf_printf(&q->words, " -p %s", q->d.partition = crowd.by_qos ? "low,high" : q->d.partition);
+		break;
+	case 5:
+		q->d.overcommit = 1;
+		strbuf_add(&q->words, " -O");
+		break;
+	default:
+		break;
+	}
 }
 
 /* Submits a request that is drawn; NULL: it was refused.  `words` gets its options. */
@@ -92,16 +123,17 @@ static struct job *crowd_submit(bool urgent, struct strbuf *words)
 	for (draw(&q); is_exempt(&q.d); draw(&q))
 		strbuf_fini(&q.words);
 	q.d.time_limit = 5 + rnd(20);
-	q.d.account = "root";
+	q.d.account = W.uid == 1000 ? "root" : "chem";
 	q.d.qos = urgent ? "urgent" : "cheap";
 	q.d.partition = (crowd.by_qos ? chance(20) : urgent) ? "high" : "low";
 	strbuf_printf(&q.words, " -t%u -p %s -q %s --uid=%u", q.d.time_limit, q.d.partition, q.d.qos, W.uid);
 	if (crowd.reserved && chance(40))
 		strbuf_printf(&q.words, " --reservation=%s", q.d.reservation = ONE_OF(named));
 	if (q.d.shared == NO_VAL16 && chance(40)) {
-		q.d.shared = chance(85) ? JOB_SHARED_OK : JOB_SHARED_USER;
-		strbuf_add(&q.words, q.d.shared == JOB_SHARED_OK ? " -s" : " --exclusive=user");
+		q.d.shared = chance(75) ? JOB_SHARED_OK : chance(50) ? JOB_SHARED_USER : JOB_SHARED_MCS;
+		strbuf_add(&q.words, q.d.shared == JOB_SHARED_OK ? " -s" : q.d.shared == JOB_SHARED_USER ? " --exclusive=user" : " --exclusive=mcs");
 	}
+	crowd_wish(&q);
 	strbuf_add(words, q.words.s);
 	strbuf_fini(&q.words);
 	return job_find(W.c, submit(&W, &q.d));

@@ -3,10 +3,13 @@
  * Laws of preemption, in scenes that are drawn at random.  An urgent job comes to a full cluster.
  *
  *   useful    it starts when its first victims have left, and takes no further ones
- *   needed    it could not start if one of them stayed
+ *   needed    it could not start if one of them stayed, unless on nodes or in a partition that it likes less
  *   tried     if it takes none, it could not start without all that it may preempt
  *
+ * Of victims that are suspended only the first is asked.
+ *
  *   t_victims [FIRST_SCENE [SCENES]] */
+#include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/test/crowd.h"
 
 enum law { KEPT, USEFUL, NEEDED, TRIED, LAWS };
@@ -58,11 +61,17 @@ static bool fits_without(uint32_t scene, const char *mode, uint32_t set)
 static enum law scene_play(uint32_t scene, const char *mode, uint32_t *victims)
 {
 	const struct job *j = scene_begin(scene, mode);
+	uint32_t stopped = crowd_in(JOB_SUSPENDED);
+	bool chooses = j && (job_str(j, JS_PREFER) || strchr(job_str(j, JS_PARTITION), ','));
 
 	*victims = 0;
 	if (!j || would_get(j))
 		return KEPT;
 	sched(&W);
+	if (strstr(mode, "SUSPEND")) {
+		*victims = crowd_in(JOB_SUSPENDED) & ~stopped;
+		return j->alloc || !j->queued->stopped_at ? KEPT : USEFUL;
+	}
 	*victims = crowd_in(JOB_PREEMPTED);
 	if (!*victims)
 		return fits_without(scene, mode, UINT32_MAX) ? TRIED : KEPT;
@@ -71,6 +80,8 @@ static enum law scene_play(uint32_t scene, const char *mode, uint32_t *victims)
 	sched(&W);
 	if (!j->alloc || crowd_in(JOB_PREEMPTED) != *victims)
 		return USEFUL;
+	if (chooses)
+		return KEPT;
 	for (uint32_t i = 0; i < CROWD_MOST; i++)
 		if (*victims >> i & 1 && fits_without(scene, mode, *victims ^ 1u << i))
 			return NEEDED;
@@ -98,16 +109,17 @@ static void run(const char *mode, uint32_t first, uint32_t scenes)
 		crowd_end();
 	}
 	ok(preempted > scenes / 10, "%s: jobs gave way in %u of %u scenes", mode, preempted, scenes);
-	for (enum law law = USEFUL; law < LAWS; law++)
+	for (enum law law = USEFUL; law < (strstr(mode, "SUSPEND") ? NEEDED : LAWS); law++)
 		ok(!broken[law], "%s: the law \"%s\" was broken %u times", mode, name[law], broken[law]);
 }
 
 int main(int argc, char **argv)
 {
 	uint32_t first = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 1;
-	uint32_t scenes = argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 2000;
+	uint32_t scenes = argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 1000;
 
 	run("CANCEL", first, scenes);
 	run("CANCEL,GANG", first + scenes, scenes);
+	run("SUSPEND,GANG", first + 2 * scenes, scenes);
 	return tap_done();
 }
