@@ -493,8 +493,26 @@ static enum err pick_more(struct step_req *q)
 	return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 }
 
+/* Of "[a|b]" the first that has enough of the job's nodes for the step, else the first. */
+static const struct bitset *feature_choice(const struct step_req *q, const struct feat_expr *f)
+{
+	for (uint32_t i = 0; i < f->alt_count; i++) {
+		uint32_t nodes = 0, cpus = 0;
+
+		for (uint32_t k = 0; k < q->n; k++)
+			if (q->avail[k] && bitset_test(f->alt[i], q->alloc->share[k].node)) {
+				nodes++;
+				cpus += q->alloc->share[k].cpus;
+			}
+		if (nodes && nodes >= q->min_nodes && cpus >= q->cpus)
+			return f->alt[i];
+	}
+	return f->alt[0];
+}
+
 static enum err apply_features(struct step_req *q)
 {
+	const struct bitset *suit;
 	struct feat_expr f;
 
 	if (!q->msg->features || !*q->msg->features ||
@@ -504,8 +522,9 @@ static enum err apply_features(struct step_req *q)
 		return E_INVALID_FEATURE;
 	if (f.need_count)       /* "a*2": steps do not count nodes by feature */
 		return E_INVALID_FEATURE;
+	suit = feature_choice(q, &f);
 	for (uint32_t k = 0; k < q->n; k++)
-		if (!bitset_test(f.alt[0], q->alloc->share[k].node))
+		if (!bitset_test(suit, q->alloc->share[k].node))
 			q->avail[k] = false;
 	return E_OK;
 }
