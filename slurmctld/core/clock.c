@@ -19,6 +19,10 @@ void clock_went_back(struct core *c, int64_t now)
 		&c->resv_at, &c->power.at, &c->energy_at, &c->roll_at, &c->start_time, &c->idle_look_at
 	};
 
+	if (c->now > c->clock_back_from) {
+		c->clock_back_from = c->now;
+		c->clock_back_id = c->next_job_id;
+	}
 	c->now = now;
 	assoc_clock_back(c, now);
 	for (size_t i = 0; i < sizeof looks / sizeof *looks; i++)

@@ -575,6 +575,9 @@ bool import_job(struct import *im, const struct job_record *m)
 	struct err_text why = { "" };
 
 	job_from_record(j, m, im->saved);
+	/* Slurm notes that time for a suspension, too; here it means that the job's GraceTime runs */
+	if (job_base(j) == JOB_SUSPENDED)
+		job_run(j)->preempt_time = 0;
 	identity_take(c->conf, j, m);
 	if (!j->sluid)
 		j->sluid = job_next_sluid(c);

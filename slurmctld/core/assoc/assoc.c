@@ -687,8 +687,10 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	accounts_put(c, out, ROW_ASSOCS, &dbd_assoc_list_desc, &a, &hash[1]);
 	of_qos = hash[2];
 	accounts_put(c, out, ROW_QOS, &dbd_qos_list_desc, &q, &hash[2]);
-	if (hash[2] != of_qos)
+	if (hash[2] != of_qos) {
 		settings_touch(c);
+		c->node_gen++;          /* the scheduler files jobs by whom they may preempt */
+	}
 	accounts_put(c, out, ROW_WCKEYS, &dbd_wckey_list_desc, &w, &hash[3]);
 	of_res = hash[4];
 	accounts_put(c, out, ROW_RES, &dbd_res_list_desc, &r, &hash[4]);

@@ -8,6 +8,7 @@
 
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/proto/step.h"
@@ -114,7 +115,7 @@ static int64_t job_due(const struct core *c, const struct job *j)
 	case JOB_RUNNING:
 		return running_due(c, j);
 	case JOB_SUSPENDED:
-		return j->run->preempt_time ? j->run->end_time : NEVER;
+		return j->run->preempt_time && preempt_mode_of(c, j) != PREEMPT_MODE_SUSPEND ? j->run->end_time : NEVER;
 	default:
 		/* components go with their leader */
 		if (!c->conf->minjobage || (het_is_part(j) && het_leader(c, j)))

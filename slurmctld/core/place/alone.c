@@ -73,16 +73,16 @@ const struct bitset *alone_shut(struct core *c)
 }
 
 /* Nodes that others use or will have used before this job is over. */
-static void add_busy(struct core *c, enum fit_view view, const struct topo *t, struct bitset *busy)
+static void add_busy(struct core *c, enum fit_view view, const struct requirements *r, struct bitset *busy)
 {
 	const struct placer *s = c->placer;
 
-	bitset_foreach(i, t->nodes) {
+	bitset_foreach(i, r->alone->nodes) {
 		const struct node *n = c->node[i];
 
 		if (!n)
 			continue;
-		if (view == FIT_LOAD ? s->load[i].jobs :
+		if (view == FIT_LOAD ? s->load[i].jobs || (s->trial && n->run_jobs && share_stayer_shuts(c, r, n)) :
 		    n->run_jobs + n->comp_jobs || (s->extra_counts && s->extra && s->extra[i].jobs))
 			bitset_set(busy, i);
 	}
@@ -97,7 +97,7 @@ const struct bitset *alone_closed(struct core *c, const struct requirements *r, 
 		return shut;
 	busy = empty_set(c);
 	closed = empty_set(c);
-	add_busy(c, view, r->alone, busy);
+	add_busy(c, view, r, busy);
 	alone_widen(r->alone, busy, closed);
 	if (shut)
 		bitset_or(closed, shut);

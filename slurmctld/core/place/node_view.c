@@ -13,6 +13,8 @@ uint32_t node_cpus_closed(const struct core *c, const struct node *n, const stru
 {
 	uint32_t unit = c->conf->selecttypeparameters & CR_SOCKET && n->cores_per_socket ? n->cores_per_socket : 1, cores = 0;
 
+	if (unit == 1)
+		return bitset_count_range(set, first, count) * node_tpc(n);
 	for (uint32_t k = 0; k < count; k++)
 		if (bitset_test(set, first + k)) {
 			cores += unit;

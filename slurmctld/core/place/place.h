@@ -334,7 +334,8 @@ static inline bool gone_in_trial(const struct placer *s, const struct job_alloc 
 {
 	return s->trial && a->gone_in == s->trial;
 }
-/* In a trial of preemption: does a job that stays keep the request from the node, by its user or label? */
+/* In a trial of preemption: does a job that stays keep the request from the node, by its user or label,
+ * or since the request wants its block alone?  Suspended jobs stay. */
 bool share_stayer_shuts(struct core *c, const struct requirements *r, const struct node *n);
 /* Does this job keep the request from its nodes, for its user or label? */
 bool share_job_shuts(struct core *c, const struct requirements *r, const struct job *k);

@@ -202,7 +202,7 @@ bool share_stayer_shuts(struct core *c, const struct requirements *r, const stru
 
 		if (gone_in_trial(s, k->alloc) && k->alloc->gone_whole)
 			continue;
-		if (share_job_shuts(c, r, k))
+		if (r->alone || share_job_shuts(c, r, k))
 			return true;
 	}
 	return false;

@@ -101,6 +101,7 @@ static void bf_options(const struct core *c, struct backfill *b)
 	b->depth_max = (uint32_t)NUMBER(bf_max_job_test);
 	b->starts_max = (uint32_t)NUMBER(bf_max_job_start);
 	b->order = bf_order(c);
+	b->limit_stop = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop));
 }
 
 /* ---- one job ----------------------------------------------------------- */
@@ -146,7 +147,7 @@ static bool may_promise(const struct core *c, const struct backfill *b, const st
 	/* Without its licenses, or beyond a limit, no time is known, and nodes held would stand
 	 * idle.  assoc_limit_stop wants that. */
 	return more && sched_holds_place(c, j) &&
-		!job_may_start_in_any(c, j, q->part, q->part_count, !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop)));
+		!job_may_start_in_any(c, j, q->part, q->part_count, !b->limit_stop);
 }
 
 static void promise_note(struct core *c, struct backfill *b, const struct sched_ops *ops,
@@ -329,7 +330,7 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	}
 	if (start_now(c, b, ops, out, q, e->job))
 		return BF_STARTED;
-	if (!may_promise(c, b, q, e->job, &k.must))
+	if (!may_promise(c, b, q, e->job, &k.must) || (q->rights && promises_of(p, e->job, 1)))
 		return make_room(c, b, ops, out, e);
 	arena_reset(&p->place);
 	het_gather(c, e->job, &p->place, &h);
@@ -372,6 +373,26 @@ static bool start_by_exchange(struct core *c, struct backfill *b, const struct s
 	return start_with_promises_moved(c, b, ops, out, e, b->spare);
 }
 
+/* assoc_limit_stop: true if a job ahead of e, in each of its partitions, waits for what all jobs of their QOS may have together.
+ * Else notes whether e does, by its reason. */
+static bool limit_stops(const struct core *c, struct backfill *b, const struct sched_entry *e, uint32_t reason)
+{
+	const struct part_queue *q = e->group->queue;
+	uint32_t stopped = 0;
+
+	for (uint32_t i = 0; i < q->part_count; i++) {
+		struct part_round *p = &b->of_part[q->part[i]->index];
+
+		if (p->stopped_qos) {
+			stopped += p->stopped_qos == e->job->qos_id && sched_key_compare(&p->stopped_at, &e->tree.key) < 0;
+		} else if (reason && !strncmp(assoc_reason_name(reason), "QOSGrp", 6) && !assoc_never_runs(c, e->job, q->part[i])) {
+			p->stopped_qos = e->job->qos_id;
+			p->stopped_at = e->tree.key;
+		}
+	}
+	return stopped && stopped == q->part_count;
+}
+
 static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struct sched_ops *ops,
 				 struct effects *out, struct sched_entry *e)
 {
@@ -386,7 +407,9 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		return bf_try_het(c, b, ops, out, e);
 	wait = job_may_start_in_any(c, j, q->part, q->part_count, false);
 	told = wait ? wait : job_may_start_in_any(c, j, q->part, q->part_count, true);
-	promise = may_promise(c, b, q, j, &must) && !(b->later_sorted && promises_of(&b->plan, j, 1));
+	if (b->limit_stop && limit_stops(c, b, e, told))
+		return BF_SKIPPED;
+	promise = may_promise(c, b, q, j, &must) && !((b->later_sorted || q->rights) && promises_of(&b->plan, j, 1));
 	if ((wait && !job_wait_is_planned(wait)) ||
 	    (!promise && misses_cover(c, &b->misses, e->group, j))) {
 		group_note_wait(c, ops, e->group, told);
@@ -448,6 +471,21 @@ static bool asks_before_promise(const struct core *c, const struct backfill *b, 
 	return preempt_enabled(c) && e->group->pass != c->sched->pass && may_promise(c, b, e->group->queue, e->job, &must);
 }
 
+/* Promises were made beside the room, but may keep more of its nodes than they counted on.  The room goes first. */
+static bool start_in_room(struct core *c, struct backfill *b, const struct sched_ops *ops, struct effects *out,
+			  const struct part_queue *q, struct job *j)
+{
+	bool started = start_now(c, b, ops, out, q, j) || start_in_other_qos(c, b, ops, out, q, j);
+	struct promise *m = started ? NULL : rooms_lift_rivals(c, &b->plan), *next;
+
+	started |= m && (start_now(c, b, ops, out, q, j) || start_in_other_qos(c, b, ops, out, q, j));
+	for (; m; m = next) {
+		next = m->next;
+		plan_add(c, &b->plan, m);
+	}
+	return started;
+}
+
 /* One for whom others made room has it kept until they are gone. */
 static enum outcome bf_try(struct core *c, struct backfill *b, const struct sched_ops *ops,
 			   struct effects *out, struct sched_entry *e)
@@ -461,7 +499,7 @@ static enum outcome bf_try(struct core *c, struct backfill *b, const struct sche
 
 		return soon != BF_WAITS || !group_of_job(j) ? soon : bf_try_elsewhere(c, b, ops, out, j->queued);
 	}
-	if (start_now(c, b, ops, out, q, j) || start_in_other_qos(c, b, ops, out, q, j)) {
+	if (start_in_room(c, b, ops, out, q, j)) {
 		rooms_close(c, NULL);
 		return BF_STARTED;
 	}
@@ -522,6 +560,7 @@ void backfill_group_gone(struct sched *s, const struct sched_group *g)
 static void round_begin(struct core *c, struct backfill *b)
 {
 	bf_options(c, b);
+	b->round++;
 	b->active = true;
 	b->dirty = false;
 	b->walk.last_set = false;
@@ -726,7 +765,13 @@ static void later_sink(const struct core *c, struct backfill *b)
 	next.group->later = at + 1;
 }
 
-/* ---- further partitions of a job --------------------------------------- */
+/* ---- turns beside the walk's ------------------------------------------- */
+static void start_count(struct core *c, struct backfill *b)
+{
+	b->starts++;
+	plan_started(c, &b->plan);
+}
+
 static void comeback_set(const struct core *c, struct comeback *k, struct sched_group *g, uint32_t turn)
 {
 	k->turn = g && turn < g->queue->part_all ? turn : 0;
@@ -765,10 +810,8 @@ static void comeback_step(struct core *c, struct backfill *b, const struct sched
 	}
 	comeback_set(c, k, b->later[k->later].group, started ? k->turn : q->part_count);
 	q->part_count = q->part_all;
-	if (started) {
-		b->starts++;
-		plan_started(c, &b->plan);
-	}
+	if (started)
+		start_count(c, b);
 }
 
 /* Where a further QOS makes the job the first of a partition it starts, or is promised its start if that is sooner. */
@@ -792,12 +835,23 @@ static void qos_visit_step(struct core *c, struct backfill *b, const struct sche
 	if (a.start == c->now) {
 		a.place.qos_id = v->there.qos_id;
 		start_placed(c, ops, out, v->job, &a.place);
-		b->starts++;
-		plan_started(c, &b->plan);
+		start_count(c, b);
 	} else {
 		promise_note(c, b, ops, v->job, &v->key, &a.place, a.start, a.limit_sec);
 		parts_count(c, b, &v->queue, v->job);
 	}
+}
+
+/* The first job with such rights is promised its start before a job that it may preempt. */
+static void preemptor_step(struct core *c, struct backfill *b, const struct sched_ops *ops, struct effects *out, struct sched_entry *e)
+{
+	struct part_queue *q = e->group->queue;
+	bool must;
+
+	if (!(b->turns && turns_pass_over(e)) && may_promise(c, b, q, e->job, &must) && bf_try(c, b, ops, out, e) == BF_STARTED)
+		start_count(c, b);
+	else
+		q->pulled_in = b->round;
 }
 
 /* ---- steps of a round -------------------------------------------------- */
@@ -848,8 +902,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		job_claims_licenses(c, j);
 	switch (result) {
 	case BF_STARTED:
-		b->starts++;
-		plan_started(c, &b->plan);
+		start_count(c, b);
 		if (!in_order)
 			later_sink(c, b);
 		if (in_order && left > 1) {     /* the array's record is next again */
@@ -910,6 +963,7 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 	struct backfill *b = bf_get(s);
 	uint64_t start = c->placer->work;
 	struct sched_entry *e = NULL;
+	bool by_qos = preempt_by_qos(c);
 
 	if (!b->active) {
 		if (slice || (!tell_due(c, b) && (!b->dirty || too_early(c, b))))
@@ -929,9 +983,12 @@ bool backfill_pass(struct core *c, const struct sched_ops *ops, struct effects *
 	for (uint32_t n = 0; c->placer->work - start < SLICE_WORK && n < SLICE_GROUPS &&
 	     (e = bf_next(c, b)) != NULL; n++) {
 		struct comeback *k = b->later_sorted ? NULL : comeback_before(b, &e->tree.key);
+		struct sched_entry *over = b->later_sorted || !by_qos ? NULL : queue_preemptor_of(c, e, b->round);
 		struct qos_visit v;
 
-		if (k) {
+		if (over) {
+			preemptor_step(c, b, ops, out, over);
+		} else if (k) {
 			comeback_step(c, b, ops, out, k, e->tree.key);
 		} else if (b->qos_turns.count && qos_visit_begin(c, &b->qos_turns, b->later_sorted ? NULL : &e->tree.key, &v)) {
 			qos_visit_step(c, b, ops, out, &v);

@@ -54,6 +54,7 @@ struct comeback {
 struct backfill {
 	uint64_t told;                  /* hash of the nodes last promised, and to whom */
 	bool active, dirty;             /* within a round; something changed since the last */
+	uint32_t round;                 /* counts them */
 	struct walk walk;
 	struct plan plan;
 	struct misses misses;           /* of this slice */
@@ -66,6 +67,8 @@ struct backfill {
 	struct part_round {
 		uint32_t promised;      /* to jobs without a reservation */
 		uint32_t attempts;
+		uint32_t stopped_qos;   /* assoc_limit_stop: a job waits for a group limit of this QOS, or 0 ... */
+		struct sched_key stopped_at;    /* ... at this place */
 	} *of_part;                     /* in this round, by partition */
 	uint32_t parts;
 	struct later *later;
@@ -87,6 +90,7 @@ struct backfill {
 	uint32_t part_promises;         /* of each partition; 0 all */
 	uint32_t depth_max, starts_max; /* jobs looked at and started in a round; 0 any */
 	enum bf_order order;
+	bool limit_stop;
 };
 
 /* Notes which jobs this round does not look at (bf_max_job_user and the like); returns how many it has counted for that.

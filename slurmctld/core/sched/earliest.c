@@ -7,6 +7,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "wire/base/hostlist.h"
+#include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/foresee.h"
@@ -100,18 +101,15 @@ static const struct bitset *cores_contested(struct core *c, const struct plan *p
 
 /* Numbers do not protect a promise from a job that keeps its nodes for one user or label.  Nor do they on a node with
  * reserved cores: those that come free there may be of no use to who was promised. */
-static void promised_nodes_close(struct core *c, struct plan *pl, const struct requirements *r, int64_t before)
+void promise_closes(struct core *c, const struct promise *m, const struct requirements *r, int64_t before, struct load *load)
 {
 	bool reserved = c->resv_first && r->blocked_cores && !r->own;
+	const struct job *k = (r->whole_user || c->conf->mcsplugin || reserved) && m->start < before ? job_find(c, m->job_id) : NULL;
+	bool shuts = k && share_job_shuts(c, r, k);
 
-	for (const struct promise *m = r->whole_user || c->conf->mcsplugin || reserved ? pl->promises : NULL; m; m = m->next) {
-		const struct job *k = m->start < before ? job_find(c, m->job_id) : NULL;
-		bool shuts = k && share_job_shuts(c, r, k);
-
-		for (const struct promise_node *n = m->node; k && n < m->node + m->node_count; n++)
-			if (shuts || (reserved && r->blocked_cores[n->node] && !job_str(k, JS_RESERVATION)))
-				pl->prof.load[n->node].cpus = c->node[n->node]->cpus;
-	}
+	for (const struct promise_node *n = m->node; k && n < m->node + m->node_count; n++)
+		if (shuts || (reserved && r->blocked_cores[n->node] && !job_str(k, JS_RESERVATION)))
+			load[n->node].cpus = c->node[n->node]->cpus;
 }
 
 void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, int64_t limit)
@@ -134,7 +132,8 @@ void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, i
 		if (contested && !bitset_test(contested, i))
 			l->cpus = 0;
 	}
-	promised_nodes_close(c, pl, r, c->now + limit);
+	for (const struct promise *m = pl->promises; m; m = m->next)
+		promise_closes(c, m, r, c->now + limit, p->load);
 	c->placer->extra = p->load;
 }
 
@@ -190,7 +189,8 @@ static enum err request_at(struct core *c, struct plan *p, struct requirements *
 		return request_in(c, p, r, at, limit, out);
 	in.magnets = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_allow_magnetic_slot));
 	while (e != E_OK && window_next_own(c, r, &in))
-		e = request_in(c, p, r, at, limit, out);
+		if (licenses_free_in(c, r->job, r->own) || !licenses_free(c, r->job))
+			e = request_in(c, p, r, at, limit, out);
 	r->own = first;
 	return e;
 }

@@ -40,6 +40,8 @@ int64_t plan_gap_sec(struct core *c, struct plan *p, struct requirements *r, int
 		     int64_t most_sec);
 /* What is promised of each node for so long, beyond what is in use now: placer->extra. */
 void plan_loads(struct core *c, struct plan *pl, const struct requirements *r, int64_t limit_sec);
+/* Fills in `load` those nodes of a promise on which the request may not be at all until `before`. */
+void promise_closes(struct core *c, const struct promise *m, const struct requirements *r, int64_t before, struct load *load);
 
 /* What is to be placed: a request for so long, or all components of a job. */
 struct ask {

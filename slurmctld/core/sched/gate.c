@@ -258,6 +258,10 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	t->reason = window_now(c, r, t->desc);
 	if (t->reason)
 		return why_reserved(c, r, t);
+	if (!licenses_free_in(c, r->job, r->own)) {
+		t->reason = WAIT_LICENSES;
+		return E_RESERVATION_BUSY;
+	}
 	stopped_keep_cores(c, r);
 	if (promised)
 		plan_loads(c, t->plan, r, t->limit_sec);

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Jobs for several partitions.  Such a job has one place in the queue, where its best partition puts it.  In the
+ * Whose turn is next, among all queues.
+ *
+ * A job for several partitions has one place in the queue, where its best partition puts it.  In the
  * others it must not pass who is ahead of it there: while somebody is, they are withheld from it, and it has
  * another turn later in the pass. */
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched_i.h"
 
 struct sched_key lists_key_in(const struct core *c, const struct sched_entry *e, struct part *p)
@@ -73,18 +76,83 @@ static struct sched_group *next_of(const struct core *c, struct part_queue *q, s
 	return group_of(n);
 }
 
-struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key)
+void queue_close_siblings(struct sched *s, const struct part_queue *q)
+{
+	for (uint32_t i = 0; i < s->queue_count; i++) {
+		struct part_queue *o = s->queue[i];
+
+		if (o->rights == q->rights || o->turn != q->turn || o->of_resvs != q->of_resvs || !streq(o->text, q->text))
+			continue;
+		o->closed = true;
+		o->next_turn = o->next_turn ? o->next_turn : q->next_turn;
+	}
+}
+
+/* ---- who may preempt whom ---------------------------------------------- */
+static bool want_same_nodes(const struct job *a, const struct job *b)
+{
+	const struct part_queue *x = group_of_job(a)->queue, *y = group_of_job(b)->queue;
+
+	if (job_str(b, JS_RESERVATION) && !job_str(a, JS_RESERVATION))
+		return false;
+	for (uint32_t i = 0; i < x->part_all; i++)
+		for (uint32_t k = 0; k < y->part_all; k++)
+			if (bitset_overlap(x->part[i]->nodes, y->part[k]->nodes))
+				return true;
+	return false;
+}
+
+/* A job that started first would have to give way at once.  That is no total order, so it is not part of the key. */
+static bool goes_before(const struct core *c, const struct job *a, const struct job *b)
+{
+	struct preempt_rank mine, its;
+
+	preempt_rank_of(c, a, NULL, &mine);
+	preempt_rank_of(c, b, NULL, &its);
+	return !(b->state & JOB_EXPEDITING) && preempt_allowed(c, &mine, a->priority, &its, b->priority) && want_same_nodes(a, b);
+}
+
+/* over: not NULL for only those that go before this job. */
+static struct sched_group *best_next(const struct core *c, const struct part_queue *but, const struct job *over, struct sched_key *key)
 {
 	struct sched_group *best = NULL;
 
 	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
+		struct part_queue *q = c->sched->queue[i];
 		struct sched_key k;
-		struct sched_group *g = c->sched->queue[i] == but ? NULL : next_of(c, c->sched->queue[i], &k);
+		struct sched_group *g = q == but || (over && !q->rights) ? NULL : next_of(c, q, &k);
 
-		if (g && (!best || sched_key_compare(&k, key) < 0)) {
+		if (g && (!best || sched_key_compare(&k, key) < 0) && (!over || goes_before(c, group_head(g)->job, over))) {
 			best = g;
 			*key = k;
 		}
+	}
+	return best;
+}
+
+struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key)
+{
+	struct sched_group *best = best_next(c, but, NULL, key), *over = best;
+
+	for (uint32_t n = 0; over && !but && n < c->sched->queue_count && preempt_by_qos(c); n++) {
+		over = best_next(c, best->queue, group_head(best)->job, key);
+		best = over ? over : best;
+	}
+	return best;
+}
+
+struct sched_entry *queue_preemptor_of(const struct core *c, const struct sched_entry *e, uint32_t round)
+{
+	struct sched_entry *best = NULL;
+
+	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
+		const struct part_queue *q = c->sched->queue[i];
+		struct tree_node *n = q->rights && q->pulled_in != round ? tree_node_above(q->groups, &e->tree.key) : NULL;
+		struct sched_entry *k = n ? group_head(group_of(n)) : NULL;
+
+		if (k && goes_before(c, k->job, e->job) && (!best || goes_before(c, k->job, best->job) ||
+		    (!goes_before(c, best->job, k->job) && sched_key_compare(&k->tree.key, &best->tree.key) < 0)))
+			best = k;
 	}
 	return best;
 }

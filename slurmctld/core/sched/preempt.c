@@ -187,12 +187,27 @@ static bool must_lift(const struct trial *t, const struct requirements *r)
 		value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || some_cores_are_reserved(t->c);
 }
 
-static bool fits_in_any_window(struct core *c, struct requirements *r, struct placement *out)
+static void loads_with_promises(const struct trial *t, const struct requirements *r)
 {
+	struct core *c = t->c;
+	int64_t end = c->now + plan_limit_sec(c, r->job, r->part) + t->leave_sec;
+
+	profile_loads(c, t->p, r->part, r->alone ? r->alone->nodes : r->cand, c->now, end, PL_PROMISES | (r->any_gres || r->whole ? PL_GRES : 0));
+	for (const struct promise *m = t->plan->promises; m; m = m->next)
+		if (!t->over || !preempt_ignores(c, t->job, t->part, m))
+			promise_closes(c, m, r, end, t->p->load);
+}
+
+static bool fits_in_any_window(const struct trial *t, struct requirements *r, struct placement *out)
+{
+	struct core *c = t->c;
+
 	for (struct resv_choice at = { .when = c->now, .magnets = true }; window_next_own(c, r, &at);) {
-		if (!window_set(c, r, c->now))
+		if (!window_set(c, r, c->now) || (!t->licenses && !licenses_free_in(c, r->job, r->own)))
 			continue;
 		stopped_keep_cores(c, r);
+		if (t->plan)
+			loads_with_promises(t, r);
 		if (fit_request(c, r, FIT_LOAD, &c->sched->preempt_mem, out) == E_OK)
 			return true;
 	}
@@ -208,16 +223,12 @@ static bool request_fits(struct trial *t, struct requirements r, struct placemen
 
 	if (t->preferred && r.prefers)
 		request_prefer(&r);
-	if (t->plan)
-		profile_loads(c, t->p, r.part, r.alone ? r.alone->nodes : r.cand, c->now,
-			      c->now + plan_limit_sec(c, r.job, r.part) + t->leave_sec,
-			      PL_PROMISES | (r.any_gres || r.whole ? PL_GRES : 0));
 	c->placer->load = t->plan ? t->p->load : t->p->base;
 	c->placer->coming = c->placer->usable;
 	c->placer->trial = c->placer->trials;
 	if (exact)
 		trial_lift(c, false);
-	fits = fits_in_any_window(c, &r, out);
+	fits = fits_in_any_window(t, &r, out);
 	if (exact)
 		trial_lift(c, true);
 	c->placer->trial = 0;

@@ -28,6 +28,8 @@ bool preempt_allowed(const struct core *c, const struct preempt_rank *a, uint32_
 /* From when on the running job may have to give way, by PreemptExemptTime of its
  * partition's or its own QOS, or of all; 0: never. */
 int64_t preempt_from(const struct core *c, const struct job *j);
+/* With preempt/qos: a hash of the QOS that this one may preempt.  0: there are none. */
+uint64_t preempt_rights(const struct core *c, uint32_t qos_id);
 /* Is there any preemption at all? */
 bool preempt_enabled(const struct core *c);
 /* By the QOS of jobs, not by the tiers of partitions? */
@@ -110,6 +112,8 @@ void rooms_give_up(struct core *c);
 /* Is room kept for this job (for a task of this array)?  Then the plan forgets it, so
  * that it can be tried. */
 bool rooms_open(struct core *c, const struct job *j, struct plan *plan);
+/* If that room is free: takes the promises for later on its nodes out of the plan, and returns them as a list. */
+struct promise *rooms_lift_rivals(struct core *c, struct plan *plan);
 /* It was tried.  True: it did not start, somebody is still leaving, and the room is promised
  * again.  False: it is kept no longer (plan NULL: the job has started). */
 bool rooms_close(struct core *c, struct plan *plan);

@@ -220,6 +220,13 @@ static void room_promise(struct core *c, struct room *r, struct plan *plan, cons
 	}
 }
 
+static void room_nodes_mark(const struct room *r, struct bitset *set, bool on)
+{
+	for (uint32_t i = 0; i < r->promises; i++)
+		for (uint32_t k = 0; k < r->promise[i]->node_count; k++)
+			(on ? bitset_set : bitset_clear)(set, r->promise[i]->node[k].node);
+}
+
 static bool somebody_leaves(const struct core *c, const struct room *r)
 {
 	for (uint32_t i = 0; i < r->gone_count && c->now < r->until; i++) {
@@ -305,6 +312,34 @@ bool rooms_open(struct core *c, const struct job *j, struct plan *plan)
 	return true;
 }
 
+struct promise *rooms_lift_rivals(struct core *c, struct plan *plan)
+{
+	const struct room *r = c->sched->room_open;
+	struct promise *lifted = NULL, *next;
+	struct bitset *nodes;
+
+	if (somebody_leaves(c, r))
+		return NULL;
+	nodes = bitset_new(c->node_count);
+	room_nodes_mark(r, nodes, true);
+	for (struct promise *m = plan->promises; m; m = next) {
+		uint32_t i = 0;
+
+		next = m->next;
+		while (i < m->node_count && !bitset_test(nodes, m->node[i].node))
+			i++;
+		if (i == m->node_count || m->start <= c->now)   /* that is another job's room */
+			continue;
+		plan_remove(plan, m);
+		m->next = lifted;
+		lifted = m;
+	}
+	bitset_free(nodes);
+	if (lifted)
+		plan_renew(c, plan);
+	return lifted;
+}
+
 bool rooms_close(struct core *c, struct plan *plan)
 {
 	struct room *r = c->sched->room_open;
@@ -338,9 +373,7 @@ static struct bitset *room_mark(struct core *c, const struct room *r, struct bit
 		bitset_free(c->sched->shut);
 		shut = c->sched->shut = blocked ? bitset_dup(blocked) : bitset_new(c->node_count);
 	}
-	for (uint32_t i = 0; i < r->promises; i++)
-		for (uint32_t k = 0; k < r->promise[i]->node_count; k++)
-			(open ? bitset_clear : bitset_set)(shut, r->promise[i]->node[k].node);
+	room_nodes_mark(r, shut, !open);
 	return shut;
 }
 

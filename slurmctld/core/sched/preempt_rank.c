@@ -22,6 +22,18 @@ bool preempt_by_qos(const struct core *c)
 	return c->conf->preempttype && strstr(c->conf->preempttype, "qos");
 }
 
+uint64_t preempt_rights(const struct core *c, uint32_t qos_id)
+{
+	const struct qos *q = preempt_by_qos(c) && preempt_enabled(c) ? qos_find(c, qos_id) : NULL;
+	uint64_t h = 0;
+
+	if (!q || !q->rec->preempt_bitstr)
+		return 0;
+	bitset_foreach(i, q->rec->preempt_bitstr)
+		h = (h ^ (i + 1)) * UINT64_C(0x9e3779b97f4a7c15);
+	return h;
+}
+
 /* A QOS says whom it may preempt, and what becomes of its own jobs. */
 static void rank_by_qos(const struct core *c, const struct job *j, struct preempt_rank *out,
 			uint16_t *mode)

@@ -64,38 +64,64 @@ static void rank_in_list(const struct core *c, const struct job *j, struct sched
 		k->priority = sched_priority_among(c, j, part, n, k->priority);
 }
 
-/* SchedulerParameters=bf_hetjob_prio: a heterogeneous job counts as the least,
- * the most or the mean of its components; without a word as its leader. */
-static uint32_t het_priority(const struct core *c, const struct job *leader)
+struct spread {
+	uint64_t low, high, sum, count;
+};
+
+static void spread_add(struct spread *s, uint64_t v)
 {
-	uint64_t low = leader->priority, high = low, sum = 0;
-	const char *how = sched_is_het(leader) ?
-		conf_sub_text(c->conf, CONF_SUB(schedulerparameters, bf_hetjob_prio)) : NULL;
-	uint32_t n = 0;
+	s->low = !s->count++ || v < s->low ? v : s->low;
+	s->high = v > s->high ? v : s->high;
+	s->sum += v;
+}
+
+static uint32_t spread_by(const struct spread *s, const char *how)
+{
+	return (uint32_t)(!s->count || strcasecmp(how, "min") == 0 ? s->low : strcasecmp(how, "max") == 0 ? s->high : s->sum / s->count);
+}
+
+/* SchedulerParameters=bf_hetjob_prio: a heterogeneous job has the least, the most or the mean of its components' tiers
+ * and priorities, and the reservation of any.  Without that word it counts as its leader. */
+static void rank_of_components(const struct core *c, const struct job *leader, struct sched_key *key)
+{
+	const char *how = conf_sub_text(c->conf, CONF_SUB(schedulerparameters, bf_hetjob_prio));
+	struct spread tier = { 0 }, priority = { 0 };
+	bool reserved = false;
 
 	if (!how)
-		return leader->priority;
-	for (const struct job *k = leader; k; k = k->ties->het_next, n++) {
-		low = k->priority < low ? k->priority : low;
-		high = k->priority > high ? k->priority : high;
-		sum += k->priority;
+		return;
+	for (const struct job *k = leader; k; k = k->ties->het_next) {
+		struct part *part[JOB_PARTS_MAX];
+
+		for (uint32_t i = 0, n = job_parts(c, k, part, JOB_PARTS_MAX); i < n; i++)
+			spread_add(&tier, part[i]->priority_tier);
+		spread_add(&priority, k->priority);
+		reserved |= job_str(k, JS_RESERVATION) != NULL;
 	}
-	return (uint32_t)(strcasecmp(how, "min") == 0 ? low : strcasecmp(how, "max") == 0 ? high :
-			  sum / n);
+	key->tier = spread_by(&tier, how) | (reserved ? TIER_RESERVED : 0);
+	key->priority = spread_by(&priority, how);
+}
+
+/* Jobs that come after the clock was set back do not pass those that came before. */
+static uint32_t time_in_order(const struct core *c, const struct job *j, uint32_t id)
+{
+	return (uint32_t)(c && id >= c->clock_back_id && j->submit_time < c->clock_back_from ? c->clock_back_from : j->submit_time);
 }
 
 struct sched_key sched_job_key(const struct core *c, const struct job *j)
 {
-	struct sched_key k = {.tier = j->part ? j->part->priority_tier : 0,
-			      .priority = het_priority(c, j)};
+	struct sched_key k = {.tier = j->part ? j->part->priority_tier : 0, .priority = j->priority};
 
 	rank_in_list(c, j, &k);
+	if (sched_is_het(j))
+		rank_of_components(c, j, &k);
 	if (job_str(j, JS_RESERVATION))
 		k.tier |= TIER_RESERVED;
 	if (j->state & JOB_EXPEDITING)
 		k.tier |= TIER_EXPEDITED;
 	/* 4: a single job has one record only, so its second key says nothing */
 	k.first = j->array_job_id ? j->array_job_id : j->id ? j->id : UINT32_MAX;      /* no id: it is being submitted */
+	k.submitted = time_in_order(c, j, k.first);
 	k.second = j->array_job_id ? j->array_task_id : 0;
 	return k;
 }

@@ -534,9 +534,10 @@ void profile_loads(struct core *c, struct profile *p, const struct part *part, c
 
 static void cores_mark(struct bitset *set, const struct job_alloc *a, uint32_t node, bool used)
 {
-	const struct job_share *s = &a->share[alloc_find(a, node)];
+	uint32_t at = alloc_find(a, node);
+	const struct job_share *s = at == UINT32_MAX ? NULL : &a->share[at];
 
-	for (uint32_t k = 0; k < s->cores && k < set->bits; k++)
+	for (uint32_t k = 0; s && k < s->cores && k < set->bits; k++)
 		if (a->whole_node || bitset_test(a->cores, s->core_off + k))
 			(used ? bitset_set : bitset_clear)(set, k);
 }

@@ -11,9 +11,12 @@
  * before their entry does). */
 #include <stdlib.h>
 
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/foresee.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/resv.h"
+#include "wire/proto/assoc.h"
 
 
 /* ---- treap ------------------------------------------------------------- */
@@ -162,6 +165,7 @@ static struct part_queue *part_queue_get(struct core *c, const struct job *j)
 	const char *text = job_str(j, JS_PARTITION);
 	struct part_queue *q;
 	bool of_resvs = resv_names_parts(c, j);
+	uint64_t rights = preempt_rights(c, j->qos_id);
 	char own[PARTS_TEXT];
 
 	/* a single name may have been renamed or defaulted: the record decides */
@@ -170,11 +174,12 @@ static struct part_queue *part_queue_get(struct core *c, const struct job *j)
 	else if (!text || !strchr(text, ','))
 		text = j->part ? j->part->name : "";
 	for (uint32_t i = 0; i < s->queue_count; i++)
-		if (s->queue[i]->of_resvs == of_resvs && streq(s->queue[i]->text, text))
+		if (s->queue[i]->of_resvs == of_resvs && s->queue[i]->rights == rights && streq(s->queue[i]->text, text))
 			return s->queue[i];
 	q = mem_zalloc(sizeof(*q));
 	q->text = mem_strdup(text);
 	q->of_resvs = of_resvs;
+	q->rights = rights;
 	s->queue = mem_realloc(s->queue, (s->queue_count + 1) * sizeof(struct part_queue *));
 	s->queue[s->queue_count++] = q;
 	part_queue_resolve(c, q);
@@ -443,6 +448,8 @@ void queue_rank_again(struct core *c)
 
 	for (uint32_t i = 0; i < c->part_count; i++)
 		gen += c->part[i] ? c->part[i]->gen : 0;
+	for (uint32_t i = 0; c->accounts && preempt_by_qos(c) && i < c->accounts->qos_count; i++)
+		gen += (uint32_t)(preempt_rights(c, c->accounts->qos[i].rec->id) >> 32) * c->accounts->qos[i].rec->id;
 	if (gen == c->sched->parts_gen)
 		return;
 	c->sched->parts_gen = gen;
@@ -455,7 +462,7 @@ void queue_rank_again(struct core *c)
 		if (!e || e->where != Q_READY || j->sched_marked)
 			continue;
 		k = sched_job_key(c, j);
-		if (sched_key_compare(&k, &e->tree.key))
+		if (sched_key_compare(&k, &e->tree.key) || e->group->queue->rights != preempt_rights(c, j->qos_id))
 			entry_refile(c, j, Q_READY);
 	}
 }

@@ -230,16 +230,35 @@ static void hold_back_unreserved(struct core *c, const struct part *p)
 }
 
 /* With FLEX or ANY_NODES a job of a reservation waits for nodes outside of it, too. */
-static void hold_back_resvs(struct core *c, const struct part_queue *q, const struct job *j)
+static void hold_back_resvs(struct core *c, const struct job *j, struct part *const *part, uint32_t parts)
 {
 	for (struct resv_choice at = { .when = c->now }; resv_next_choice(c, j, &at);) {
-		if (!at.own || !resv_admits(c, at.own, j, NULL))
+		struct resv *v = at.own ? resv_find(c, at.own->name) : NULL;
+
+		if (!v || !resv_admits(c, v, j, NULL))
 			continue;
-		if (at.own->nodes)
-			bitset_or(c->placer->closed_nodes, at.own->nodes);
-		for (uint32_t i = 0; at.own->flags & (RESV_FLEX | RESV_ANY_NODES) && i < q->part_count; i++)
-			hold_back_unreserved(c, q->part[i]);
+		if (v->held_in != c->sched->pass)
+			v->held_by = j->id;
+		v->held_in = c->sched->pass;
+		if (v->nodes)
+			bitset_or(c->placer->closed_nodes, v->nodes);
+		for (uint32_t i = 0; v->flags & (RESV_FLEX | RESV_ANY_NODES) && i < parts; i++)
+			hold_back_unreserved(c, part[i]);
 	}
+}
+
+static bool magnet_draws_only_others(const struct core *c, const struct job *j)
+{
+	bool any = false;
+
+	for (const struct resv *v = c->resv_first; v; v = v->next) {
+		if (!(v->flags & RESV_MAGNETIC) || !v->nodes || !resv_is_active(c, v))
+			continue;
+		if (resv_draws(c, v, j, c->now, c->now + plan_limit_sec(c, j, j->part)))
+			return false;
+		any |= bitset_overlap(v->nodes, c->placer->open);
+	}
+	return any;
 }
 
 /* After a job that must wait no other of its partition may pass it here
@@ -247,13 +266,11 @@ static void hold_back_resvs(struct core *c, const struct part_queue *q, const st
  * A job that waits for nodes it named holds back only those. */
 static void hold_back(struct core *c, struct part_queue *q, const struct job *j, bool by_node)
 {
+	bool magnets = !sched_has_backfill(c) && magnet_draws_only_others(c, j);        /* else backfill starts those */
+
 	if (!sched_holds_place(c, j))
 		return;
 	c->placer->blocked = c->placer->closed_nodes;
-	if (job_str(j, JS_RESERVATION)) {
-		hold_back_resvs(c, q, j);
-		return;
-	}
 	if (by_node) {
 		struct part *p = q->part_count ? q->part[0] : NULL;
 		struct requirements r;
@@ -262,33 +279,47 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 			bitset_or(c->placer->closed_nodes, r.must);
 		return;
 	}
+	if (job_str(j, JS_RESERVATION)) {
+		hold_back_resvs(c, j, q->part, q->part_count);
+		return;
+	}
 	for (uint32_t i = 0; i < q->part_count; i++) {
 		struct part *p = q->part[i];
 
 		if (q->part_count > 1 && (part_refuses(c, j, p) || sched_possible(c, j, p, NULL) != E_OK))
 			continue;
-		bitset_or(c->placer->closed_nodes, p->nodes);
+		if (magnets)
+			hold_back_unreserved(c, p);
+		else
+			bitset_or(c->placer->closed_nodes, p->nodes);
 		if (p->held_in != c->sched->pass)
 			p->held_by = j->id;
 		p->held_in = c->sched->pass;
 	}
-	q->closed = true;
+	q->closed = !magnets;
 }
 
-/* Does a job of another queue wait ahead of j in the partition that was tried last? */
+/* Does a job of another queue wait ahead of j in the partition that was tried last, or one in each of its reservations? */
 static bool is_behind(const struct core *c, const struct part_queue *q, const struct job *j)
 {
 	const struct part *p = q->part_count ? q->part[q->part_count - 1] : NULL;
 
-	return p && p->held_in == c->sched->pass && p->held_by != j->id && !job_str(j, JS_RESERVATION);
+	if (!job_str(j, JS_RESERVATION))
+		return p && p->held_in == c->sched->pass && p->held_by != j->id;
+	for (struct resv_choice at = { .when = c->now }; resv_next_choice(c, j, &at);)
+		if (!at.own || at.own->held_in != c->sched->pass || at.own->held_by == j->id)
+			return false;
+	return true;
 }
 
 /* Do those behind have to wait as well?  For a job that its account or QOS may not have now
  * only with assoc_limit_stop. */
-static bool must_hold_back(const struct core *c, enum err err, uint32_t reason)
+static bool must_hold_back(const struct core *c, const struct job *j, enum err err, const struct gate_ask *t)
 {
+	if (t->busy_in_resv && (job_str(j, JS_RESERVATION) || conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_allow_magnetic_slot))))
+		return true;
 	if (err == E_ACCOUNTING_POLICY)
-		return assoc_is_limit(reason) &&
+		return assoc_is_limit(t->reason) &&
 			conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop));
 	return err == E_NODES_BUSY || err == E_PORTS_BUSY;
 }
@@ -311,6 +342,7 @@ static void hold_back_het(struct core *c, struct part_queue *q, const struct job
 	for (const struct job *k = leader->ties->het_next; k; k = k->ties->het_next) {
 		uint32_t n = job_parts(c, k, part, JOB_PARTS_MAX);
 
+		hold_back_resvs(c, k, part, n);
 		for (uint32_t i = 0; i < n && !job_str(k, JS_RESERVATION); i++)
 			if (n == 1 || !part_refuses(c, k, part[i]))
 				bitset_or(c->placer->closed_nodes, part[i]->nodes);
@@ -357,6 +389,7 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 {
 	struct main_het m;
 	struct het h;
+	const struct job *failed;
 	bool started;
 
 	het_gather(c, j, &c->sched->out_mem, &h);
@@ -367,11 +400,12 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 	}
 	if (started)
 		het_start(c, ops, out, &h, false);
+	failed = h.job[h.failed];
 	arena_reset(&c->sched->out_mem);
 	if (started || !group_of_job(j))
 		return true;
 	note_head(c, ops, j->queued, m.ask.reason, m.desc.text, false);
-	if (m.err != E_PORTS_BUSY && must_hold_back(c, m.err, m.ask.reason))
+	if (m.err != E_PORTS_BUSY && must_hold_back(c, failed, m.err, &m.ask))
 		hold_back_het(c, q, j);
 	return false;
 }
@@ -435,7 +469,8 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	if (job_str(j, JS_QOS_LIST) && ops->choose_qos && ops->choose_qos(c, j)) {
 		struct sched_key now = sched_job_key(c, j);
 
-		q->cursor_set = sched_key_compare(&now, &q->cursor) > 0;        /* else it comes before again */
+		q = group_of_job(j) ? group_of_job(j)->queue : q;
+		q->cursor_set &= sched_key_compare(&now, &q->cursor) > 0;       /* else it comes before again */
 		return true;
 	}
 	err = main_start(c, ops, out, q, j, j, &t);
@@ -445,8 +480,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 		note_head(c, ops, j->queued, WAIT_PRIORITY, NULL, false);
 	else
 		note_head(c, ops, j->queued, t.reason, desc.text, t.by_node);
-	if ((must_hold_back(c, err, t.reason) || (t.busy_in_resv && job_str(j, JS_RESERVATION))) &&
-	    (!queue_is_withheld(q) || possible_in_turn(c, q, j)))
+	if (must_hold_back(c, j, err, &t) && (!queue_is_withheld(q) || possible_in_turn(c, q, j)))
 		hold_back(c, q, j, t.by_node);
 	return false;
 }
@@ -484,6 +518,8 @@ static bool main_try_turn(struct core *c, const struct sched_ops *ops, struct ef
 	if (!left && queue_is_withheld(q) && (!q->next_turn || q->part_count < q->next_turn))
 		q->next_turn = q->part_count;
 	q->part_count = q->part_all;
+	if (q->closed)
+		queue_close_siblings(c->sched, q);
 	return left;
 }
 
@@ -503,7 +539,7 @@ static bool main_try_other_qos(struct core *c, const struct sched_ops *ops, stru
 		c->placer->blocked = blocked;
 		if (err == E_OK)
 			rooms_used(c, v.there.id);
-		else if (group_of_job(v.job) && must_hold_back(c, err, t.reason))
+		else if (group_of_job(v.job) && must_hold_back(c, v.job, err, &t))
 			hold_back(c, &v.queue, &v.there, t.by_node);
 		qos_visit_end(&v);
 	}

@@ -30,21 +30,23 @@ static inline int64_t sched_backfill_interval(const struct core *c)
 #define TIER_EXPEDITED 0x30000u         /* above jobs for reservations, and like them in every partition at once */
 #define TIER_RESERVED 0x10000u          /* above all tiers of partitions */
 struct sched_key {
-	uint32_t tier, priority, first, second;
+	uint32_t tier, priority, submitted, first, second;
 };
 /* The order, best first:
  *  1. it is for a reservation; then the higher priority tier of its partition (of a list the
  *     best that would have it)
  *  2. higher priority
- *  3. submitted earlier: lower id, an array's tasks by the id of the array
+ *  3. submitted or requeued earlier; in one second the lower id, an array's tasks by the id of the array
  *  4. lower array task; the record of the tasks not yet started comes last
- *  No two jobs are equal in all four. */
+ *  No two jobs are equal in all four.  With preempt/qos a job has its turn before those that it may preempt: lists.c. */
 static inline int sched_key_compare(const struct sched_key *a, const struct sched_key *b)
 {
 	if (a->tier != b->tier)
 		return a->tier > b->tier ? -1 : 1;
 	if (a->priority != b->priority)
 		return a->priority > b->priority ? -1 : 1;
+	if (a->submitted != b->submitted)
+		return a->submitted < b->submitted ? -1 : 1;
 	if (a->first != b->first)
 		return a->first < b->first ? -1 : 1;
 	if (a->second != b->second)
@@ -108,13 +110,15 @@ struct sched_group {
 	struct sched_key passed_from;   /* ... from this one on */
 };
 
-/* Jobs of one partition (or of one list of partitions). */
+/* Jobs of one partition (or of one list of partitions) that may preempt the same QOS. */
 struct part_queue {
 	char *text;             /* as the jobs name it */
 	struct part **part;     /* tier order */
 	uint32_t part_count;    /* those that a job is tried in: part_all, but for lists_withhold() */
 	uint32_t part_all;
 	bool of_resvs;          /* those of reservations that they name: these come in turn */
+	uint64_t rights;        /* preempt_rights() of its jobs */
+	uint32_t pulled_in;     /* the round of backfill in which its first job was taken out of turn */
 	struct tree_node *groups;
 	/* of the pass: */
 	struct sched_key cursor;
@@ -150,7 +154,7 @@ struct sched {
 	struct tree_node *timed;        /* by begin time */
 	uint32_t ready;
 	uint32_t node_gen, noted_gen;   /* core->node_gen as last seen; told up to */
-	uint32_t parts_gen;             /* sum of part->gen as last seen */
+	uint32_t parts_gen;             /* sum of part->gen and of the rights of QOS, as last seen */
 	uint32_t heap_seed;
 	uint32_t cpus, nodes, cpus_gen; /* of all nodes, when core->node_gen was that */
 	uint32_t basic_last;            /* lowest priority given (priority/basic) */
@@ -229,6 +233,10 @@ enum err place_job(struct core *c, const struct job *j, struct part *const *part
  * NULL when the pass is done. */
 struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key);
 void queue_rewind(struct sched *s);
+/* The main pass is done with q for this turn, and so with the other queues for the same partitions. */
+void queue_close_siblings(struct sched *s, const struct part_queue *q);
+/* The first job of another queue that stands behind e and may preempt it, of those not yet pulled in that round; or NULL. */
+struct sched_entry *queue_preemptor_of(const struct core *c, const struct sched_entry *e, uint32_t round);
 /* The job's place in the queue, were p its only partition; never before the place that it has. */
 struct sched_key lists_key_in(const struct core *c, const struct sched_entry *e, struct part *p);
 /* Lowers part_count of the job's queue to leave out the partitions behind `turn` in which a job at `rival` is ahead

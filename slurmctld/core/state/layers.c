@@ -166,7 +166,7 @@ uint64_t layer_left(const struct core *c, const struct layer *l, const struct jo
 	if (l->conf->total == INFINITE)
 		return UINT64_MAX;
 	for (const struct resv *r = empty ? NULL : c->resv_first; r; r = r->next)
-		if (license_kept(c, j, r))
+		if (license_kept(c, j, r, w))
 			used += units_in(c, r->licenses, l, NULL);
 	return used < l->conf->total ? l->conf->total - used : 0;
 }

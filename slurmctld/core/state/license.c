@@ -367,25 +367,30 @@ void licenses_started(struct core *c, const struct job *j)
 	c->license_turn++;
 }
 
-bool license_kept(const struct core *c, const struct job *j, const struct resv *r)
+bool license_kept(const struct core *c, const struct job *j, const struct resv *r, const struct without *w)
 {
+	const char *names = job_str(j, JS_RESERVATION);
 	uint32_t min = j->time_limit_min != NO_VAL ? j->time_limit_min :
 		j->part ? j->part->max_time_min : INFINITE;
 	int64_t end = c->now + (min > 365 * 1440 ? 365 * 1440 : min) * INT64_C(60);
 
-	if (!job_str(j, JS_RESERVATION) && resv_draws(c, r, j, c->now, end))
+	if (resv_start(c, r) >= end || resv_end(c, r) <= c->now)
 		return false;
-	return r != resv_of_job(c, j) && resv_start(c, r) < end && resv_end(c, r) > c->now;
+	if (w && w->placed)
+		return r != w->own;
+	if (!names)
+		return !resv_draws(c, r, j, c->now, end);
+	return r != resv_of_job(c, j) && (j->alloc || !resv_listed(names, r->name) || !resv_is_active(c, r));
 }
 
 /* Reserved for others at some time while the job would run. */
 static uint64_t kept_for_others(const struct core *c, const struct job *j, const char *name,
-				size_t len)
+				size_t len, const struct without *w)
 {
 	uint64_t n = 0;
 
 	for (const struct resv *r = c->resv_first; r; r = r->next)
-		if (license_kept(c, j, r))
+		if (license_kept(c, j, r, w))
 			n += count_of(r->licenses, name, len);
 	return n;
 }
@@ -416,19 +421,19 @@ static bool license_enough(const struct core *c, const struct job *j, const char
 {
 	uint64_t back = 0;
 
-	if (layer_of(c, &(struct license_text){ .name = name, .len = len }))
-		return true;            /* that depends on its nodes */
+	if (!want || layer_of(c, &(struct license_text){ .name = name, .len = len }))
+		return true;            /* those of a layer depend on its nodes */
 
 	for (uint32_t i = 0; i < w->count; i++)
 		if (licenses_are_out(w->job[i]))
 			back += count_of(licenses_taken(w->job[i]), name, len);
 	return licenses_in_use(c, name, len) + licenses_deficit(c, name, len) + wanted_before(c, j, name, len) +
-		kept_for_others(c, j, name, len) + want <= licenses_count(c, name, len) + back;
+		kept_for_others(c, j, name, len, w) + want <= licenses_count(c, name, len) + back;
 }
 
 bool licenses_free(const struct core *c, const struct job *j)
 {
-	return licenses_free_without(c, j, NULL, 0);
+	return !job_str(j, JS_LICENSES) || licenses_free_without(c, j, NULL, 0);
 }
 
 uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *name)
@@ -439,7 +444,7 @@ uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *
 	if (!text || !strchr(text, '|'))
 		return count_of(text, name, strlen(name));
 	while (license_next(&p, &t))
-		if (license_enough(c, j, t.name, t.len, t.count, &(struct without){ NULL, 0 }))
+		if (license_enough(c, j, t.name, t.len, t.count, &(struct without){ 0 }))
 			return license_is(&t, name) ? t.count : 0;
 	return license_next(&text, &t) && license_is(&t, name) ? t.count : 0;
 }
@@ -447,7 +452,7 @@ uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *
 void licenses_take(struct core *c, struct job *j)
 {
 	const struct job *self = j;
-	const struct without own = { &self, 1 };        /* it may run, and have others */
+	const struct without own = { .job = &self, .count = 1 };        /* it may run, and have others */
 	const char *text = job_str(j, JS_LICENSES), *list = text;
 	bool one = text && strchr(text, '|');
 	struct strbuf b = {0};
@@ -491,10 +496,8 @@ bool licenses_shared(const struct job *a, const struct job *b)
 	return false;
 }
 
-bool licenses_free_without(const struct core *c, const struct job *j, const struct job *const *gone,
-			   uint32_t count)
+static bool all_enough(const struct core *c, const struct job *j, const struct without w)
 {
-	const struct without w = { gone, count };
 	const char *text = job_str(j, JS_LICENSES), *name;
 	uint64_t want;
 	size_t len;
@@ -510,4 +513,15 @@ bool licenses_free_without(const struct core *c, const struct job *j, const stru
 		if (!license_enough(c, j, name, len, want, &w))
 			return false;
 	return layers_suffice(c, j, &w);
+}
+
+bool licenses_free_without(const struct core *c, const struct job *j, const struct job *const *gone,
+			   uint32_t count)
+{
+	return all_enough(c, j, (struct without){ .job = gone, .count = count });
+}
+
+bool licenses_free_in(const struct core *c, const struct job *j, const struct resv *own)
+{
+	return !c->resv_first || all_enough(c, j, (struct without){ .placed = true, .own = own });
 }

@@ -73,7 +73,10 @@ enum {
 	LICENSES_BEYOND = 2,    /* more than there are: whoever asks waits until there are */
 };
 /* Does the reservation keep licenses from the job while that would run? */
-bool license_kept(const struct core *c, const struct job *j, const struct resv *r);
+struct without;
+bool license_kept(const struct core *c, const struct job *j, const struct resv *r, const struct without *w);
+/* licenses_free() counts on every reservation that the job may get into.  Are they free in this one; NULL: outside? */
+bool licenses_free_in(const struct core *c, const struct job *j, const struct resv *own);
 
 /* Layers (layers.c): licenses that belong to parts of the cluster. */
 struct layer {
@@ -86,6 +89,8 @@ struct layer {
 struct without {                        /* jobs that are thought away */
 	const struct job *const *job;
 	uint32_t count;
+	bool placed;                    /* it is known where the job that asks would run: in `own`, or outside */
+	const struct resv *own;
 };
 void layers_build(struct core *c);      /* again whenever the configuration changes */
 void layers_free(struct core *c);

@@ -94,6 +94,7 @@ struct resv {
 	int64_t idle_since;             /* no job of it runs or waits */
 	uint32_t phase;                 /* enum resv_phase, as of its last prolog or epilog; NO_VAL: not known */
 	bool dirty, gone;
+	uint32_t held_in, held_by;      /* the last main pass in which a job waited for it, and the first such job */
 	struct resv *next;              /* by id */
 };
 

@@ -231,6 +231,8 @@ struct core {
 	uint32_t looks;                 /* walks over jobs that mark those they met */
 	int64_t aging_at;               /* next look at priorities; aging.c */
 	int64_t aging_rested;           /* no earlier than this for a place among those that age: it walks the whole queue */
+	int64_t clock_back_from;        /* the latest time that the clock showed before it was set back, or 0 */
+	uint32_t clock_back_id;         /* the id that was next then */
 	uint32_t aging_next;            /* id of the job to go on with */
 	bool features_changed;          /* since the last sweep: jobs that were held as impossible get another look */
 	bool topo_stale;                /* in this event: nodes went back to their configured places */

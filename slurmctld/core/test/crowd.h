@@ -5,8 +5,11 @@
 #ifndef CORE_TEST_CROWD_H
 #define CORE_TEST_CROWD_H
 
+#define LEAF 2
+
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/test/accounts.h"
+#include "slurmctld/core/test/network.h"
 #include "slurmctld/core/test/requests.h"
 
 #define CROWD_MOST 30
@@ -16,6 +19,7 @@ static struct crowd {
 	uint32_t id[CROWD_MOST], count;
 	bool by_qos;            /* its QOS makes a job urgent, not its partition */
 	bool reserved;          /* there are the reservations r1 and r2 */
+	bool blocks;
 	struct strbuf words;    /* for who reads a failure */
 } crowd;
 
@@ -74,6 +78,11 @@ static void crowd_site(const char *mode)
 	begin(text.s, false, chance(30));
 	strbuf_fini(&text);
 	crowd_accounts();
+	if (chance(20)) {
+		crowd.blocks = chance(50);
+		network(W.c, crowd.blocks ? CONF_TOPO_BLOCK : CONF_TOPO_TREE);
+		strbuf_printf(&crowd.words, "#   pairs of nodes are %s\n", crowd.blocks ? "blocks" : "leaves");
+	}
 	crowd.reserved = chance(35);
 	if (crowd.reserved) {
 		crowd_reserve("r1", "n4");
@@ -108,39 +117,76 @@ static void crowd_wish(struct request *q)
 		q->d.overcommit = 1;
 		strbuf_add(&q->words, " -O");
 		break;
+	case 6:
+		q->d.shared = crowd.blocks ? JOB_SHARED_TOPO : q->d.shared;
+		strbuf_add(&q->words, crowd.blocks ? " --exclusive=topo" : "");
+		break;
 	default:
 		break;
 	}
 }
 
-/* Submits a request that is drawn; NULL: it was refused.  `words` gets its options. */
-static struct job *crowd_submit(bool urgent, struct strbuf *words)
+/* `words` gets the options of the request. */
+static void crowd_draw(struct request *q, bool urgent, struct strbuf *words)
 {
 	static const char *const named[] = { "r1", "r2", "r1,r2" };
+
+	for (draw(q); is_exempt(&q->d); draw(q))
+		strbuf_fini(&q->words);
+	q->d.time_limit = 5 + rnd(20);
+	q->d.account = W.uid == 1000 ? "root" : "chem";
+	q->d.qos = urgent ? "urgent" : "cheap";
+	q->d.partition = (crowd.by_qos ? chance(20) : urgent) ? "high" : "low";
+	strbuf_printf(&q->words, " -t%u -p %s -q %s --uid=%u", q->d.time_limit, q->d.partition, q->d.qos, W.uid);
+	if (crowd.reserved && chance(40))
+		strbuf_printf(&q->words, " --reservation=%s", q->d.reservation = ONE_OF(named));
+	if (q->d.shared == NO_VAL16 && chance(40)) {
+		q->d.shared = chance(75) ? JOB_SHARED_OK : chance(50) ? JOB_SHARED_USER : JOB_SHARED_MCS;
+		strbuf_add(&q->words, q->d.shared == JOB_SHARED_OK ? " -s" : q->d.shared == JOB_SHARED_USER ? " --exclusive=user" : " --exclusive=mcs");
+	}
+	crowd_wish(q);
+	strbuf_add(words, q->words.s);
+	strbuf_fini(&q->words);
+}
+
+/* Submits a request that is drawn; NULL: it was refused. */
+static struct job *crowd_submit(bool urgent, struct strbuf *words)
+{
 	struct request q;
 
 	W.uid = 1000 + chance(25);
-	for (draw(&q); is_exempt(&q.d); draw(&q))
-		strbuf_fini(&q.words);
-	q.d.time_limit = 5 + rnd(20);
-	q.d.account = W.uid == 1000 ? "root" : "chem";
-	q.d.qos = urgent ? "urgent" : "cheap";
-	q.d.partition = (crowd.by_qos ? chance(20) : urgent) ? "high" : "low";
-	strbuf_printf(&q.words, " -t%u -p %s -q %s --uid=%u", q.d.time_limit, q.d.partition, q.d.qos, W.uid);
-	if (crowd.reserved && chance(40))
-		strbuf_printf(&q.words, " --reservation=%s", q.d.reservation = ONE_OF(named));
-	if (q.d.shared == NO_VAL16 && chance(40)) {
-		q.d.shared = chance(75) ? JOB_SHARED_OK : chance(50) ? JOB_SHARED_USER : JOB_SHARED_MCS;
-		strbuf_add(&q.words, q.d.shared == JOB_SHARED_OK ? " -s" : q.d.shared == JOB_SHARED_USER ? " --exclusive=user" : " --exclusive=mcs");
-	}
-	crowd_wish(&q);
-	strbuf_add(words, q.words.s);
-	strbuf_fini(&q.words);
+	crowd_draw(&q, urgent, words);
 	return job_find(W.c, submit(&W, &q.d));
 }
 
+static struct job *crowd_submit_pair(struct job_desc_msg d[2])
+{
+	const struct submit_response_msg *m;
+
+	d[1].script = NULL;
+	rpc_as(&W, W.uid, REQUEST_SUBMIT_BATCH_HET_JOB, &(struct job_desc_list_msg){ .cnt = 2, .tmp_msg = d });
+	m = reply(&W, RESPONSE_SUBMIT_BATCH_JOB);
+	return m ? job_find(W.c, m->step_id.job_id) : NULL;
+}
+
+/* As crowd_submit(), but at times a job of two components. */
+static inline struct job *crowd_submit_any(bool urgent, struct strbuf *words)
+{
+	struct job_desc_msg d[2];
+	struct request q[2];
+
+	if (!chance(25))
+		return crowd_submit(urgent, words);
+	for (uint32_t i = 0; i < 2; i++) {
+		strbuf_add(words, i ? " : " : "");
+		crowd_draw(&q[i], urgent, words);
+		d[i] = q[i].d;
+	}
+	return crowd_submit_pair(d);
+}
+
 /* Fills the cluster with jobs that start without anybody's giving way. */
-static void crowd_begin(uint32_t scene, const char *mode)
+static inline void crowd_begin(uint32_t scene, const char *mode)
 {
 	seed = scene * 2654435761u;
 	crowd = (struct crowd){ 0 };
@@ -163,9 +209,31 @@ static void crowd_begin(uint32_t scene, const char *mode)
 	tick(&W, 0);
 }
 
+static inline void crowd_suspend(uint32_t id)
+{
+	struct suspend_msg m;
+
+	wire_init(&suspend_msg_desc, &m);
+	m.op = SUSPEND_JOB;
+	m.step_id.job_id = id;
+	rpc_as(&W, 0, REQUEST_SUSPEND, &m);
+	strbuf_printf(&crowd.words, "#   %u is suspended\n", id);
+}
+
+/* The nodes of ended jobs become clean, and the scheduler does all that it can. */
+static void passes(void)
+{
+	for (const struct job *k = W.c->job_first; k; k = k->next)
+		clean(&W, k->id);
+	for (int i = 0; i < 20 && (!i || core_wants_sched(W.c)); i++)
+		sched(&W);
+}
+
 static void crowd_end(void)
 {
 	strbuf_fini(&crowd.words);
+	W.conf->topos = NULL;
+	W.conf->topo_count = 0;
 	world_end(&W);
 }
 

@@ -7,7 +7,9 @@
 #include "conf/topo.h"
 #include "slurmctld/core/test/world.h"
 
+#ifndef LEAF
 #define LEAF 20                 /* nodes of a switch or block */
+#endif
 #define WRITABLE(s) ((char *)(uintptr_t)(s))
 
 /* Leaves of the nodes n1, n2 and so on, and for a tree one switch above them. */

@@ -6,31 +6,22 @@
  *   needed    it could not start if one of them stayed, unless on nodes or in a partition that it likes less
  *   tried     if it takes none, it could not start without all that it may preempt
  *
- * Of victims that are suspended only the first is asked.
+ * Of victims that are suspended only the first is asked, and the same of jobs that come to a queue.
  *
  *   t_victims [FIRST_SCENE [SCENES]] */
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/test/crowd.h"
 
+#define QUEUE 6
+
 enum law { KEPT, USEFUL, NEEDED, TRIED, LAWS };
-
-static void suspend(uint32_t id)
-{
-	struct suspend_msg m;
-
-	wire_init(&suspend_msg_desc, &m);
-	m.op = SUSPEND_JOB;
-	m.step_id.job_id = id;
-	rpc_as(&W, 0, REQUEST_SUSPEND, &m);
-	strbuf_printf(&crowd.words, "#   %u is suspended\n", id);
-}
 
 /* The urgent job of a scene, before the scheduler has seen it; NULL: it was refused. */
 static const struct job *scene_begin(uint32_t scene, const char *mode)
 {
 	crowd_begin(scene, mode);
 	if (crowd.count && chance(25))
-		suspend(crowd.id[rnd(crowd.count)]);
+		crowd_suspend(crowd.id[rnd(crowd.count)]);
 	tick(&W, 0);
 	strbuf_add(&crowd.words, "#   then ");
 	return crowd_submit(true, &crowd.words);
@@ -75,9 +66,7 @@ static enum law scene_play(uint32_t scene, const char *mode, uint32_t *victims)
 	*victims = crowd_in(JOB_PREEMPTED);
 	if (!*victims)
 		return fits_without(scene, mode, UINT32_MAX) ? TRIED : KEPT;
-	for (uint32_t i = 0; i < crowd.count; i++)
-		clean(&W, crowd.id[i]);
-	sched(&W);
+	passes();
 	if (!j->alloc || crowd_in(JOB_PREEMPTED) != *victims)
 		return USEFUL;
 	if (chooses)
@@ -113,6 +102,47 @@ static void run(const char *mode, uint32_t first, uint32_t scenes)
 		ok(!broken[law], "%s: the law \"%s\" was broken %u times", mode, name[law], broken[law]);
 }
 
+/* Jobs come one by one, and stay in the queue.  Returns how many took victims; *vain: and did not start. */
+static uint32_t queue_play(uint32_t scene, const char *mode, uint32_t *vain)
+{
+	uint32_t took = 0;
+
+	crowd_begin(scene, mode);
+	for (uint32_t i = 0; i < QUEUE; i++) {
+		const struct job *j;
+		bool gone;
+
+		strbuf_add(&crowd.words, "\n#   then ");
+		j = crowd_submit_any(chance(60), &crowd.words);
+		tick(&W, 6);
+		passes();
+		gone = j && group_of_job(j) && (j->queued->evicted_at || j->queued->stopped_at);
+		for (uint32_t k = 0; k < 3; k++) {
+			tick(&W, 6);
+			passes();
+		}
+		strbuf_add(&crowd.words, !j ? ": refused" : j->alloc ? ": runs" : ": waits");
+		took += gone;
+		if (gone && job_is_pending(j)) {
+			printf("# %s, scene %u: in vain\n%s\n", mode, scene, crowd.words.s);
+			++*vain;
+			break;
+		}
+	}
+	crowd_end();
+	return took;
+}
+
+static void run_queues(const char *mode, uint32_t first, uint32_t scenes)
+{
+	uint32_t took = 0, vain = 0;
+
+	for (uint32_t scene = first; scene < first + scenes; scene++)
+		took += queue_play(scene, mode, &vain);
+	/* Components choose one after the other, and with more room the first may take what the second needs. */
+	ok(took > scenes / 10 && 100 * vain < took, "%s, with a queue: %u jobs took victims, %u of them in vain", mode, took, vain);
+}
+
 int main(int argc, char **argv)
 {
 	uint32_t first = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 1;
@@ -121,5 +151,6 @@ int main(int argc, char **argv)
 	run("CANCEL", first, scenes);
 	run("CANCEL,GANG", first + scenes, scenes);
 	run("SUSPEND,GANG", first + 2 * scenes, scenes);
+	run_queues("CANCEL", first + 3 * scenes, scenes);
 	return tap_done();
 }
