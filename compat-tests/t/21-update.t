@@ -178,6 +178,8 @@ def without_effect():
     log = cluster().path("log", "slurmctld.log")
     for line in (f"JobId={j}: an update of Account or QOS has no effect", "partition noqos: QOS, AllowQos and DenyQos have no effect"):
         ok(wait_for(lambda: line in slurp(log), 5), f"without a database the log says: {line}")
+    run("scontrol update partitionname=noqos denyqos=ALL")
+    ok(wait_for(lambda: "partition noqos: DenyQos=ALL denies no QOS" in slurp(log), 5), "and that DenyQos=ALL denies none")
     run("scontrol delete partitionname=noqos")
     run(["scancel", j])
 

@@ -76,3 +76,14 @@ PriorityFlags=SMALL_RELATIVE_TO_TIME|PriorityFlags=NO_NORMAL_ALL|PriorityFlags=M
 RATION = "MaxMemPerCPU=1500|MaxMemPerNode=9000|| DefMemPerGPU=1200||| DefCpuPerGPU=3|||"
 OF_GPU_PARTITION = RATION + " MaxCPUsPerNode=10|MaxCPUsPerSocket=4|||| OverSubscribe=EXCLUSIVE|ExclusiveUser=YES|||| MaxNodes=1|MinNodes=2|||||"
 RATIONS = {KEYS: RATION + " EnforcePartLimits=ALL|EnforcePartLimits=ANY|", "PartitionName=gpu": OF_GPU_PARTITION, "PartitionName=short": RATION}
+
+# -- whose turn it is: partitions and reservations of one node, and jobs that each take a whole one -----------------------
+OF_ONE_NODE = "OverSubscribe=EXCLUSIVE DefaultTime=30 DefMemPerCPU=500 AllowQos=high,small|DenyQos=high|||"
+CONTESTS = {KEYS: "PriorityWeightQOS=0| PreemptType=preempt/qos PreemptMode=CANCEL|PreemptMode=REQUEUE SchedulerType=sched/builtin|||",
+            "PartitionName=main": "Nodes=a[1-3] " + OF_ONE_NODE, "PartitionName=shared": "Nodes=b1 " + OF_ONE_NODE,
+            MODIFY + "qos high set": "Preempt=normal|Preempt=small||", MODIFY + "qos small set": "MaxTRESPerJob=cpu=-1 Preempt=normal||",
+            **{f"root# scontrol create reservationname={name} nodes={node} starttime=now duration=900": "users=alice,bob|users=alice|qos=normal"
+               for name, node in (("res", "a2"), ("res2", "a3"))}}
+OPTIONS |= {"anyqos": rows("-q high\n-q small\n-q high,normal\n-q normal --nice=5"),
+            "anywhere": rows("-p shared\n-p main,shared\n--reservation=res\n--reservation=res2\n--reservation=res,res2")}
+TURNS = rows("root# sleep 1; scontrol requeue {J}\npass 3")

@@ -91,6 +91,8 @@ TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 BOOKLESS = "^conf AccountingStorageType=$"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"sbatch.* -q \w+,", r"^job \S+ Reason$", r"Priority|Job's_QOS\S+", "Resources|Priority",
+          "stock tells why the job waits in its last QOS, where it stands behind itself; ours tells of its best", "PENDING"),
     Known(ANY, BOOKLESS, r"^job \S+ QOS$", r"\S+", r"\(null\)", "without a database there is no QOS: until the start stock shows the name that was typed",
           "PENDING|COMPLETING"),
     Known(ANY, BOOKLESS, r"^job \S+ \S+ SLURM_JOB_ACCOUNT$", r"\(null\)", "", "the job has no account"),

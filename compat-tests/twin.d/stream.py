@@ -78,7 +78,7 @@ class Stream:
         draw, self.jobs = self.random, self.jobs + 1
         gpu = draw.random() < self.area.gpu
         words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
-        words = words["inpart" in self.area.options:]       # that pool names the partition
+        words = words[bool({"inpart", "anywhere"} & set(self.area.options)):]       # these pools name the partition
         for pool, chance in self.area.options.items():
             if draw.random() < chance:
                 words.append(draw.choice(OPTIONS[pool]))
@@ -128,7 +128,7 @@ class Stream:
             if kind == "join":
                 return self.fill(" ".join(["alice$ timeout 12 srun", f"--jobid={{{job}}}", *words, "./task.sh"]), seen)
             return f"in {{{job}}}: " + self.fill(" ".join(["srun", *words, "./task.sh"]), seen)
-        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind in ("ofsteps", "mishap") else ""
+        want = draw.choice(["PENDING", "PENDING", "RUNNING"]) if of_a_job else "RUNNING" if kind in ("ofsteps", "mishap", "turn") else ""
         text = composed.expand(draw, draw.choice(POOLS[kind]))
         if "{off}" in text:
             states = {name[5:]: state for (name, field), state in seen.items() if field == "State" and name.startswith("node ")}
