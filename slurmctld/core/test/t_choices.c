@@ -6,6 +6,7 @@
 #include "wire/proto/alloc.h"
 
 #define TWO_PARTS "\nPartitionName=low Nodes=n1 AllowQos=cheap\nPartitionName=high Nodes=n3 AllowQos=urgent"
+#define LIMITS "\nAccountingStorageEnforce=limits"
 #define BY_TIER "\nPreemptType=preempt/partition_prio\nPreemptMode=CANCEL\nPartitionName=high Nodes=n[1-2] PriorityTier=2"
 
 static void site(const char *lines)
@@ -169,6 +170,45 @@ static void step_features(void)
 	world_end(&W);
 }
 
+static void specialized_cores(void)
+{
+	struct job_desc_msg *d;
+	const struct job *wide;
+
+	site("\nNodeName=s[1-2] Sockets=1 CoresPerSocket=4 RealMemory=8000 CoreSpecCount=1\nPartitionName=low Nodes=s[1-2]");
+	register_node(&W, "s1", 5000, NULL, 0);
+	register_node(&W, "s2", 5000, NULL, 0);
+	d = ask("low", "cheap", 1, 10);
+	d->shared = 0;
+	put(d);
+	d = ask("low", "cheap", 2, 10);
+	d->min_nodes = 2;
+	d->shared = 0;
+	wide = put(d);
+	ok(streq(job_str(wide, JS_SCHED_NODES), "s[1-2]"), "whole nodes with specialized cores are promised");
+	ok(job_is_pending(put(ask("low", "cheap", 1, 60))), "a longer job does not take them");
+	world_end(&W);
+}
+
+static void behind_a_group_limit(bool stop)
+{
+	struct slurmdb_assoc_rec a[2];
+	struct slurmdb_qos_rec q;
+	struct accounts_lists all = { NULL, a, &q, NULL, 0, 2, 1, 0, NULL, 0 };
+
+	site(stop ? LIMITS "\nSchedulerParameters=assoc_limit_stop" : LIMITS);
+	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
+	assoc(&a[1], 2, 1, "root", "ann", 1000);
+	qos(&q, 1, "cheap");
+	q.grp_tres = "1=8";
+	step(&W, &(struct core_event){ .kind = EV_ACCOUNTS, .accounts = &all });
+	put(ask("p", "cheap", 4, 10));
+	put(ask("p", "cheap", 8, 10));
+	ok(job_is_pending(put(ask("p", "cheap", 2, 60))) == stop, "%s assoc_limit_stop a small job %s one that waits for GrpTRES",
+	   stop ? "with" : "without", stop ? "stays behind" : "passes");
+	world_end(&W);
+}
+
 int main(void)
 {
 	second_qos();
@@ -179,5 +219,8 @@ int main(void)
 	components_take_less_time();
 	clock_set_back();
 	step_features();
+	specialized_cores();
+	behind_a_group_limit(false);
+	behind_a_group_limit(true);
 	return tap_done();
 }
