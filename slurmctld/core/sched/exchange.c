@@ -22,7 +22,7 @@ static bool fits_without_promises(struct core *c, struct arena *mem, const struc
 	const struct part_queue *q = e->group->queue;
 
 	for (uint32_t i = 0; i < q->part_count; i++) {
-		struct placement pl;
+		struct placement pl = { 0 };
 		struct gate_ask t = { .mem = mem, .place = &pl };
 		struct requirements r;
 
