@@ -493,7 +493,7 @@ static enum err pick_more(struct step_req *q)
 	return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 }
 
-/* Of "[a|b]" the first that has enough of the job's nodes for the step, else the first. */
+/* A step with "[a|b]" gets the nodes of the first feature of which its job has enough nodes and CPUs, else those of a. */
 static const struct bitset *feature_choice(const struct step_req *q, const struct feat_expr *f)
 {
 	for (uint32_t i = 0; i < f->alt_count; i++) {

@@ -166,8 +166,8 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		E_NODES_BUSY : e;
 }
 
-/* Those of its partitions that give a job all the time it asks for, when others give less and it
- * would take that (--time-min, or the time of its limits); else none. */
+/* Fills `full` with the partitions that give a job all the time it asks for, and returns their number.  Returns 0
+ * unless other partitions give less and the job would take that (--time-min, or the time of its limits). */
 static uint32_t parts_of_full_time(const struct core *c, const struct job *j, struct part *const *part,
 				   uint32_t parts, struct part **full)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A round of backfill and a walk through the queue, for backfill.c and outlook.c. */
+ * A round of backfill and a walk through the queue, for backfill.c, later.c and outlook.c. */
 #ifndef SLURMCTLD_CORE_SCHED_BACKFILL_I_H
 #define SLURMCTLD_CORE_SCHED_BACKFILL_I_H
 
@@ -92,6 +92,11 @@ struct backfill {
 	enum bf_order order;
 	bool limit_stop;
 };
+
+/* later.c.  Groups are added during the walk; later_next() then gives the job whose turn it is, or NULL at the end. */
+void later_add(struct core *c, struct backfill *b, struct sched_entry *e);
+struct sched_entry *later_next(struct backfill *b);
+void later_sink(const struct core *c, struct backfill *b);
 
 /* Notes which jobs this round does not look at (bf_max_job_user and the like); returns how many it has counted for that.
  * 0: the round looks at all, and nothing was noted.  A job has no turn in a partition that `refuses` it. */

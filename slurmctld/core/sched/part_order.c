@@ -11,7 +11,7 @@ static int tier_cmp(const struct part *a, const struct part *b)
 	return 0;
 }
 
-/* Of equal tiers the one comes first where the job has the higher priority. */
+/* Partitions are ordered by tier, then by the priority that a job has in them. */
 static int part_cmp(const struct core *c, const struct part *a, const struct part *b)
 {
 	int by_tier = tier_cmp(a, b);

@@ -80,13 +80,6 @@ void tree_node_remove(struct tree_node **root, struct tree_node *n)
 	n->left = n->right = NULL;
 }
 
-struct tree_node *tree_node_first(struct tree_node *t)
-{
-	while (t && t->left)
-		t = t->left;
-	return t;
-}
-
 struct tree_node *tree_node_above(struct tree_node *t, const struct sched_key *after)
 {
 	struct tree_node *best = NULL;
@@ -241,11 +234,6 @@ static void group_drop(struct sched *s, struct sched_group *g)
 	backfill_group_gone(s, g);
 	free(g->desc);
 	free(g);
-}
-
-struct sched_entry *group_head(const struct sched_group *g)
-{
-	return entry_of(tree_node_first(g->jobs));
 }
 
 /* File the group under its best job. */

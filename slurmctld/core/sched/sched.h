@@ -79,7 +79,7 @@ bool sched_limit_refuses(struct core *c, const struct job *j);
 struct qos;
 /* Move the job to q, one of the QOS that it names, with the priority that follows. */
 void job_qos_take(struct core *c, struct job *j, const struct qos *q);
-/* The same with a copy of the job, to ask questions about.  job_texts_free() ends it. */
+/* Makes `there` a copy of the job as it would be in QOS q.  The caller frees it with job_texts_free(). */
 void job_as_in_qos(struct core *c, const struct job *j, const struct qos *q, struct job *there);
 /* possible.c.  Was a request like the job's found possible there since nodes or the partition
  * changed; and: it was. */

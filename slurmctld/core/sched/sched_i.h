@@ -202,7 +202,12 @@ static inline struct sched_group *group_of(struct tree_node *k)
 
 void tree_node_insert(struct tree_node **root, struct tree_node *n);
 void tree_node_remove(struct tree_node **root, struct tree_node *n);
-struct tree_node *tree_node_first(struct tree_node *root);
+static inline struct tree_node *tree_node_first(struct tree_node *t)
+{
+	while (t && t->left)
+		t = t->left;
+	return t;
+}
 /* Lowest key above *after. */
 struct tree_node *tree_node_above(struct tree_node *root, const struct sched_key *after);
 
@@ -210,7 +215,10 @@ void queue_fini(struct sched *s);
 void queue_fresh_done(struct sched *s, struct sched_entry *e);
 /* Begin times that have come. */
 void queue_wake(struct core *c);
-struct sched_entry *group_head(const struct sched_group *g);
+static inline struct sched_entry *group_head(const struct sched_group *g)
+{
+	return entry_of(tree_node_first(g->jobs));
+}
 /* The group of a job; NULL: it is not ready.  Ask anew after a preemption: the end of a task files its array
  * anew, that of any job those who depend on it, and a group that was empty for a moment is gone. */
 static inline struct sched_group *group_of_job(const struct job *j)
