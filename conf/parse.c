@@ -444,8 +444,6 @@ static void idle_words_tell(struct parse *p, const struct conf_key *k, const cha
 		uint32_t key;
 		const char *word, *text;
 	} idle[] = {
-		{ CONF_KEY_prologflags, "RunInJob", "has no effect here but that of Contain: "
-		  "Prolog and Epilog run outside of the job's cgroup" },
 		{ CONF_KEY_taskpluginparam, "SlurmdSpecOverride", "has no effect here" },
 	};
 

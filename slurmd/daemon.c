@@ -120,7 +120,7 @@ void daemon_stop(struct daemon *d)
 /* What this machine lets us do for jobs. */
 static void machine_open(struct site *s)
 {
-	cgroup_node_open(s->conf, s->name, s->stepd_path, &s->mem, &s->cgroup);
+	site_cgroups_open(s, &s->mem, &s->cgroup);
 	namespaces_open(s->conf, s->name, s->hostname, s->spool_dir, &s->mem, &s->ns);
 	own_cpus_follow(s);
 }

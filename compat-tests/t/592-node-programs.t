@@ -19,7 +19,8 @@ SERVICE = f"/etc/pam.d/slurm-test-{os.getpid()}"
 
 def setup():
     global C
-    C = new_cluster(conf={"PrologFlags": "Alloc,Contain", "JobAcctGatherType": "jobacct_gather/linux"}, nodes=["c1", "c2"])
+    C = new_cluster(conf={"PrologFlags": "Alloc,Contain", "JobAcctGatherType": "jobacct_gather/linux", "LaunchParameters": "ulimit_pam_adopt"},
+                    nodes=["c1", "c2"])
     os.chmod(shared("", C), 0o1777)
 
 
@@ -101,6 +102,9 @@ def adopted():
             return 80 << 20 < int(r.out.strip() or 0) < 120 << 20
         session = popen(login, c=C, rel="22.05")
         ok(wait_for(measured, 30, .3), "the extern step has the memory that she uses there", r)
+        if OUR_NODE:    # and Slurm's since 23.02
+            limits = [slurp(f"/proc/{pid}/limits") for pid in processes(r"\S+ \S+/login.py", C)]
+            like("".join(limits), f"^Max resident set +{500 << 20} ", "ulimit_pam_adopt: and the limit of her job")
         open(leave, "w").close()
         session.communicate(timeout=30)
         ok(measured(), "also when she has left", r)

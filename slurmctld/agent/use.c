@@ -244,12 +244,30 @@ void use_ask(struct ctld *c, const struct job *j)
 
 /* ---- answers ------------------------------------------------------------------- */
 
+/* v[n] is one of a's arrays. */
+static uint64_t told_in(const struct jobacctinfo *a, const uint64_t *v, uint32_t n, uint32_t id)
+{
+	for (uint32_t i = 0; a->present && i < a->tres_ids_count && i < n; i++)
+		if (a->tres_ids[i] == id)
+			return v[i];
+	return UNKNOWN;
+}
+
 static uint64_t told_of(const struct jobacctinfo *a, uint32_t id)
 {
-	for (uint32_t i = 0; a->present && i < a->tres_ids_count && i < a->in_tot_count; i++)
-		if (a->tres_ids[i] == id)
-			return a->tres_usage_in_tot[i];
-	return UNKNOWN;
+	return told_in(a, a->tres_usage_in_tot, a->in_tot_count, id);
+}
+
+/* What the peaks of a node's tasks come to, at least.  It tells the greatest and the least of them, and what all have now. */
+static uint64_t peaks_of(const struct job_step_stat *m)
+{
+	const struct jobacctinfo *a = &m->jobacct;
+	uint64_t most = told_in(a, a->tres_usage_in_max, a->in_max_count, TRES_MEM + 1), now = told_of(a, TRES_MEM + 1),
+		 least = told_in(a, a->tres_usage_in_min, a->in_min_count, TRES_MEM + 1), peaks = 0;
+
+	if (most != UNKNOWN && least != UNKNOWN && m->num_tasks)
+		peaks = most + least * (m->num_tasks - 1);
+	return now != UNKNOWN && now > peaks ? now : peaks;
 }
 
 static void take(struct uses *u, struct used_job *w, struct use_step *s, uint32_t node,
@@ -257,7 +275,7 @@ static void take(struct uses *u, struct used_job *w, struct use_step *s, uint32_
 {
 	const struct job *j = job_find(u->ctld->core, w->job_id);
 	const struct jobacctinfo *a = &m->jobacct;
-	uint64_t mem = told_of(a, TRES_MEM + 1), gpus = told_of(a, TRES_GPU_UTIL_ID);
+	uint64_t gpus = told_of(a, TRES_GPU_UTIL_ID);
 
 	if (s->id == STEP_EXTERN) {
 		/* its own process, or none: whatever else is there may use GPUs, too */
@@ -267,7 +285,7 @@ static void take(struct uses *u, struct used_job *w, struct use_step *s, uint32_
 	if (a->present)
 		s->cpu_ms += (a->user_cpu_sec + a->sys_cpu_sec) * 1000 +
 			((uint64_t)a->user_cpu_usec + a->sys_cpu_usec) / 1000;
-	s->mem += mem == UNKNOWN ? 0 : mem;
+	s->mem += peaks_of(m);
 	if (gpus != UNKNOWN)
 		w->coming.gpu_percent += gpus;
 	else if (!j || has_gpus(u->ctld->core, j, s->id, node))

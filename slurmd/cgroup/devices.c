@@ -114,7 +114,7 @@ static int program_load(const struct bpf_insn *p, uint32_t count)
 	return fd;
 }
 
-static bool program_attach(const char *dir, int program)
+static bool program_attach(const char *dir, int program, uint32_t flags)
 {
 	int group = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), error;
 	union bpf_attr a;
@@ -126,7 +126,7 @@ static bool program_attach(const char *dir, int program)
 	a.attach_type = BPF_CGROUP_DEVICE;
 	a.target_fd = (uint32_t)group;
 	a.attach_bpf_fd = (uint32_t)program;
-	a.attach_flags = BPF_F_ALLOW_MULTI;
+	a.attach_flags = flags;
 	good = bpf_call(BPF_PROG_ATTACH, &a) == 0;
 	error = errno;
 	close(group);
@@ -134,11 +134,11 @@ static bool program_attach(const char *dir, int program)
 	return good;
 }
 
-static bool deny_by_program(const char *dir, const struct cgroup_device *v, uint32_t n)
+static bool deny_by_program(const char *dir, const struct cgroup_device *v, uint32_t n, uint32_t flags)
 {
 	struct bpf_insn *p = mem_alloc((INSNS_HEAD + n * INSNS_DEVICE + INSNS_TAIL) * sizeof *p);
 	int fd = program_load(p, program_write(p, v, n)), error;
-	bool good = fd >= 0 && program_attach(dir, fd);
+	bool good = fd >= 0 && program_attach(dir, fd, flags);
 
 	error = errno;
 	if (fd >= 0)
@@ -150,19 +150,33 @@ static bool deny_by_program(const char *dir, const struct cgroup_device *v, uint
 
 /* ---- both ---------------------------------------------------------------- */
 
-bool cgroup_deny(const struct cgroups *g, const char *dir, const struct cgroup_device *v, uint32_t n)
+static bool rules_write(const char *dir, const char *file, const struct cgroup_device *v, uint32_t n)
 {
 	char rule[64];
 
-	if (!n)
-		return true;
-	if (g->version == 2)
-		return deny_by_program(dir, v, n);
 	for (uint32_t i = 0; i < n; i++) {
 		(void)snprintf(rule, sizeof rule, "%c %u:%u rwm", v[i].block ? 'b' : 'c', v[i].major,
 			       v[i].minor);
-		if (!cgroup_write(dir, "devices.deny", rule))
+		if (!cgroup_write(dir, file, rule))
 			return false;
 	}
 	return true;
+}
+
+bool cgroup_deny(const struct cgroups *g, const char *dir, const struct cgroup_device *v, uint32_t n)
+{
+	if (!n)
+		return true;
+	return g->version == 2 ? deny_by_program(dir, v, n, BPF_F_ALLOW_MULTI) : rules_write(dir, "devices.deny", v, n);
+}
+
+/* A program with this flag takes the place of the one before it, and is not asked for a step that has its own. */
+bool cgroup_deny_job(const struct cgroups *g, const char *dir, const struct cgroup_device *v, uint32_t n)
+{
+	return g->version == 2 ? deny_by_program(dir, v, n, BPF_F_ALLOW_OVERRIDE) : cgroup_deny(g, dir, v, n);
+}
+
+void cgroup_allow(const char *dir, const struct cgroup_device *v, uint32_t n)
+{
+	(void)rules_write(dir, "devices.allow", v, n);
 }

@@ -7,6 +7,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +23,7 @@
 #include "wire/base/mem.h"
 #include "wire/consts.h"
 
-static const char *const kind_name[CG_KINDS] = { "freezer", "memory", "cpuset", "devices" };
+static const char *const kind_name[CG_KINDS] = { "freezer", "memory", "cpuset", "devices", "memory", "cpuacct" };
 
 const char *cgroup_kind_name(enum cgroup_kind k)
 {
@@ -38,6 +39,8 @@ uint32_t cgroup_wanted(const struct conf *c)
 		return 0;
 	if (c->proctracktype && strstr(c->proctracktype, "cgroup"))
 		want |= 1u << CG_FREEZER;
+	if (c->jobacctgathertype && strstr(c->jobacctgathertype, "cgroup"))
+		want |= 1u << CG_MEMORY_USE | 1u << CG_CPU_USE;
 	if (!c->taskplugin || !strstr(c->taskplugin, "cgroup"))
 		return want;
 	if ((g->constrainramspace || g->constrainswapspace) && c->selecttypeparameters & CONF_SELECT_MEMORY)
@@ -129,10 +132,13 @@ const char *cgroup_swap_file(const struct cgroups *g)
 	return g->version == 2 ? "memory.swap.max" : "memory.memsw.limit_in_bytes";
 }
 
-void cgroup_cut_job(const struct cgroups *g, char *path)
+char *cgroup_of_job(const struct cgroups *g, const char *step)
 {
+	char *path = mem_strdup(step);
+
 	for (int i = g->version == 2 ? 2 : 1; i > 0; i--)
 		*strrchr(path, '/') = '\0';
+	return path;
 }
 
 uint32_t cgroup_job_owner(const struct cgroups *g, uint32_t job_id)
@@ -191,7 +197,8 @@ char *cgroup_make(const struct cgroups *g, enum cgroup_kind k, const struct cgro
 	char names[LEVELS][80];
 
 	names_fill(g, s, names);
-	/* the end of another step may take the job's group away before ours is in it */
+	/* the end of another step may take the job's group away before ours is in it, and its start may take
+	 * CPUs from the job's group that ours was about to inherit (EACCES) */
 	for (int turn = 0; turn < 100; turn++) {
 		char *dir = top_path(g, k);
 		int i;
@@ -208,7 +215,7 @@ char *cgroup_make(const struct cgroups *g, enum cgroup_kind k, const struct cgro
 		if (i == LEVELS)
 			return dir;
 		free(dir);
-		if (errno != ENOENT && errno != ENODEV)
+		if (errno != ENOENT && errno != ENODEV && errno != EACCES)
 			break;
 	}
 	return NULL;
@@ -279,4 +286,26 @@ void cgroup_pids(const char *dir, pid_t **v, uint32_t *n)
 		}
 	if (d)
 		closedir(d);
+}
+
+unsigned cgroup_kill(const struct cgroups *g, const struct cgroup_step *s, bool remove)
+{
+	unsigned killed = 0;
+
+	for (int k = 0; g->version && k < CG_KINDS; k++) {
+		char *path = cgroup_path(g, (enum cgroup_kind)k, s);
+		pid_t *v = NULL;
+		uint32_t n = 0;
+
+		cgroup_pids(path, &v, &n);
+		for (uint32_t i = 0; i < n; i++)
+			killed += v[i] > 1 && kill(v[i], SIGKILL) == 0;
+		if (n && k == CG_FREEZER && g->version == 1)    /* those of a suspended job die only when they may run */
+			(void)cgroup_write(path, "freezer.state", "THAWED");
+		if (remove && !access(path, F_OK))
+			cgroup_remove(path);
+		free(v);
+		free(path);
+	}
+	return killed;
 }

@@ -6,8 +6,8 @@
  *   1  MOUNT/CONTROLLER/slurm_NODE/uid_U/job_J/step_S[/task_T]
  *   2  MOUNT/system.slice/NODE_slurmstepd.scope/job_J/step_S/user[/task_T]
  *
- * (the paths of stock, which people's tools read).  slurmd finds out what there is
- * and makes what is above uid_U and job_J (node.h); step daemons do the rest. */
+ * (the paths of stock, which people's tools read; without NODE under SlurmdParameters=short_cgroup_paths).
+ * slurmd finds out what there is and makes what is above uid_U and job_J (node.h); step daemons do the rest. */
 #ifndef SLURMD_CGROUP_GROUP_H
 #define SLURMD_CGROUP_GROUP_H
 
@@ -18,7 +18,8 @@
 
 struct conf;
 
-enum cgroup_kind { CG_FREEZER, CG_MEMORY, CG_CPUSET, CG_DEVICES, CG_KINDS };
+/* What a group is for.  The last two only measure, task by task; CG_MEMORY_USE has the tree of CG_MEMORY. */
+enum cgroup_kind { CG_FREEZER, CG_MEMORY, CG_CPUSET, CG_DEVICES, CG_MEMORY_USE, CG_CPU_USE, CG_KINDS };
 
 /* Where the groups are, told to each step daemon by slurmd. */
 struct cgroups {
@@ -50,8 +51,8 @@ void cgroup_step_name(struct cgroup_step *s, uint32_t step_id, uint32_t het_comp
  * machine does not let us. */
 char *cgroup_make(const struct cgroups *g, enum cgroup_kind k, const struct cgroup_step *s);
 char *cgroup_path(const struct cgroups *g, enum cgroup_kind k, const struct cgroup_step *s);
-/* The group of the step's job: the path of a step's is cut in place. */
-void cgroup_cut_job(const struct cgroups *g, char *path);
+/* The group of a job, from the path of one of its steps.  Heap. */
+char *cgroup_of_job(const struct cgroups *g, const char *step);
 /* Whose job it is by the groups of version 1; NO_VAL: there are none, or nobody needs to know. */
 uint32_t cgroup_job_owner(const struct cgroups *g, uint32_t job_id);
 /* Remove a step's group, what is in it, and those above it as far as they are empty. */
@@ -64,5 +65,7 @@ bool cgroup_inherit(const char *dir, const char *above);
 /* Add the processes of a group to v[n], which is heap memory; and of those below it. */
 void cgroup_pids_here(const char *dir, pid_t **v, uint32_t *n);
 void cgroup_pids(const char *dir, pid_t **v, uint32_t *n);
+/* Kill the processes in a step's groups of all kinds, and remove the groups if asked.  Returns the signals sent. */
+unsigned cgroup_kill(const struct cgroups *g, const struct cgroup_step *s, bool remove);
 
 #endif

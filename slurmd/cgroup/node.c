@@ -28,7 +28,18 @@
 static const char *const effect[CG_KINDS] = {
 	"jobs are followed by their process tree", "jobs are not kept to their memory",
 	"jobs are not kept to their cores", "jobs are not kept to their devices",
+	"memory is measured by /proc", "processor time is measured by /proc",
 };
+
+static bool is_fence(int k)
+{
+	return k == CG_MEMORY || k == CG_CPUSET || k == CG_DEVICES;
+}
+
+static bool is_of_memory(int k)
+{
+	return k == CG_MEMORY || k == CG_MEMORY_USE;
+}
 
 struct finding {
 	const struct conf *conf;
@@ -41,7 +52,7 @@ struct finding {
 static void lack(struct finding *f, enum cgroup_kind k, const char *why)
 {
 	f->out->groups.have &= ~(1u << k);
-	f->out->serious |= k != CG_FREEZER;
+	f->out->serious |= is_fence((int)k);
 	strbuf_printf(&f->gap, "%s%s: %s", f->gap.len ? "; " : "", why, effect[k]);
 }
 
@@ -53,7 +64,7 @@ static void lack_all(struct finding *f, const char *why)
 		if (f->out->groups.have & 1u << k) {
 			strbuf_sep(&b, ", ");
 			strbuf_add(&b, effect[k]);
-			f->out->serious |= k != CG_FREEZER;
+			f->out->serious |= is_fence(k);
 		}
 	strbuf_printf(&f->gap, "%s: %s", why, b.s);
 	strbuf_fini(&b);
@@ -79,7 +90,7 @@ static void open_v1(struct finding *f)
 {
 	struct cgroups *g = &f->out->groups;
 
-	g->root = arena_printf(f->mem, "slurm_%s", f->node);
+	g->root = !f->node ? "slurm" : arena_printf(f->mem, "slurm_%s", f->node);
 	for (int k = 0; k < CG_KINDS; k++) {
 		const char *name = cgroup_kind_name((enum cgroup_kind)k);
 		char *tree = arena_printf(f->mem, "%s/%s", g->mount, name);
@@ -89,11 +100,13 @@ static void open_v1(struct finding *f)
 			continue;
 		if (access(tree, F_OK) && !(f->conf->cgroup.cgroupautomount && tree_mount(tree, name))) {
 			lack(f, (enum cgroup_kind)k, arena_printf(f->mem, "no control groups for %s%s", name,
-				k == CG_MEMORY ? " (cgroup_enable=memory on the kernel's command line)" : ""));
+				is_of_memory(k) ? " (cgroup_enable=memory on the kernel's command line)" : ""));
 			continue;
 		}
 		if (!dir_make(top) || (k == CG_CPUSET && !cgroup_inherit(top, tree)))
 			lack(f, (enum cgroup_kind)k, arena_printf(f->mem, "%s: %s", top, strerror(errno)));
+		else if (is_of_memory(k))       /* before Linux 5.11 a limit need not hold for the groups below */
+			(void)cgroup_write(top, "memory.use_hierarchy", "1");
 	}
 }
 
@@ -201,9 +214,10 @@ static void controllers_list(struct finding *f)
 	const char *extra = f->conf->cgroup.enableextracontrollers;
 	struct strbuf b = { 0 };
 
-	for (int k = CG_MEMORY; k <= CG_CPUSET; k++)
-		if (g->have & 1u << k)
-			strbuf_printf(&b, "%s+%s", b.len ? " " : "", cgroup_kind_name((enum cgroup_kind)k));
+	if (g->have & (1u << CG_MEMORY | 1u << CG_MEMORY_USE))
+		strbuf_add(&b, "+memory");
+	if (g->have & 1u << CG_CPUSET)
+		strbuf_printf(&b, "%s+cpuset", b.len ? " " : "");
 	for (size_t i = 0; extra && i < sizeof more / sizeof *more; i++)
 		if (words_have_nocase(extra, more[i]) || words_have_nocase(extra, "all"))
 			strbuf_printf(&b, "%s+%s", b.len ? " " : "", more[i]);
@@ -219,12 +233,12 @@ static void controllers_check(struct finding *f)
 	struct strbuf b = { 0 };
 
 	(void)cgroup_read(g->root, "cgroup.controllers", have, sizeof have);
-	for (int k = CG_MEMORY; k <= CG_CPUSET; k++) {
+	for (int k = 0; k < CG_KINDS; k++) {
 		const char *name = cgroup_kind_name((enum cgroup_kind)k);
 
-		if (g->have & 1u << k && !has_word(have, name))
+		if (g->have & 1u << k && (is_of_memory(k) || k == CG_CPUSET) && !has_word(have, name))
 			lack(f, (enum cgroup_kind)k, arena_printf(f->mem, "%s has no controller for %s%s",
-				g->root, name, k == CG_MEMORY ?
+				g->root, name, is_of_memory(k) ?
 				" (cgroup_enable=memory on the kernel's command line)" : ""));
 	}
 	for (word = strtok_r(words, " ", &save); word; word = strtok_r(NULL, " ", &save))
@@ -273,7 +287,7 @@ static void open_v2(struct finding *f)
 {
 	const struct conf_cgroup *c = &f->conf->cgroup;
 	const char *slice = c->cgroupslice ? c->cgroupslice : "system.slice";
-	const char *unit = arena_printf(f->mem, "%s_slurmstepd.scope", f->node);
+	const char *unit = !f->node ? "slurmstepd.scope" : arena_printf(f->mem, "%s_slurmstepd.scope", f->node);
 	struct cgroups *g = &f->out->groups;
 	bool given;
 

@@ -16,7 +16,7 @@ struct cgroup_node {
 	bool serious;                   /* jobs could get at what is not theirs */
 };
 
-/* stepd: the program that keeps a scope of systemd alive.  Strings are in mem. */
+/* node: the name in paths, or NULL for none.  stepd: the program that keeps a scope of systemd alive.  Strings are in mem. */
 void cgroup_node_open(const struct conf *c, const char *node, const char *stepd, struct arena *mem,
 		      struct cgroup_node *out);
 

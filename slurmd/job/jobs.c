@@ -10,6 +10,7 @@
 
 #include "slurmd/core/step_name.h"
 #include "slurmd/net/ctld.h"
+#include "slurmd/job/in_job.h"
 #include "slurmd/job/plugins.h"
 #include "slurmd/job/prepared.h"
 #include "slurmd/job/prolog.h"
@@ -64,7 +65,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 
 	return (struct node_job_policy){
 		.has_prolog = c->prolog.count > 0 || plugins_in_script(false),
-		.has_epilog = c->epilog.count > 0 || plugins_in_script(true) || d->site->ns.conf,
+		.has_epilog = c->epilog.count > 0 || plugins_in_script(true) || d->site->ns.conf || in_job_wanted(d->site),
 		.prolog_alloc = c->prologflags & PROLOG_ALLOC,
 		.prolog_contain = c->prologflags & PROLOG_CONTAIN,
 		.kill_wait_sec = c->killwait,

@@ -14,5 +14,7 @@ void jobs_suspend(struct daemon *d, uint32_t job_id, bool suspend);
 
 /* launch.c: start slurmstepd for a request; its outcome becomes an event. */
 void launch_start(struct req *q, bool extern_step);
+/* Make the control groups of the extern step that q asks for, with their limits, and start no step. */
+void launch_groups(struct req *q, void (*done)(void *arg, enum err e), void *arg);
 
 #endif

@@ -30,10 +30,12 @@ extern char **environ;
 struct launch {
 	struct work work;
 	struct req *q;
-	struct step *step;
+	uint32_t step_id;
+	struct step *step;              /* NULL: only its groups are made, and groups_done hears of it */
+	void (*groups_done)(void *arg, enum err e);
+	void *arg;
 	int fd;
 	pid_t pid;
-	bool extern_step;
 	bool unanswered;                /* it ended without a word */
 	enum wire_version layout;       /* of the order */
 	uint16_t ctld_version;
@@ -98,7 +100,7 @@ static void order_fill(struct launch *l, struct stepd_start *m, struct arena *me
 	m->topo_addr = s->topo_addr;
 	m->topo_pattern = s->topo_pattern;
 	m->job_id = q->job_id;
-	m->step_id = l->step->step_id;
+	m->step_id = l->step_id;
 	m->cpus = s->hw.cpus;
 	m->boards = s->hw.boards;
 	m->sockets = s->hw.sockets;
@@ -174,11 +176,11 @@ static void title_fill(const struct req *q, uint32_t step_id, char *out, size_t 
 static pid_t stepd_spawn(struct launch *l, int fd)
 {
 	const struct req *q = l->q;
-	char *argv[] = { NULL, NULL };
+	char *argv[] = { NULL, l->step ? NULL : "groups", NULL };
 	char title[64];
 	pid_t pid;
 
-	title_fill(q, l->step->step_id, title, sizeof title);
+	title_fill(q, l->step_id, title, sizeof title);
 	argv[0] = title;
 	own_cpus_leave();
 	pid = children_start(q->d, q->site->stepd_path, argv, environ, fd, -1, steps_reaped, q->d);
@@ -224,6 +226,13 @@ static void launch_free(struct launch *l)
 
 static void launch_try(struct launch *l);
 
+static void groups_made(struct launch *l)
+{
+	if (l->result)
+		log_error("job %u: no control groups for its Prolog: %s", l->q->job_id, l->why.text[0] ? l->why.text : err_str(l->result));
+	l->groups_done(l->arg, l->result);
+}
+
 static void talk_done(struct work *w)
 {
 	struct launch *l = work_of(w, struct launch, work);
@@ -236,7 +245,9 @@ static void talk_done(struct work *w)
 		launch_try(l);
 		return;
 	}
-	if (l->result) {
+	if (!l->step) {
+		groups_made(l);
+	} else if (l->result) {
 		launch_failed(l);
 	} else {
 		struct node_job_event ev = { .type = NODE_JOB_STEP_UP, .job_id = q->job_id,
@@ -278,12 +289,11 @@ static void launch_try(struct launch *l)
 		l->fd = p[0];
 	}
 	if (l->result) {
-		launch_failed(l);
-		launch_free(l);
+		talk_done(&l->work);
 		return;
 	}
 	l->work = (struct work){ .run = talk_run, .done = talk_done };
-	lanes_submit(q->d->lanes, &l->work, l->step->uid);
+	lanes_submit(q->d->lanes, &l->work, l->step ? l->step->uid : q->cred->id.uid);
 }
 
 /* systemd takes the scope of the steps away when its last process was killed.  slurmd waits while it asks for
@@ -298,7 +308,7 @@ static void scope_renew(const struct site *s)
 	if (g->version != 2 || !g->have || !access(g->root, F_OK) || clock_mono_sec() < not_before)
 		return;
 	log_error("%s has gone and is made again", g->root);
-	cgroup_node_open(s->conf, s->name, s->stepd_path, &mem, &again);
+	site_cgroups_open(s, &mem, &again);
 	if (access(g->root, F_OK)) {
 		log_error("%s could not be made again: %s", g->root, again.gap ? again.gap : "restart slurmd");
 		not_before = clock_mono_sec() + 600;
@@ -306,20 +316,37 @@ static void scope_renew(const struct site *s)
 	arena_fini(&mem);
 }
 
-void launch_start(struct req *q, bool extern_step)
+static struct launch *launch_new(struct req *q, uint32_t step_id)
 {
 	struct daemon *d = q->d;
 	struct launch *l = mem_zalloc(sizeof *l);
-	uint32_t step_id = extern_step ? STEP_EXTERN : q->step_id;
 
 	scope_renew(q->site);
 	l->q = req_ref(q);
 	l->fd = -1;
-	l->extern_step = extern_step;
+	l->step_id = step_id;
 	l->layout = NODE_LAYOUT_NEWEST;
 	l->ctld_version = ctld_version_number(d);
 	l->tres = mem_strdup(d->tres);
 	l->log_level = log_level_file();
+	return l;
+}
+
+void launch_groups(struct req *q, void (*done)(void *arg, enum err e), void *arg)
+{
+	struct launch *l = launch_new(q, STEP_EXTERN);
+
+	l->groups_done = done;
+	l->arg = arg;
+	launch_try(l);
+}
+
+void launch_start(struct req *q, bool extern_step)
+{
+	struct daemon *d = q->d;
+	uint32_t step_id = extern_step ? STEP_EXTERN : q->step_id;
+	struct launch *l = launch_new(q, step_id);
+
 	l->step = steps_find(d, q->job_id, step_id, q->het_comp);
 	if (!l->step)
 		l->step = steps_reserve(d, q->job_id, step_id, q->het_comp,

@@ -147,23 +147,9 @@ static unsigned group_kill(const struct step *s, bool remove)
 	const struct cgroups *g = &s->d->site->cgroup.groups;
 	struct cgroup_step name = { .uid = s->uid == NO_VAL ? cgroup_job_owner(g, s->job_id) : s->uid,
 				    .job_id = s->job_id };
-	unsigned killed = 0;
 
 	cgroup_step_name(&name, s->step_id, s->het_comp);
-	for (int k = 0; g->version && k < CG_KINDS; k++) {
-		char *path = cgroup_path(g, (enum cgroup_kind)k, &name);
-		pid_t *v = NULL;
-		uint32_t n = 0;
-
-		cgroup_pids(path, &v, &n);
-		for (uint32_t i = 0; i < n; i++)
-			killed += v[i] > 1 && kill(v[i], SIGKILL) == 0;
-		if (remove && !access(path, F_OK))
-			cgroup_remove(path);
-		free(v);
-		free(path);
-	}
-	return killed;
+	return cgroup_kill(g, &name, remove);
 }
 
 static void batch_report(const struct step *s, int status)

@@ -14,6 +14,8 @@
 
 #include "daemon/process.h"
 #include "slurmd/job/children.h"
+#include "slurmd/job/in_job.h"
+#include "slurmd/job/jobs.h"
 #include "slurmd/job/plugins.h"
 #include "slurmd/site/gres.h"
 #include "wire/base/log.h"
@@ -349,7 +351,7 @@ struct prep {
 	struct work work;
 	struct req *q;
 	struct arena mem;
-	bool epilog;
+	bool epilog, in_job;
 	char **env;
 	char **paths;
 	uint32_t count, next, cap;
@@ -442,10 +444,17 @@ static void plugins_done(void *arg, const struct script_result *r)
 	run_next(p);
 }
 
+static void program_run(struct prep *p, char **argv, void (*done)(void *arg, const struct script_result *r))
+{
+	const struct req *q = p->q;
+
+	script_run_args(q->d, p->in_job ? in_job_command(q->site, q->job_id, argv, &p->mem) : argv, p->env, time_limit(p), done, p);
+}
+
 static void run_next(struct prep *p)
 {
 	if (p->next < p->count && !p->result) {
-		script_run(p->q->d, p->paths[p->next++], p->env, time_limit(p), script_done, p);
+		program_run(p, (char *[]){ p->paths[p->next++], NULL }, script_done);
 		return;
 	}
 	p->q->d->preps--;
@@ -471,15 +480,31 @@ static void prepare_run(struct work *w)
 		p->env = prep_env(p->q->site, &j, p->epilog, &p->mem);
 }
 
+static void run_first(void *arg, enum err groups)
+{
+	struct prep *p = arg;
+
+	if (groups)
+		p->result = E_D_PROLOG_FAILED;
+	if (!groups && plugins_in_script(p->epilog))
+		program_run(p, plugins_script_argv(p->q->site, p->epilog, &p->mem), plugins_done);
+	else
+		run_next(p);
+}
+
 static void prepare_done(struct work *w)
 {
 	struct prep *p = work_of(w, struct prep, work);
+	struct req *q = p->q;
 
-	if (plugins_in_script(p->epilog))
-		script_run_args(p->q->d, plugins_script_argv(p->q->site, p->epilog, &p->mem), p->env,
-				time_limit(p), plugins_done, p);
+	p->in_job = in_job_wanted(q->site) && q->frame.header.type == REQUEST_LAUNCH_PROLOG && q->cred;
+	/* a Prolog may have been followed by no extern step, in this run or an earlier one */
+	if (p->in_job || (p->epilog && in_job_wanted(q->site)))
+		in_job_clear(q->site, q->job_id);
+	if (p->in_job)
+		launch_groups(q, run_first, p);
 	else
-		run_next(p);
+		run_first(p, E_OK);
 }
 
 void prep_run(struct req *q, bool epilog, void (*done)(void *arg, enum err e), void *arg)

@@ -22,6 +22,14 @@
 #include "wire/base/log.h"
 #include "wire/base/words.h"
 
+/* Slurm has the node's name in paths only where it was built for several slurmd on a host. */
+void site_cgroups_open(const struct site *s, struct arena *mem, struct cgroup_node *out)
+{
+	bool nameless = conf_sub_set(s->conf, CONF_SUB(slurmdparameters, short_cgroup_paths)) || words_value(s->parameters, "short_cgroup_paths");
+
+	cgroup_node_open(s->conf, nameless ? NULL : s->name, s->stepd_path, mem, out);
+}
+
 struct site *site_ref(struct site *s)
 {
 	atomic_fetch_add(&s->refs, 1);

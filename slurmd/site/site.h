@@ -50,6 +50,8 @@ enum err site_load(const struct options *o, const struct hw *hw, const char *con
 enum err site_auth_make(struct site *s);
 /* slurmstepd lives beside us unless -d says otherwise. */
 const char *site_stepd_path(struct arena *mem, const struct options *o);
+/* cgroup_node_open() with the names that this node's groups have. */
+void site_cgroups_open(const struct site *s, struct arena *mem, struct cgroup_node *out);
 struct site *site_ref(struct site *s);
 void site_unref(struct site *s);        /* NULL is a no-op */
 

@@ -322,10 +322,10 @@ static void task_ended(struct step *s, struct task *t)
 		timer_set(life.exits, EXIT_GROUP_MS);
 }
 
-/* Before the end of a task is told: its reason is part of that. */
-static void out_of_memory_check(struct step *s)
+/* Before the end of a task is told: its reason is part of that.  t NULL: all have ended. */
+static void out_of_memory_check(struct step *s, const struct task *t)
 {
-	unsigned n = s->out_of_memory ? 0 : cgroup_oom_kills();
+	unsigned n = s->out_of_memory || (t && !cgroup_oom_kills(t, 1)) ? 0 : cgroup_oom_kills(s->tasks, s->task_count);
 
 	if (!n)
 		return;
@@ -354,7 +354,7 @@ static void task_reaped(struct step *s, struct task *t, int status,
 	t->reaped = true;
 	t->status = status;
 	acct_task_ended(t, ru);
-	out_of_memory_check(s);
+	out_of_memory_check(s, t);
 	bad_exit_check(s, t);
 	if (WIFSIGNALED(status))
 		log_verbose("task %u (%d) exited. Killed by signal %d%s.", t->gtid,
@@ -676,8 +676,8 @@ static void report_end(struct step *s)
 void life_check(struct step *s)
 {
 	if (life.phase == PHASE_RUN && run_over(s)) {
-		if (s->kind == KIND_EXTERN)     /* of logins that it has adopted */
-			out_of_memory_check(s);
+		out_of_memory_check(s, NULL);   /* logins, and what tasks have left behind */
+		acct_sample_groups(s);
 		manage_over();
 		s->state = STATE_ENDING;
 		event_del(life.sample);
@@ -873,6 +873,8 @@ bool life_adopt(struct step *s, pid_t pid)
 {
 	if (life.unconfined || !proc_adopt(pid) || !cgroup_add(pid))
 		return false;
+	if (conf_sub_set(s->conf, CONF_SUB(launchparameters, ulimit_pam_adopt)))
+		step_memory_limits(s, pid);
 	if (life.sample_ms <= 0)
 		return true;
 	acct_login_began(s, pid);

@@ -24,6 +24,7 @@
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/task/session.h"
 #include "slurmd/stepd/track/acct.h"
+#include "slurmd/stepd/track/cgroup.h"
 #include "slurmd/stepd/track/gpu.h"
 #include "slurmd/stepd/x11.h"
 #include "wire/base/log.h"
@@ -163,8 +164,27 @@ static void memory_lock(const struct step *s)
 		log_info("failed to mlock() slurmstepd pages: %m");
 }
 
+static enum err step_ready(struct step *s, struct err_text *why)
+{
+	enum err e = ctl_open(s, why);
+
+	if (e == E_OK)
+		e = step_namespace(s, why);
+	/* while slurmd can still say that the job did not start */
+	if (e == E_OK && s->kind == KIND_BATCH && step_needs_login_env(s) && !step_login_env(s))
+		e = err_set(why, E_D_SETUP_ENVIRONMENT_ERROR,
+			    "the user's login shell gives no environment");
+	return e;
+}
+
+/* slurmstepd groups: only the step's control groups are wanted (slurmd/job/in_job.h). */
+static enum err groups_ready(struct step *s, struct err_text *why)
+{
+	return cgroup_open(s) ? E_OK : err_set(why, E_D_SETUP_ENVIRONMENT_ERROR, "a group cannot be made, or a limit not set");
+}
+
 /* Read the order, get ready, answer. */
-static enum err stepd_begin(struct step *s)
+static enum err stepd_begin(struct step *s, enum err (*get_ready)(struct step *s, struct err_text *why))
 {
 	struct stepd_started answer;
 	struct err_text why = {""};
@@ -180,13 +200,7 @@ static enum err stepd_begin(struct step *s)
 	if (e == E_OK)
 		e = step_load(s, &why);
 	if (e == E_OK)
-		e = ctl_open(s, &why);
-	if (e == E_OK)
-		e = step_namespace(s, &why);
-	/* while slurmd can still say that the job did not start */
-	if (e == E_OK && s->kind == KIND_BATCH && step_needs_login_env(s) && !step_login_env(s))
-		e = err_set(&why, E_D_SETUP_ENVIRONMENT_ERROR,
-			    "the user's login shell gives no environment");
+		e = get_ready(s, &why);
 	wire_init(&stepd_started_desc, &answer);
 	answer.rc = (uint32_t)e;
 	answer.why = why.text;
@@ -216,6 +230,10 @@ int main(int argc, char **argv)
 		return gpu_use_serve(0);
 	if (argc > 3 && streq(argv[1], "as"))
 		return as_user_mode(argv[2], argv + 3);
+	if (argc > 3 && streq(argv[1], "within"))
+		return within_mode(argv + 2);
+	if (argc == 2 && streq(argv[1], "groups"))
+		return stepd_begin(s, groups_ready) != E_OK;
 	/* it keeps a scope of systemd alive (slurmd/cgroup/node.c) */
 	while (argc == 2 && streq(argv[1], "infinity"))
 		(void)pause();
@@ -230,7 +248,7 @@ int main(int argc, char **argv)
 	event_config_set_flag(cfg, EVENT_BASE_FLAG_NOLOCK);
 	s->base = event_base_new_with_config(cfg);
 	event_config_free(cfg);
-	if (stepd_begin(s) != E_OK) {
+	if (stepd_begin(s, step_ready) != E_OK) {
 		ctl_close(s);
 		return 1;
 	}

@@ -78,8 +78,9 @@ struct task {
 	int status;                     /* as from wait4 */
 	struct rusage rusage;
 	uint64_t lost_user_usec, lost_sys_usec; /* of processes that had lost their parents */
+	uint64_t group_user_usec, group_sys_usec;       /* what its control group has counted */
 	cpu_set_t *cpus;                /* bind to these; NULL none */
-	uint64_t rss;                   /* bytes, at the last look */
+	uint64_t rss, vsize;            /* bytes, at the last look */
 	uint64_t ticks, khz_ticks;      /* its processor time until then; and the same, each tick times the speed */
 	uint32_t khz;                   /* its mean speed; 0 not known */
 	uint64_t max_rss, max_vsize, read_bytes, write_bytes, pages;
@@ -196,6 +197,8 @@ void step_env_task(const struct step *s, const struct task *t, pid_t pid, struct
 
 /* limits.c */
 void step_umask(struct step *s);
+/* RLIMIT_RSS, and RLIMIT_AS by VSizeFactor, for a process (0: this one). */
+void step_memory_limits(const struct step *s, pid_t pid);
 void step_limits(const struct step *s, struct envv *e);
 
 /* speed.c: --cpu-freq, from before the tasks start until they are gone. */
@@ -228,9 +231,10 @@ void child_exec(struct step *s, struct task *t) __attribute__((noreturn));
 /* affinity.c: decide, and do it to a task that was forked. */
 enum err step_affinity(struct step *s, struct err_text *why);
 void step_bind(struct step *s, const struct task *t);
-/* The CPUs that the step was given here, by the kernel's numbers.  False: its
+/* The CPUs that the step, or its job, was given here, by the kernel's numbers.  False: its
  * credential or this node's layout does not say. */
 bool step_cpus_given(const struct step *s, cpu_set_t *out);
+bool step_cpus_of_job(const struct step *s, cpu_set_t *out);
 /* membind.c, in a task and as the user: its memory comes from the NUMA nodes that
  * --mem-bind names.  False: there is no such node; the user is told. */
 bool step_bind_memory(const struct step *s, const struct task *t);
@@ -276,7 +280,8 @@ enum err ctl_request(struct step *s, const struct stepd_request *q, struct stepd
 
 /* script_mode.c: the whole program, when it is not to run a step; its exit code. */
 int script_mode(const char *mode, const char *file, const char *dirs);
-/* as_user.c: the same. */
+/* as_user.c, within.c: the same. */
+int within_mode(char **argv);
 int as_user_mode(const char *user, char **argv);
 
 /* stock.c: questions of Slurm's own programs on this node */

@@ -109,7 +109,8 @@ static void mask_add(const struct place *p, struct strbuf *b, const cpu_set_t *s
 	free(text);
 }
 
-static bool place_read(const struct step *s, struct place *p)
+/* job: the cores of the step's job count as available, not only its own. */
+static bool place_read(const struct step *s, struct place *p, bool job)
 {
 	const struct stepd_start *m = &s->start;
 	uint16_t spec = s->cred->job_core_spec;
@@ -117,7 +118,7 @@ static bool place_read(const struct step *s, struct place *p)
 	struct arena mem = {0};
 
 	if (cred_node_share(s->cred, m->node_name, &mem, &share, NULL) != E_OK ||
-	    !share.step_cores || !m->sockets || !m->cores || !m->threads) {
+	    !(job ? share.job_cores : share.step_cores) || !m->sockets || !m->cores || !m->threads) {
 		arena_fini(&mem);
 		return false;
 	}
@@ -129,25 +130,35 @@ static bool place_read(const struct step *s, struct place *p)
 		p->spec = spec & ~CORE_SPEC_THREAD;
 	p->size = layout_size(&p->m);
 	p->cpu = cpu_order("", p->size);
-	layout_avail(&p->m, share.step_cores,
+	layout_avail(&p->m, job ? share.job_cores : share.step_cores,
 		     (uint32_t)share.sockets * share.cores_per_socket, p->spec, &p->avail);
 	layout_whole_count(&p->m, &p->avail, &p->whole);
 	arena_fini(&mem);
 	return true;
 }
 
-bool step_cpus_given(const struct step *s, cpu_set_t *out)
+static bool cpus_given(const struct step *s, cpu_set_t *out, bool job)
 {
 	struct place p;
 
 	CPU_ZERO(out);
-	if (!place_read(s, &p))
+	if (!place_read(s, &p, job))
 		return false;
 	for (uint32_t i = 0; i < p.size && i < CPU_SETSIZE; i++)
 		if (CPU_ISSET(i, &p.avail))
 			CPU_SET(p.cpu[i], out);
 	free(p.cpu);
 	return true;
+}
+
+bool step_cpus_given(const struct step *s, cpu_set_t *out)
+{
+	return cpus_given(s, out, false);
+}
+
+bool step_cpus_of_job(const struct step *s, cpu_set_t *out)
+{
+	return cpus_given(s, out, true);
 }
 
 /* All that the step has, as the one mask of every task. */
@@ -380,7 +391,7 @@ enum err step_affinity(struct step *s, struct err_text *why)
 	if (!s->conf->taskplugin || !strstr(s->conf->taskplugin, "affinity"))
 		return E_OK;
 	s->binds = true;
-	if (!place_read(s, &p)) {
+	if (!place_read(s, &p, false)) {
 		log_error("Could not determine allocated CPUs");
 		return E_OK;
 	}

@@ -57,7 +57,7 @@ bool gres_of_job(const struct step *s)
 	       s->flags & LAUNCH_EXT_LAUNCHER;
 }
 
-struct gres_have gres_have(const struct step *s, const char *name)
+static struct gres_have have_of(const struct step *s, const char *name, bool job)
 {
 	const struct cred *c = s->cred;
 	struct arena mem = {0};
@@ -71,7 +71,7 @@ struct gres_have gres_have(const struct step *s, const char *name)
 	}
 	node = share.job_node_index;
 	arena_fini(&mem);
-	for (uint32_t i = 0; gres_of_job(s) && i < c->job_gres_count; i++) {
+	for (uint32_t i = 0; job && i < c->job_gres_count; i++) {
 		const struct gres_job_rec *g = &c->job_gres[i];
 
 		if (node < g->node_cnt && id_matches(g->plugin_id, name))
@@ -80,7 +80,7 @@ struct gres_have gres_have(const struct step *s, const char *name)
 				 node < g->gres_cnt_node_alloc_count ?
 				 g->gres_cnt_node_alloc[node] : 0);
 	}
-	for (uint32_t i = 0; !gres_of_job(s) && i < c->step_gres_count; i++) {
+	for (uint32_t i = 0; !job && i < c->step_gres_count; i++) {
 		const struct gres_step_rec *g = &c->step_gres[i];
 
 		if (node < g->node_cnt && id_matches(g->plugin_id, name))
@@ -90,6 +90,11 @@ struct gres_have gres_have(const struct step *s, const char *name)
 				 g->gres_cnt_node_alloc[node] : 0);
 	}
 	return h;
+}
+
+struct gres_have gres_have(const struct step *s, const char *name)
+{
+	return have_of(s, name, gres_of_job(s));
 }
 
 bool gres_fenced(const struct step *s)
@@ -237,11 +242,6 @@ bool gres_devices_differ(const struct step *s, const struct task *t)
 
 /* ---- files ------------------------------------------------------------------ */
 
-struct denied {
-	struct cgroup_device *v;
-	uint32_t n;
-};
-
 static bool have_number(const struct gres_have *h, uint32_t number)
 {
 	for (uint32_t i = 0; i < h->count; i++)
@@ -253,7 +253,7 @@ static bool have_number(const struct gres_have *h, uint32_t number)
 /* One line's files: those of numbers that are not had are denied, and those that are
  * had are taken off the list, for two lines may name the same file. */
 static uint32_t line_judge(const struct conf_gres *g, const struct gres_have *h, uint32_t from,
-			   bool allow, struct denied *d)
+			   bool allow, struct gres_files *d)
 {
 	struct arena mem = { 0 };
 	uint32_t files = 0, one = g->flags & CONF_GRES_MULT ? 1 : 0;
@@ -261,49 +261,66 @@ static uint32_t line_judge(const struct conf_gres *g, const struct gres_have *h,
 
 	if (!g->file || hostlist_expand(g->file, &mem, &names, &files, NULL))
 		files = 0;
-	d->v = mem_realloc(d->v, (d->n + files + 1) * sizeof *d->v);
+	d->denied = mem_realloc(d->denied, (d->denied_count + files + 1) * sizeof *d->denied);
+	d->own = mem_realloc(d->own, (d->own_count + files + 1) * sizeof *d->own);
 	for (uint32_t i = 0; i < files; i++) {
 		struct cgroup_device dev;
 		uint32_t at = 0;
 
 		if (have_number(h, from + (one ? 0 : i)) != allow || !cgroup_device_of(names[i], &dev))
 			continue;
-		while (at < d->n && (d->v[at].block != dev.block || d->v[at].major != dev.major ||
-				     d->v[at].minor != dev.minor))
+		while (at < d->denied_count && (d->denied[at].block != dev.block || d->denied[at].major != dev.major ||
+						d->denied[at].minor != dev.minor))
 			at++;
-		if (allow && at < d->n)
-			d->v[at] = d->v[--d->n];
-		else if (!allow && at == d->n)
-			d->v[d->n++] = dev;
+		if (allow)
+			d->own[d->own_count++] = dev;
+		if (allow && at < d->denied_count)
+			d->denied[at] = d->denied[--d->denied_count];
+		else if (!allow && at == d->denied_count)
+			d->denied[d->denied_count++] = dev;
 	}
 	arena_fini(&mem);
 	return one && files ? 1 : files ? files : (uint32_t)g->count;
 }
 
 /* All lines of one name, whose devices are counted together. */
-static void name_judge(const struct step *s, const struct task *t, const struct conf_node *n,
-		       const char *name, bool allow, struct denied *d)
+static void name_judge(const struct step *s, const struct task *t, struct gres_have h, bool allow, struct gres_files *d)
 {
-	struct gres_have h = gres_have(s, name);
+	const struct conf_node *n = &s->here;
 	uint32_t from = 0;
 
 	if (t)
 		(void)gres_part(s, t, &h);
 	for (uint32_t i = 0; i < n->gres_count; i++)
-		if (!strcasecmp(n->gres_list[i].name, name))
+		if (!strcasecmp(n->gres_list[i].name, h.name))
 			from += line_judge(&n->gres_list[i], &h, from, allow, d);
 	free(h.v);
 }
 
-uint32_t gres_devices_denied(const struct step *s, const struct task *t, struct cgroup_device **v)
+static struct gres_files files_judge(const struct step *s, const struct task *t, bool job)
 {
 	const struct conf_node *n = &s->here;
-	struct denied d = { 0 };
+	struct gres_files d = { 0 };
 
 	for (int allow = 0; allow < 2; allow++)
 		for (uint32_t i = 0; i < n->gres_count; i++)
 			if (conf_gres_first(n, i) && !conf_gres_shared(n->gres_list[i].name))
-				name_judge(s, t, n, n->gres_list[i].name, allow, &d);
-	*v = d.v;
-	return d.n;
+				name_judge(s, t, have_of(s, n->gres_list[i].name, job), allow, &d);
+	return d;
+}
+
+struct gres_files gres_files(const struct step *s, const struct task *t)
+{
+	return files_judge(s, t, gres_of_job(s));
+}
+
+struct gres_files gres_files_of_job(const struct step *s)
+{
+	return files_judge(s, NULL, true);
+}
+
+void gres_files_free(struct gres_files *f)
+{
+	free(f->denied);
+	free(f->own);
 }

@@ -26,8 +26,15 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h);
 /* Does the kernel keep steps from devices that are not theirs (ConstrainDevices)? */
 bool gres_fenced(const struct step *s);
 
-/* The device files that the step (t: a task of it) may not open; heap. */
-uint32_t gres_devices_denied(const struct step *s, const struct task *t, struct cgroup_device **v);
+/* The devices of this node's gres, parted into those that somebody may not open and his own. */
+struct gres_files {
+	struct cgroup_device *denied, *own;
+	uint32_t denied_count, own_count;
+};
+/* They are judged for a task, or for the step if t is NULL; or for the step's job. */
+struct gres_files gres_files(const struct step *s, const struct task *t);
+struct gres_files gres_files_of_job(const struct step *s);
+void gres_files_free(struct gres_files *f);
 bool gres_devices_differ(const struct step *s, const struct task *t);
 
 /* How the devices of a step lie to the CPUs of one of its tasks; bits over the devices. */

@@ -92,22 +92,27 @@ static void limit_set(const struct step *s, struct envv *e, const struct limit *
 	}
 }
 
-/* In the child, last before exec: a file size limit must not hit our log. */
-void step_limits(const struct step *s, struct envv *e)
+void step_memory_limits(const struct step *s, pid_t pid)
 {
 	rlim_t bytes = (rlim_t)s->mem_mb << 20;
 	struct rlimit r;
 
-	for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
-		limit_set(s, e, &limits[i]);
 	if (!bytes)
 		return;
-	if (getrlimit(RLIMIT_RSS, &r) == 0 && r.rlim_max > bytes) {
+	if (prlimit(pid, RLIMIT_RSS, NULL, &r) == 0 && r.rlim_max > bytes) {
 		r.rlim_max = r.rlim_cur = bytes;
-		(void)setrlimit(RLIMIT_RSS, &r);
+		(void)prlimit(pid, RLIMIT_RSS, &r, NULL);
 	}
-	if (s->conf->vsizefactor && getrlimit(RLIMIT_AS, &r) == 0 && r.rlim_max > bytes) {
+	if (s->conf->vsizefactor && prlimit(pid, RLIMIT_AS, NULL, &r) == 0 && r.rlim_max > bytes) {
 		r.rlim_max = r.rlim_cur = bytes / 100 * s->conf->vsizefactor;
-		(void)setrlimit(RLIMIT_AS, &r);
+		(void)prlimit(pid, RLIMIT_AS, &r, NULL);
 	}
+}
+
+/* In the child, last before exec: a file size limit must not hit our log. */
+void step_limits(const struct step *s, struct envv *e)
+{
+	for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
+		limit_set(s, e, &limits[i]);
+	step_memory_limits(s, 0);
 }

@@ -9,6 +9,7 @@
 #include <sys/time.h>
 
 #include "slurmd/stepd/step.h"
+#include "slurmd/stepd/track/cgroup.h"
 #include "wire/cpu_freq.h"
 
 static void side_init(struct acct_side *s)
@@ -49,9 +50,9 @@ void acct_add_task(struct acct *a, const struct acct_task *t)
 	a->sys_usec += t->sys_usec;
 	a->cpu_freq = cpu_freq_sum(a->cpu_freq, t->khz);
 	side_add(&a->in, ACCT_CPU, (t->user_usec + t->sys_usec) / 1000, t->node, t->task);
-	side_add(&a->in, ACCT_MEM, t->rss, t->node, t->task);
+	side_add_two(&a->in, ACCT_MEM, t->rss, t->rss - t->rss_freed, t->node, t->task);
 	side_add(&a->in, ACCT_DISK, t->read_bytes, t->node, t->task);
-	side_add(&a->in, ACCT_VMEM, t->vsize, t->node, t->task);
+	side_add_two(&a->in, ACCT_VMEM, t->vsize, t->vsize - t->vsize_freed, t->node, t->task);
 	side_add(&a->in, ACCT_PAGES, t->pages, t->node, t->task);
 	side_add(&a->in, ACCT_ENERGY, 0, t->node, INFINITE64);
 	side_add(&a->out, ACCT_ENERGY, 0, t->node, INFINITE64);
@@ -262,6 +263,8 @@ void acct_orphan_ended(const struct step *s, struct task *t, const struct rusage
 {
 	uint64_t rss = acct_peak(s, (uint64_t)ru->ru_maxrss << 10);
 
+	if (cgroup_times_tasks() && s->task_count > 1)  /* the group of its own task has counted it */
+		return;
 	t->lost_user_usec += acct_usec(ru->ru_utime);
 	t->lost_sys_usec += acct_usec(ru->ru_stime);
 	t->max_rss = rss > t->max_rss ? rss : t->max_rss;
@@ -290,6 +293,15 @@ static void task_add(const struct step *s, const struct task *t, struct acct *a,
 		.gpu_mean = gpu_mean(t, lately)
 	};
 
+	/* the group has processes that nobody waited for, and lacks those that a container runtime has moved away */
+	if (t->group_user_usec + t->group_sys_usec > use.user_usec + use.sys_usec) {
+		use.user_usec = t->group_user_usec;
+		use.sys_usec = t->group_sys_usec;
+	}
+	if (lately) {
+		use.rss_freed = use.rss - t->rss;
+		use.vsize_freed = use.vsize - t->vsize;
+	}
 	if (t->pid)
 		acct_add_task(a, &use);
 }
@@ -301,8 +313,13 @@ void acct_step(const struct step *s, struct acct *a, bool lately)
 		task_add(s, &s->tasks[i], a, lately);
 	for (uint32_t i = 0; i < s->login_count; i++)
 		task_add(s, &s->logins[i], a, lately);
-	if (s->acct_logins)
-		acct_merge(a, s->acct_logins);
+	if (s->acct_logins) {
+		struct acct ended = *s->acct_logins;
+
+		if (lately && ended.in.tot[ACCT_MEM] != INFINITE64)
+			ended.in.tot[ACCT_MEM] = ended.in.tot[ACCT_VMEM] = 0;
+		acct_merge(a, &ended);
+	}
 	acct_energy_add(s, a, lately);
 }
 
@@ -311,8 +328,7 @@ uint64_t acct_memory_now(const struct step *s)
 	uint64_t used = 0;
 
 	for (uint32_t i = 0; i < s->task_count; i++)
-		if (!s->tasks[i].reaped)
-			used += s->tasks[i].rss;
+		used += s->tasks[i].rss;
 	return used;
 }
 

@@ -32,6 +32,7 @@ struct acct_task {
 	uint64_t node, task;
 	uint64_t user_usec, sys_usec;
 	uint64_t rss, vsize, read_bytes, write_bytes, pages;
+	uint64_t rss_freed, vsize_freed;        /* so much of the peaks is left out of sums */
 	uint32_t khz;
 	bool gpus;                      /* their use was measured: */
 	uint64_t gpu_mem, gpu_most, gpu_mean;   /* the percents of all GPUs added */
@@ -52,6 +53,8 @@ void acct_from_wire(struct acct *a, const struct jobacctinfo *in);
 struct step;
 /* sample.c: look at the living processes: a task's greatest use so far. */
 void acct_sample(struct step *s);
+/* Look only at the tasks' control groups, which outlast their processes. */
+void acct_sample_groups(struct step *s);
 /* Look (the first time: not yet), and say in how many milliseconds again: often while the step
  * is young, seldom where looking costs much, at least every most_ms. */
 long acct_sample_next(struct step *s, long most_ms);
@@ -71,7 +74,7 @@ void acct_login_ended(struct step *s, uint32_t i);
 void acct_energy_start(const struct step *s, long every_sec);
 void acct_energy_add(const struct step *s, struct acct *a, bool lately);
 /* All tasks of this node, finished or not.  lately: the use of GPUs and power is that of the
- * last minutes, not the mean of all the time. */
+ * last minutes, not the mean of all the time, and sums of memory are those of the last look, not of peaks. */
 void acct_step(const struct step *s, struct acct *a, bool lately);
 
 #endif

@@ -14,20 +14,27 @@
 #include "conf/keys.h"
 #include "daemon/process.h"
 #include "slurmd/cgroup/devices.h"
+#include "slurmd/cgroup/used.h"
 #include "slurmd/stepd/given/gresdev.h"
 #include "wire/base/log.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/step.h"
 
 static struct cgroups groups;
-/* Where the step's group is for each kind; NULL: it has none.  In version 2 all are
- * the same. */
+/* Where the step's group is for each kind; NULL: it has none.  Kinds of one tree have the
+ * same pointer: in version 2 all. */
 static char *group[CG_KINDS];
 static bool required;
+static bool per_task;           /* each task is measured in a group of its own */
 
 static bool unified(void)
 {
 	return groups.version == 2;
+}
+
+static bool measures(int k)
+{
+	return k == CG_MEMORY_USE || k == CG_CPU_USE;
 }
 
 static bool put(const char *dir, const char *file, const char *text)
@@ -111,8 +118,7 @@ bool cgroup_memory(const struct step *s, uint64_t job_mb, uint64_t step_mb)
 
 	if (!group[CG_MEMORY])
 		return true;
-	job = mem_strdup(group[CG_MEMORY]);
-	cgroup_cut_job(&groups, job);
+	job = cgroup_of_job(&groups, group[CG_MEMORY]);
 	good = memory_limit(s, job, job_mb) && memory_limit(s, group[CG_MEMORY], step_mb);
 	free(job);
 	return good;
@@ -128,31 +134,75 @@ static void together(const struct step *s)
 	(void)put(dir, "memory.oom.group", "1");
 }
 
-/* "0-1,4,": the kernel takes a comma at the end. */
-static bool cores_limit(const struct step *s)
+/* "0,1,4,": the kernel takes a comma at the end.  False with errno. */
+static bool cpus_write(const char *dir, const cpu_set_t *set)
 {
-	cpu_set_t set;
-	char text[4096] = "";
+	char text[CPU_SETSIZE * sizeof "1023"] = "";
 	size_t len = 0;
 
-	if (!group[CG_CPUSET] || !step_cpus_given(s, &set))
-		return true;
-	for (int i = 0; i < CPU_SETSIZE && len + 16 < sizeof text; i++)
-		if (CPU_ISSET(i, &set))
+	for (int i = 0; i < CPU_SETSIZE; i++)
+		if (CPU_ISSET(i, set))
 			len += (size_t)snprintf(text + len, sizeof text - len, "%d,", i);
-	return !len || put(group[CG_CPUSET], "cpuset.cpus", text);
+	return cgroup_write(dir, "cpuset.cpus", text);
+}
+
+/* A group of version 1 gets no CPU that the one above lacks, and an earlier run may have left the job's with others. */
+static bool job_cores_widen(const char *job)
+{
+	char *above = mem_printf("%s/..", job);
+	bool good = !unified() && cgroup_inherit(job, above);
+
+	free(above);
+	return good;
+}
+
+/* The step's group is the fence.  The job's is where monitors look which cores the job has. */
+static bool cores_limit(const struct step *s)
+{
+	const char *dir = group[CG_CPUSET];
+	cpu_set_t own, all;
+	char *job;
+	bool good;
+
+	if (!dir || !step_cpus_given(s, &own) || !CPU_COUNT(&own))
+		return true;
+	job = cgroup_of_job(&groups, dir);
+	good = cpus_write(dir, &own) || (job_cores_widen(job) && cpus_write(dir, &own));
+	if (!good)
+		log_info("cgroup: cannot write %s/cpuset.cpus: %s", dir, strerror(errno));
+	if (step_cpus_of_job(s, &all)) {
+		CPU_OR(&all, &all, &own);
+		(void)cpus_write(job, &all);    /* refused while another step has not come this far: that one does it */
+	}
+	free(job);
+	return good;
 }
 
 static bool devices_limit(const char *dir, const struct step *s, const struct task *t)
 {
-	struct cgroup_device *v;
-	uint32_t n = gres_devices_denied(s, t, &v);
-	bool good = cgroup_deny(&groups, dir, v, n);
+	struct gres_files f = gres_files(s, t);
+	bool good = cgroup_deny(&groups, dir, f.denied, f.denied_count);
 
 	if (!good)
 		log_error("devices cannot be kept from %s: %s", s->name, strerror(errno));
-	free(v);
+	if (!unified())
+		cgroup_allow(dir, f.own, f.own_count);
+	gres_files_free(&f);
 	return good;
+}
+
+/* Monitors find a job's GPUs by trying them from inside its group. */
+static void job_devices_limit(const struct step *s)
+{
+	struct gres_files f = gres_files_of_job(s);
+	char *job = cgroup_of_job(&groups, group[CG_DEVICES]);
+
+	if (!unified())
+		cgroup_allow(job, f.own, f.own_count);
+	if ((f.denied_count || f.own_count) && !cgroup_deny_job(&groups, job, f.denied, f.denied_count))
+		log_info("cgroup: devices cannot be kept from %s: %s", job, strerror(errno));
+	free(job);
+	gres_files_free(&f);
 }
 
 /* ---- the groups ----------------------------------------------------------- */
@@ -163,7 +213,7 @@ static void groups_make(const struct step *s)
 
 	cgroup_step_name(&name, s->id.step_id, s->id.step_het_comp);
 	for (int k = 0; k < CG_KINDS; k++) {
-		char *first = NULL;
+		char *first = k == CG_MEMORY_USE ? group[CG_MEMORY] : NULL;
 
 		if (!(groups.have & 1u << k))
 			continue;
@@ -174,6 +224,15 @@ static void groups_make(const struct step *s)
 			log_error("cgroup: no group for %s: %s", cgroup_kind_name((enum cgroup_kind)k),
 				  strerror(errno));
 	}
+}
+
+/* Is this the first kind that has its group? */
+static bool leads_tree(int k)
+{
+	for (int i = 0; i < k; i++)
+		if (group[i] == group[k])
+			return false;
+	return group[k];
 }
 
 /* Who names a version in cgroup.conf relies on the groups; with autodetect a step runs without what is not to be had. */
@@ -206,9 +265,16 @@ bool cgroup_open(const struct step *s)
 	good = cgroup_memory(s, s->job_mem_mb, s->mem_mb);
 	together(s);
 	good &= cores_limit(s);
-	good &= !group[CG_DEVICES] || devices_limit(group[CG_DEVICES], s, NULL);
+	if (group[CG_DEVICES]) {
+		job_devices_limit(s);
+		good &= devices_limit(group[CG_DEVICES], s, NULL);
+	}
 	for (int k = 0; k < CG_KINDS; k++)
-		good &= group[k] || !(groups.have & 1u << k);
+		good &= group[k] || !(groups.have & 1u << k) || measures(k);
+	/* what a login has taken before its adoption is charged elsewhere */
+	per_task = s->kind != KIND_EXTERN && (group[CG_MEMORY_USE] || group[CG_CPU_USE]);
+	if (per_task && unified() && group[CG_MEMORY_USE])
+		(void)put(group[CG_MEMORY_USE], "cgroup.subtree_control", "+memory");
 	return good_enough(good);
 }
 
@@ -225,73 +291,107 @@ bool cgroup_confines(void)
 	return group[CG_CPUSET];
 }
 
+/* The group of a task below the step's; without t, that of the step's other processes.  Heap. */
+static char *task_path(int k, const struct task *t)
+{
+	return t ? mem_printf("%s/task_%u", group[k], t->gtid) : mem_printf("%s/task_special", group[k]);
+}
+
+/* fenced: the task's step, if the task has fewer devices than that. */
+static bool add_below(int k, pid_t pid, const struct task *t, const struct step *fenced)
+{
+	char *dir = task_path(k, t);
+	bool good = process_mkdir(dir) == 0 || errno == EEXIST;
+
+	if (good) {
+		good = !fenced || devices_limit(dir, fenced, t);
+		good &= add_to(dir, pid);
+	} else {
+		log_info("cgroup: cannot make %s: %s", dir, strerror(errno));
+		good = add_to(group[k], pid) && !fenced;
+	}
+	free(dir);
+	return good;
+}
+
 bool cgroup_add(pid_t pid)
 {
 	bool good = true;
 
-	for (int k = 0; k < CG_KINDS; k++) {
-		if (!group[k])
-			continue;
-		good &= add_to(group[k], pid);
-		if (unified())
-			break;
-	}
+	/* in version 2 a group whose children have controllers holds no processes itself */
+	for (int k = 0; k < CG_KINDS; k++)
+		if (leads_tree(k))
+			good &= per_task && unified() ? add_below(k, pid, NULL, NULL) : add_to(group[k], pid);
 	return good_enough(good);
 }
 
 bool cgroup_add_task(const struct step *s, const struct task *t)
 {
-	bool good = cgroup_add(t->pid);
-	char *dir;
+	bool good = true;
 
-	if (!good || !group[CG_DEVICES] || !gres_devices_differ(s, t))
-		return good;
-	dir = mem_printf("%s/task_%u", group[CG_DEVICES], t->gtid);
-	if (process_mkdir(dir) < 0 && errno != EEXIST) {
-		log_info("cgroup: cannot make %s: %s", dir, strerror(errno));
-		free(dir);
-		return good_enough(false);
+	for (int k = 0; k < CG_KINDS; k++) {
+		if (!leads_tree(k))
+			continue;
+		if (group[k] == group[CG_DEVICES] && gres_devices_differ(s, t))
+			good &= add_below(k, t->pid, t, s);
+		else if (group[k] == group[CG_MEMORY_USE] || group[k] == group[CG_CPU_USE])
+			good &= add_below(k, t->pid, t, NULL);
+		else
+			good &= add_to(group[k], t->pid);
 	}
-	good = devices_limit(dir, s, t);
-	good &= add_to(dir, t->pid);
-	free(dir);
 	return good_enough(good);
-}
-
-unsigned cgroup_oom_kills(void)
-{
-	char path[4096], line[128];
-	unsigned n = 0, v;
-	FILE *f;
-
-	if (!group[CG_MEMORY])
-		return 0;
-	(void)snprintf(path, sizeof path, "%s/%s", group[CG_MEMORY],
-		       unified() ? "memory.events" : "memory.oom_control");
-	f = fopen(path, "re");
-	while (f && fgets(line, sizeof line, f))
-		if (sscanf(line, "oom_kill %u", &v) == 1)
-			n = v;
-	if (f)
-		fclose(f);
-	return n;
 }
 
 void cgroup_close(void)
 {
-	char *last = NULL;
-
-	for (int k = 0; k < CG_KINDS; k++) {
-		if (!group[k] || group[k] == last)
-			continue;
-		cgroup_remove(group[k]);
-		last = group[k];
-		if (!unified())
+	for (int k = CG_KINDS; k-- > 0;) {
+		if (leads_tree(k)) {
+			cgroup_remove(group[k]);
 			free(group[k]);
+		}
+		group[k] = NULL;
 	}
-	if (unified())
-		free(last);
-	memset(group, 0, sizeof group);
+}
+
+/* ---- what was used ---------------------------------------------------------- */
+
+unsigned cgroup_oom_kills(const struct task *tasks, uint32_t count)
+{
+	unsigned n;
+
+	if (!group[CG_MEMORY])
+		return 0;
+	n = cgroup_oom_count(&groups, group[CG_MEMORY]);
+	for (uint32_t i = 0; i < count && !unified() && group[CG_MEMORY_USE]; i++) {
+		char *dir = task_path(CG_MEMORY_USE, &tasks[i]);
+
+		n += cgroup_oom_count(&groups, dir);
+		free(dir);
+	}
+	return n;
+}
+
+void cgroup_task_time(struct task *t)
+{
+	char *dir = cgroup_times_tasks() ? task_path(CG_CPU_USE, t) : NULL;
+
+	if (dir)
+		(void)cgroup_used_time(&groups, dir, &t->group_user_usec, &t->group_sys_usec);
+	free(dir);
+}
+
+bool cgroup_task_memory(const struct task *t, uint64_t *bytes)
+{
+	char *dir = per_task && group[CG_MEMORY_USE] ? task_path(CG_MEMORY_USE, t) : NULL;
+	bool good = dir && cgroup_used_memory(&groups, dir, bytes);
+
+	free(dir);
+	return good;
+}
+
+bool cgroup_times_tasks(void)
+{
+	return per_task && group[CG_CPU_USE];
 }
 
 /* ---- which processes -------------------------------------------------------- */

@@ -3,7 +3,8 @@
  * The control groups of a step.  With TaskPlugin=task/cgroup its processes cannot use
  * more memory, other cores or other devices than the step was given, as cgroup.conf
  * asks; with ProctrackType=proctrack/cgroup they are found by their group, wherever
- * they have gone in the tree of processes. */
+ * they have gone in the tree of processes; with JobAcctGatherType=jobacct_gather/cgroup each
+ * task has a group that counts its time and memory. */
 #ifndef STEPD_CGROUP_H
 #define STEPD_CGROUP_H
 
@@ -19,8 +20,14 @@ bool cgroup_memory(const struct step *s, uint64_t job_mb, uint64_t step_mb);
 bool cgroup_add(pid_t pid);
 /* The same for a forked task that still waits: it may have fewer devices. */
 bool cgroup_add_task(const struct step *s, const struct task *t);
-/* How many of its processes the kernel has ended because the memory was used up. */
-unsigned cgroup_oom_kills(void);
+/* How many of its processes the kernel has ended because the memory was used up.  What happened
+ * in other tasks than these may be missing. */
+unsigned cgroup_oom_kills(const struct task *tasks, uint32_t count);
+/* Do groups count the processor time of tasks?  If so, the second sets a task's group_user_usec and group_sys_usec. */
+bool cgroup_times_tasks(void);
+void cgroup_task_time(struct task *t);
+/* The memory that is charged to a task now.  False: no group counts it. */
+bool cgroup_task_memory(const struct task *t, uint64_t *bytes);
 /* Does a cgroup keep the step's processes on the step's CPUs? */
 bool cgroup_confines(void);
 /* Remove the groups when their processes are gone. */

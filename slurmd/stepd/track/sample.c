@@ -6,7 +6,7 @@
  * its resident memory, with the peak that the kernel remembers; where processes fork, pages that
  * they share are counted once (PSS), for their sum would say many times what the node gave.
  * JobAcctGatherParams=UsePss divides shared pages for any task, NoShared leaves them out; the kernel
- * remembers no peak of either. */
+ * remembers no peak of either.  Without these words a task's control group, if it has one, tells its memory. */
 #include <fcntl.h>
 #include <linux/kcmp.h>
 #include <stdio.h>
@@ -20,6 +20,7 @@
 #include "slurmd/site/cpufreq.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/track/acct.h"
+#include "slurmd/stepd/track/cgroup.h"
 #include "slurmd/stepd/track/proc.h"
 
 /* At most a thousandth of a processor is spent on looking. */
@@ -58,6 +59,7 @@ struct use {
 	uint32_t processes;
 	uint64_t busiest;               /* ticks of the process that has used most, */
 	uint32_t processor;             /* and where that ran last */
+	bool grouped;                   /* its control group has told its memory */
 	bool torn;                      /* one ended meanwhile: pages of it may count twice */
 };
 
@@ -126,14 +128,35 @@ static uint64_t sample_more(uint64_t a, uint64_t b)
 
 #define GATHERS(s, word) conf_sub_set((s)->conf, CONF_SUB(jobacctgatherparams, word))
 
+static bool counts_shared_whole(const struct step *s)
+{
+	return !GATHERS(s, UsePss) && !GATHERS(s, NoShared);
+}
+
 uint64_t acct_peak(const struct step *s, uint64_t resident)
 {
-	return GATHERS(s, UsePss) || GATHERS(s, NoShared) ? 0 : resident;
+	return counts_shared_whole(s) ? resident : 0;
+}
+
+/* True: the group has told the task's memory. */
+static bool group_keep(const struct step *s, struct task *t)
+{
+	cgroup_task_time(t);
+	if (!counts_shared_whole(s) || !cgroup_task_memory(t, &t->rss))
+		return false;
+	t->max_rss = sample_more(t->max_rss, t->rss);
+	return true;
+}
+
+void acct_sample_groups(struct step *s)
+{
+	for (uint32_t i = 0; i < s->task_count; i++)
+		(void)group_keep(s, &s->tasks[i]);
 }
 
 static bool use_is_divided(const struct step *s, const struct use *u)
 {
-	return GATHERS(s, UsePss) || (u->processes > 1 && !GATHERS(s, NoShared));
+	return GATHERS(s, UsePss) || (u->processes > 1 && !u->grouped && !GATHERS(s, NoShared));
 }
 
 /* AveCPUFreq: the time that a task has used since the last look counts at the speed of this one. */
@@ -151,15 +174,16 @@ static void use_keep(const struct step *s, struct task *t, const struct use *u)
 {
 	uint64_t hz = (uint64_t)sysconf(_SC_CLK_TCK), peak = acct_peak(s, u->peak);
 
-	if (!u->torn) {
+	if (!u->torn && !u->grouped) {
 		t->rss = use_is_divided(s, u) ? u->pss : GATHERS(s, NoShared) ? u->own : u->rss;
 		t->max_rss = sample_more(t->max_rss, t->rss);
-	} else if (peak > t->rss) {     /* a process ended meanwhile: at least the largest one */
+	} else if (u->torn && peak > t->rss) {  /* a process ended meanwhile: at least the largest one */
 		t->rss = peak;
 	}
 	t->max_rss = sample_more(t->max_rss, peak);
 	if (s->kind != KIND_EXTERN)
 		speed_keep(t, u);
+	t->vsize = u->vsize;
 	t->max_vsize = sample_more(t->max_vsize, u->vsize);
 	t->pages = sample_more(t->pages, u->pages);
 	t->read_bytes = sample_more(t->read_bytes, u->rd);
@@ -170,18 +194,34 @@ static void use_keep(const struct step *s, struct task *t, const struct use *u)
 	t->rusage.ru_stime = ticks_time(u->stime, hz);
 }
 
-/* The task whose process this is, or is an ancestor.  Those that have lost their parents are
- * the first task's. */
+/* A process that has lost its parents belongs to the task in whose control group it is, or else to the first. */
+static uint32_t task_of_orphan(const struct task *tasks, uint32_t count, pid_t pid)
+{
+	char text[4096];
+	uint64_t gtid;
+
+	if (count < 2 || !cgroup_times_tasks() || !file_read(pid, "cgroup", text, sizeof text))
+		return 0;
+	gtid = file_number(text, "/task_");
+	for (uint32_t i = 0; i < count; i++)
+		if (tasks[i].gtid == gtid)
+			return i;
+	return 0;
+}
+
+/* The task whose process this is, or is an ancestor. */
 static uint32_t task_of(const struct task *tasks, uint32_t count, const struct proc *v, uint32_t n,
 			const struct proc *p)
 {
+	pid_t pid = p->pid;
+
 	for (int depth = 0; p && depth < 1000; depth++) {
 		for (uint32_t i = 0; i < count; i++)
 			if (tasks[i].pid == p->pid)
 				return i;
 		p = proc_find(v, n, p->st.ppid);
 	}
-	return 0;
+	return task_of_orphan(tasks, count, pid);
 }
 
 void acct_sample(struct step *s)
@@ -203,6 +243,11 @@ void acct_sample(struct step *s)
 		owner[i] = counts ? task_of(tasks, count, v, n, p) : count;
 		if (owner[i] < count)
 			use_add(&use[owner[i]], p);
+	}
+	for (uint32_t i = 0; i < count; i++) {
+		if (!use[i].processes)
+			tasks[i].rss = tasks[i].vsize = 0;
+		use[i].grouped = group_keep(s, &tasks[i]);
 	}
 	for (uint32_t i = 0; i < mine.n; i++)
 		if (owner[i] < count && use_is_divided(s, &use[owner[i]]))
