@@ -46,8 +46,9 @@ def megabytes(c, step, field, low, high, name, command="sstat"):
 
 
 def given_back(c):
-    j = staying(c, "-n1", "srun perl take.pl own 0 &")
-    megabytes(c, f"{j}.0", "AveRSS", 60, 90, "AveRSS of a step that runs is what it has")
+    j = staying(c, "-n2", "srun sh -c '[ $SLURM_PROCID = 1 ] || exec perl take.pl own 0' &")
+    megabytes(c, f"{j}.0", "AveRSS", 60, 90, "AveRSS is what the tasks have that still run")
+    same(told(c, f"{j}.0", "NTasks"), "1", "and NTasks counts those")
     open(shared(f"{j}.less", c), "w").close()
     megabytes(c, f"{j}.0", "AveRSS", 0, 30, "it falls when memory is given back")
     megabytes(c, f"{j}.0", "MaxRSS", 60, 90, "MaxRSS stays")

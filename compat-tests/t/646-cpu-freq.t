@@ -106,11 +106,11 @@ def of_the_site():
 
 
 def measured():
-    """AveCPUFreq is the mean of the tasks.  Stock reads another file than this imitation has."""
+    """AveCPUFreq is the mean of the tasks, also where one has ended at once.  Stock reads another file than this imitation has."""
     if not OURS:
         return
     c, _ = site(accounted=True, **sldbd.ACCT, JobAcctGatherType="jobacct_gather/linux", JobAcctGatherFrequency="1")
-    j = sbatch("-o none", c=c, wrap="srun -n2 -O sh -c 'until [ -e measured ]; do sleep .1; done'")
+    j = sbatch("-o none", c=c, wrap="srun -n3 -O sh -c 'until [ -e measured -o $SLURM_PROCID = 0 ]; do sleep .1; done'")
     for tool in ("sstat", "sacct"):
         ask = f"{tool} -nP -j {j}.0 -o AveCPUFreq"
         ok(wait_for(lambda ask=ask: run(ask, c=c).out.strip() == "1.60G", 30, .3), tool, run(ask, c=c))

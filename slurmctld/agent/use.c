@@ -288,7 +288,7 @@ static void take(struct uses *u, struct used_job *w, struct use_step *s, uint32_
 	s->mem += peaks_of(m);
 	if (gpus != UNKNOWN)
 		w->coming.gpu_percent += gpus;
-	else if (!j || has_gpus(u->ctld->core, j, s->id, node))
+	else if (!j || (m->num_tasks && has_gpus(u->ctld->core, j, s->id, node)))
 		w->coming.gpus_known = false;
 }
 

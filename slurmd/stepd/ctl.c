@@ -185,7 +185,7 @@ static void do_stat(struct step *s, const struct stepd_request *q, struct stepd_
 	acct_sample(s);
 	acct_step(s, &a, true);
 	acct_to_wire(&a, &st.jobacct, true, mem);
-	st.num_tasks = s->kind == KIND_EXTERN ? 1 : s->task_count;     /* sstat divides by it */
+	st.num_tasks = s->kind == KIND_EXTERN ? 1 : acct_tasks_left(s);        /* sstat divides by it */
 	proc_list(&l);
 	st.step_pids.node_name = s->start.node_name;
 	st.step_pids.pid = arena_alloc(mem, (l.n + 1) * sizeof *st.step_pids.pid);

@@ -278,6 +278,12 @@ static uint64_t gpu_mean(const struct task *t, bool lately)
 	return ms ? (t->gpu.percent_ms - from.percent_ms + ms / 2) / ms : 0;
 }
 
+/* The last look found neither a process nor memory of this task. */
+static bool is_past(const struct task *t)
+{
+	return t->reaped && !t->rss && !t->vsize;
+}
+
 static void task_add(const struct step *s, const struct task *t, struct acct *a, bool lately)
 {
 	uint64_t rss = acct_peak(s, (uint64_t)t->rusage.ru_maxrss << 10);
@@ -302,8 +308,33 @@ static void task_add(const struct step *s, const struct task *t, struct acct *a,
 		use.rss_freed = use.rss - t->rss;
 		use.vsize_freed = use.vsize - t->vsize;
 	}
-	if (t->pid)
+	if (lately && is_past(t)) {     /* sstat does not show these two; the page does */
+		a->user_usec += use.user_usec;
+		a->sys_usec += use.sys_usec;
+	} else if (t->pid) {
 		acct_add_task(a, &use);
+	}
+}
+
+uint32_t acct_tasks_left(const struct step *s)
+{
+	uint32_t n = 0;
+
+	for (uint32_t i = 0; i < s->task_count; i++)
+		n += !is_past(&s->tasks[i]);
+	return n;
+}
+
+/* Tasks that have ended before the first look count at the speed of another: the sum is divided by all. */
+static void speeds_complete(const struct step *s, struct acct *a)
+{
+	uint32_t khz = 0;
+
+	for (uint32_t i = 0; i < s->task_count && !khz; i++)
+		khz = s->tasks[i].khz;
+	for (uint32_t i = 0; i < s->task_count; i++)
+		if (!s->tasks[i].khz)
+			a->cpu_freq = cpu_freq_sum(a->cpu_freq, khz);
 }
 
 void acct_step(const struct step *s, struct acct *a, bool lately)
@@ -320,6 +351,8 @@ void acct_step(const struct step *s, struct acct *a, bool lately)
 			ended.in.tot[ACCT_MEM] = ended.in.tot[ACCT_VMEM] = 0;
 		acct_merge(a, &ended);
 	}
+	if (!lately)
+		speeds_complete(s, a);
 	acct_energy_add(s, a, lately);
 }
 

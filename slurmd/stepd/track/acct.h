@@ -74,7 +74,9 @@ void acct_login_ended(struct step *s, uint32_t i);
 void acct_energy_start(const struct step *s, long every_sec);
 void acct_energy_add(const struct step *s, struct acct *a, bool lately);
 /* All tasks of this node, finished or not.  lately: the use of GPUs and power is that of the
- * last minutes, not the mean of all the time, and sums of memory are those of the last look, not of peaks. */
+ * last minutes, not the mean of all the time, and sums of memory are those of the last look, not of peaks.
+ * Only acct_tasks_left() tasks count then, but for the sums of processor time. */
 void acct_step(const struct step *s, struct acct *a, bool lately);
+uint32_t acct_tasks_left(const struct step *s);
 
 #endif
