@@ -563,7 +563,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--time-min.* :", r"^job \S+\+\d+ TimeLimit$", r"\S+", r"\S+",
           "stock starts such a job with its least time; ours has all that it asked for"),
     Known(ANY, r"--prefer=", r"^job \S+ Features$", r"\S+", r"\S+", "ours shows what was asked for, not what was looked for last", "UNPLACED"),
-    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|None|Licenses|Partition(TimeLimit|Config|Down)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
+    Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|None|Licenses|Partition(TimeLimit|NodeLimit|Config|Down)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
           "stock says so of each such job, whoever comes before it, and also where it waits for what another component lacks"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),

@@ -320,7 +320,7 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	struct plan *p = &b->plan;
 	struct het h;
 	struct ask k = {.het = &h};
-	uint32_t wait = job_may_start_in_any(c, e->job, q->part, q->part_count, false);
+	uint32_t wait = job_may_start_in_any(c, e->job, q->part, q->part_count, false), barred = 0;
 	int64_t start;
 
 	if (wait && !job_wait_is_planned(wait)) {
@@ -329,6 +329,9 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	}
 	if (start_now(c, b, ops, out, q, e->job))
 		return BF_STARTED;
+	for (const struct job *one = e->job; one && !barred; one = one->ties->het_next)
+		barred = het_component_barred(c, one);
+	group_note_wait(c, ops, e->group, barred ? barred : wait);
 	if (!may_promise(c, b, q, e->job, &k.must) || (q->rights && promises_of(p, e->job, 1)))
 		return make_room(c, b, ops, out, e);
 	arena_reset(&p->place);

@@ -53,6 +53,19 @@ void het_gather(struct core *c, struct job *leader, struct arena *mem, struct he
 	order_by_rank(c, h);
 }
 
+uint32_t het_component_barred(struct core *c, const struct job *k)
+{
+	struct part *part[JOB_PARTS_MAX];
+	uint32_t wait = 0;
+
+	for (uint32_t i = 0, n = job_parts(c, k, part, JOB_PARTS_MAX); i < n; i++) {
+		wait = job_may_start_in_any(c, k, &part[i], 1, true);
+		if (!wait || job_wait_is_planned(wait))
+			return 0;
+	}
+	return wait;
+}
+
 /* Number of those placed, in the present order. */
 static uint32_t place_in_order(struct core *c, struct het *h, het_try *one, void *arg)
 {

@@ -384,6 +384,18 @@ static bool main_het_try(struct core *c, struct job *j, struct placement *pl, vo
 	return m->err == E_OK;
 }
 
+/* A barred component is tried first: m tells of that, whatever nodes the others lack. */
+static bool main_het_place(struct core *c, struct het *h, struct main_het *m)
+{
+	for (uint32_t i = 0; i < h->count; i++)
+		if (het_component_barred(c, h->job[i]) && !main_het_try(c, h->job[i], &h->pl[i], m) &&
+		    !others_are_in_the_way(m->err, &m->ask)) {
+			h->failed = i;
+			return false;
+		}
+	return het_place(c, h, main_het_try, m);
+}
+
 static bool main_try_het(struct core *c, const struct sched_ops *ops, struct effects *out,
 			 struct part_queue *q, struct job *j)
 {
@@ -393,7 +405,7 @@ static bool main_try_het(struct core *c, const struct sched_ops *ops, struct eff
 	bool started;
 
 	het_gather(c, j, &c->sched->out_mem, &h);
-	started = het_place(c, &h, main_het_try, &m);
+	started = main_het_place(c, &h, &m);
 	if (!started && others_are_in_the_way(m.err, &m.ask) && preempt_make_room(c, ops, out, q, j)) {
 		c->placer->usable_valid = false;
 		started = het_place(c, &h, main_het_try, &m);

@@ -285,6 +285,8 @@ static inline bool sched_is_het(const struct job *j)
 	return j->rare->het_job_id && j->rare->het_job_id == j->id;
 }
 void het_gather(struct core *c, struct job *leader, struct arena *mem, struct het *h);
+/* Why its partitions or a limit would not let a component start even on free nodes, or 0. */
+uint32_t het_component_barred(struct core *c, const struct job *k);
 /* All, in some order: h->pl is filled. */
 bool het_place(struct core *c, struct het *h, het_try *one, void *arg);
 void het_start(struct core *c, const struct sched_ops *ops, struct effects *out,

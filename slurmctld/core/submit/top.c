@@ -53,6 +53,8 @@ static enum err top_named(struct top *t, const struct core_event *ev, const char
 		for (uint32_t i = 0; rc == E_OK && i < found.count; i++) {
 			struct job *j = found.v[i].j;
 
+			if (found.count > 1 && het_is_part(j) && het_leader(t->c, j) != j)
+				continue;       /* it has only come along with its leader, maybe from another partition */
 			if (!admin && j->uid != ev->caller.uid)
 				rc = E_ACCESS_DENIED;
 			else if (!job_is_pending(j))

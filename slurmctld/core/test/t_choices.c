@@ -209,6 +209,25 @@ static void behind_a_group_limit(bool stop)
 	world_end(&W);
 }
 
+/* The first component finds no nodes, the second asks for more time than its partition gives. */
+static const struct job *put_barred_pair(void)
+{
+	struct job_desc_msg d[2] = { *ask("low", "cheap", 8, 10), *ask("high", "cheap", 1, 60) };
+	const struct job *j = crowd_submit_pair(d);
+
+	passes();
+	return j;
+}
+
+static void barred_component(void)
+{
+	site("\nPartitionName=low Nodes=n1\nPartitionName=high Nodes=n3 MaxTime=30\nSchedulerType=sched/builtin");
+	put(ask("low", "cheap", 2, 20));
+	ok(put_barred_pair()->reason == WAIT_PART_TIME_LIMIT, "a job tells of the component that can never start");
+	ok(job_is_running(put(ask("low", "cheap", 2, 20))) && job_is_running(put(ask("high", "cheap", 2, 20))), "and keeps no nodes from others");
+	world_end(&W);
+}
+
 int main(void)
 {
 	second_qos();
@@ -217,6 +236,7 @@ int main(void)
 	preferred_victims();
 	grace_while_suspended();
 	components_take_less_time();
+	barred_component();
 	clock_set_back();
 	step_features();
 	specialized_cores();
