@@ -25,9 +25,9 @@ GROUPS = ["ProctrackType=proctrack/cgroup", "TaskPlugin=task/cgroup"]
 
 
 class System(bench.Sut):
-    def begin(self, number, groups):
+    def begin(self, number, groups, more):
         # control groups belong to the machine: their names are made of the nodes'
-        self.conf(real=NODES, name=f"s{number}x", extra=GROUPS if groups else ())
+        self.conf(real=NODES, name=f"s{number}x", extra=[*(GROUPS if groups else ()), *more])
         self.groups = groups
         if groups:
             with open(f"{self.d}/cgroup.conf", "w") as f:
@@ -119,6 +119,7 @@ def main():
     p.add_argument("-n", type=int, default=15, help="rounds")
     p.add_argument("--streams", type=int, default=3, help="rounds of the streams")
     p.add_argument("--mb", type=int, default=1024, help="of a stream")
+    p.add_argument("--gather", choices=("linux", "cgroup"), help="measure tasks in the rounds with control groups")
     p.add_argument("profiles", nargs="+")
     a = p.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
@@ -126,7 +127,7 @@ def main():
     try:
         for groups in (False, True):
             for i, s in enumerate(systems):
-                s.begin(i, groups)
+                s.begin(i, groups, [f"JobAcctGatherType=jobacct_gather/{a.gather}"] if groups and a.gather else [])
                 s.has_pmix = "pmix" in s.client("srun", "--mpi=list")[1]
                 s.step("warm", "-N4", "true", mark=False)
             time.sleep(1)

@@ -91,6 +91,9 @@ def unconstrained():
     j = staying(c, "--mem=30", "srun perl take.pl file 0 &")
     megabytes(c, f"{j}.0", "MaxRSS", 60, 90, "groups that only measure set no limit")
     end(c, j)
+    if OURS:
+        run("srun -n2 sh -c 'setsid -f sleep 90 > /dev/null 2>&1; sleep .5'", c=c)
+        ok(wait_for(lambda: not job_groups("c1", c), 20) and processes("sleep 90 ", c), "and go, though processes outlive the step", job_groups("c1", c))
 
 
 needed()

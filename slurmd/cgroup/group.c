@@ -221,12 +221,12 @@ char *cgroup_make(const struct cgroups *g, enum cgroup_kind k, const struct cgro
 	return NULL;
 }
 
-/* A process that has just ended may still be counted there. */
-static void remove_soon(const char *dir)
+/* A process that has just ended may still be counted there.  *pauses: how often a step's groups may still be waited for. */
+static void remove_soon(const char *dir, int *pauses)
 {
 	const struct timespec pause = { 0, 10000000 };
 
-	for (int i = 0; i < 50 && rmdir(dir) < 0 && errno == EBUSY; i++)
+	for (; rmdir(dir) < 0 && errno == EBUSY && *pauses > 0; --*pauses)
 		nanosleep(&pause, NULL);
 }
 
@@ -235,17 +235,18 @@ void cgroup_remove(const char *dir)
 	char *at = mem_strdup(dir);
 	DIR *d = opendir(dir);
 	struct dirent *f;
+	int pauses = 50;
 
 	while (d && (f = readdir(d)))           /* of tasks */
 		if (f->d_type == DT_DIR && f->d_name[0] != '.') {
 			char *below = mem_printf("%s/%s", dir, f->d_name);
 
-			remove_soon(below);
+			remove_soon(below, &pauses);
 			free(below);
 		}
 	if (d)
 		closedir(d);
-	remove_soon(at);
+	remove_soon(at, &pauses);
 	for (int n = 1; n < LEVELS; n++) {
 		*strrchr(at, '/') = '\0';
 		if (rmdir(at) < 0)

@@ -342,10 +342,26 @@ bool cgroup_add_task(const struct step *s, const struct task *t)
 	return good_enough(good);
 }
 
+/* Processes may outlive a step that no group tracks.  They stay behind its fences, but leave a group that only measures. */
+static void survivors_release(int k)
+{
+	char *outside = unified() ? mem_printf("%s/system", groups.root) : mem_printf("%s/%s", groups.mount, cgroup_kind_name((enum cgroup_kind)k));
+	pid_t *v = NULL;
+	uint32_t n = 0;
+
+	cgroup_pids(group[k], &v, &n);
+	for (uint32_t i = 0; i < n; i++)
+		(void)add_to(outside, v[i]);
+	free(v);
+	free(outside);
+}
+
 void cgroup_close(void)
 {
 	for (int k = CG_KINDS; k-- > 0;) {
 		if (leads_tree(k)) {
+			if (measures(k) && !cgroup_tracks())
+				survivors_release(k);
 			cgroup_remove(group[k]);
 			free(group[k]);
 		}
