@@ -65,6 +65,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 
 	return (struct node_job_policy){
 		.has_prolog = c->prolog.count > 0 || plugins_in_script(false),
+		/* namespaces, and the groups made for a Prolog, are cleared in the Epilog's turn */
 		.has_epilog = c->epilog.count > 0 || plugins_in_script(true) || d->site->ns.conf || in_job_wanted(d->site),
 		.prolog_alloc = c->prologflags & PROLOG_ALLOC,
 		.prolog_contain = c->prologflags & PROLOG_CONTAIN,
