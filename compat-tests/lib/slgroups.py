@@ -16,8 +16,9 @@ GPUS = "for g in 0 1; do cat ../dev/g$g 2>&1 | grep -q permitted || echo -n g$g;
 
 def needed():
     """End the test where the daemons could make no groups."""
-    if not os.access("/sys/fs/cgroup/" + ("cgroup.subtree_control" if UNIFIED else "memory"), os.W_OK) or len(os.sched_getaffinity(0)) < 2:
-        t.skip("control groups", "none that the daemons could use here, or one processor only")
+    cores = {t.slurp(f"/sys/devices/system/cpu/cpu{i}/topology/thread_siblings_list") for i in os.sched_getaffinity(0)}
+    if not os.access("/sys/fs/cgroup/" + ("cgroup.subtree_control" if UNIFIED else "memory"), os.W_OK) or len(cores) < 2:
+        t.skip("control groups", "none that the daemons could use here, or one core only")
         t.done()
 
 

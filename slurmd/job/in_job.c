@@ -16,18 +16,18 @@ bool in_job_wanted(const struct site *s)
 	return s->conf->prologflags & PROLOG_IN_JOB && s->cgroup.groups.have;
 }
 
-static struct cgroup_step extern_name(const struct cgroups *g, uint32_t job_id)
+static struct cgroup_step extern_name(uint32_t uid, uint32_t job_id)
 {
-	struct cgroup_step name = { .uid = cgroup_job_owner(g, job_id), .job_id = job_id };
+	struct cgroup_step name = { .uid = uid, .job_id = job_id };
 
 	cgroup_step_name(&name, STEP_EXTERN, NO_VAL);
 	return name;
 }
 
-char **in_job_command(const struct site *s, uint32_t job_id, char **argv, struct arena *mem)
+char **in_job_command(const struct site *s, uint32_t uid, uint32_t job_id, char **argv, struct arena *mem)
 {
 	const struct cgroups *g = &s->cgroup.groups;
-	const struct cgroup_step name = extern_name(g, job_id);
+	const struct cgroup_step name = extern_name(uid, job_id);
 	size_t n = 0, words = 0;
 	char **out;
 
@@ -53,7 +53,7 @@ char **in_job_command(const struct site *s, uint32_t job_id, char **argv, struct
 void in_job_clear(const struct site *s, uint32_t job_id)
 {
 	const struct cgroups *g = &s->cgroup.groups;
-	const struct cgroup_step name = extern_name(g, job_id);
+	const struct cgroup_step name = extern_name(cgroup_job_owner(g, job_id), job_id);
 
 	(void)cgroup_kill(g, &name, true);
 }

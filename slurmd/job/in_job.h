@@ -7,10 +7,10 @@
 
 #include "slurmd/site/site.h"
 
-/* Is it asked for, on a node that has control groups? */
+/* Is RunInJob set, on a node that has control groups? */
 bool in_job_wanted(const struct site *s);
 /* The command that runs argv in the job's groups, in mem; argv itself if the job has none here. */
-char **in_job_command(const struct site *s, uint32_t job_id, char **argv, struct arena *mem);
+char **in_job_command(const struct site *s, uint32_t uid, uint32_t job_id, char **argv, struct arena *mem);
 /* End what is left in the groups, and remove them: for a job whose extern step does not run. */
 void in_job_clear(const struct site *s, uint32_t job_id);
 

@@ -448,7 +448,9 @@ static void program_run(struct prep *p, char **argv, void (*done)(void *arg, con
 {
 	const struct req *q = p->q;
 
-	script_run_args(q->d, p->in_job ? in_job_command(q->site, q->job_id, argv, &p->mem) : argv, p->env, time_limit(p), done, p);
+	if (p->in_job)
+		argv = in_job_command(q->site, q->cred->id.uid, q->job_id, argv, &p->mem);
+	script_run_args(q->d, argv, p->env, time_limit(p), done, p);
 }
 
 static void run_next(struct prep *p)
