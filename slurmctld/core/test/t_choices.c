@@ -221,10 +221,32 @@ static const struct job *put_barred_pair(void)
 
 static void barred_component(void)
 {
-	site("\nPartitionName=low Nodes=n1\nPartitionName=high Nodes=n3 MaxTime=30\nSchedulerType=sched/builtin");
+	const struct job *j;
+
+	site("\nPartitionName=low Nodes=n1\nPartitionName=high Nodes=n3 MaxTime=30");
 	put(ask("low", "cheap", 2, 20));
-	ok(put_barred_pair()->reason == WAIT_PART_TIME_LIMIT, "a job tells of the component that can never start");
-	ok(job_is_running(put(ask("low", "cheap", 2, 20))) && job_is_running(put(ask("high", "cheap", 2, 20))), "and keeps no nodes from others");
+	j = put_barred_pair();
+	ok(j && j->reason == WAIT_PART_TIME_LIMIT, "a job tells of the component that can never start");
+	j = put(ask("low", "cheap", 2, 20));
+	ok(job_is_running(j) && !(j->bitflags & BACKFILL_SCHED), "and the main pass keeps no nodes for it");
+	world_end(&W);
+}
+
+static void top_of_components(void)
+{
+	const struct job *before, *pair;
+	uint32_t second;
+	char id[16];
+
+	site("\nPartitionName=low Nodes=n1 PriorityJobFactor=2\nPartitionName=high Nodes=n3 MaxTime=30"
+	     "\nPriorityType=priority/multifactor\nPriorityWeightPartition=1000");
+	put(ask("low", "cheap", 2, 20));
+	before = put(ask("low", "cheap", 8, 20));
+	pair = put_barred_pair();
+	second = pair->ties->het_next->priority;
+	(void)snprintf(id, sizeof id, "%u", pair->id);
+	rpc_as(&W, 0, REQUEST_TOP_JOB, &(struct top_job_msg){ .job_id = NO_VAL, .job_id_str = id });
+	ok(pair->priority == before->priority + 1 && pair->ties->het_next->priority == second, "scontrol top moves no component of another partition");
 	world_end(&W);
 }
 
@@ -237,6 +259,7 @@ int main(void)
 	grace_while_suspended();
 	components_take_less_time();
 	barred_component();
+	top_of_components();
 	clock_set_back();
 	step_features();
 	specialized_cores();
