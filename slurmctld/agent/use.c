@@ -258,7 +258,7 @@ static uint64_t told_of(const struct jobacctinfo *a, uint32_t id)
 	return told_in(a, a->tres_usage_in_tot, a->in_tot_count, id);
 }
 
-/* What the peaks of a node's tasks come to, at least.  It tells the greatest and the least of them, and what all have now. */
+/* A lower bound for the sum of the tasks' peaks of memory.  A node sends only the greatest peak, the least, and the present sum. */
 static uint64_t peaks_of(const struct job_step_stat *m)
 {
 	const struct jobacctinfo *a = &m->jobacct;

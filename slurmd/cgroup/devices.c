@@ -176,7 +176,7 @@ bool cgroup_deny_job(const struct cgroups *g, const char *dir, const struct cgro
 	return g->version == 2 ? deny_by_program(dir, v, n, BPF_F_ALLOW_OVERRIDE) : cgroup_deny(g, dir, v, n);
 }
 
-void cgroup_allow(const char *dir, const struct cgroup_device *v, uint32_t n)
+bool cgroup_allow(const char *dir, const struct cgroup_device *v, uint32_t n)
 {
-	(void)rules_write(dir, "devices.allow", v, n);
+	return rules_write(dir, "devices.allow", v, n);
 }

@@ -16,10 +16,10 @@ struct cgroup_device {
 bool cgroup_device_of(const char *path, struct cgroup_device *out);
 /* Deny all of v to the group dir, and with it to those below.  False with errno. */
 bool cgroup_deny(const struct cgroups *g, const char *dir, const struct cgroup_device *v, uint32_t n);
-/* Deny v to processes that somebody puts into a job's group, beside its steps; it may be said again and again.  In version 1
+/* Deny v to processes that somebody puts into a job's group, beside its steps; each step may call this.  In version 1
  * that binds the steps, too.  False with errno. */
 bool cgroup_deny_job(const struct cgroups *g, const char *dir, const struct cgroup_device *v, uint32_t n);
-/* Version 1: take back what an earlier run of the job has left denied of v.  The group above has to allow them. */
-void cgroup_allow(const char *dir, const struct cgroup_device *v, uint32_t n);
+/* Version 1: allow v again, which an earlier run of the job may have left denied.  False with errno: the group above denies one. */
+bool cgroup_allow(const char *dir, const struct cgroup_device *v, uint32_t n);
 
 #endif

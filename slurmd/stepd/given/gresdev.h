@@ -26,12 +26,12 @@ bool gres_part(const struct step *s, const struct task *t, struct gres_have *h);
 /* Does the kernel keep steps from devices that are not theirs (ConstrainDevices)? */
 bool gres_fenced(const struct step *s);
 
-/* The devices of this node's gres, parted into those that somebody may not open and his own. */
+/* The devices of this node's gres, parted into the denied and the own ones of a job, step or task. */
 struct gres_files {
 	struct cgroup_device *denied, *own;
 	uint32_t denied_count, own_count;
 };
-/* They are judged for a task, or for the step if t is NULL; or for the step's job. */
+/* The devices of a task, or of the whole step if t is NULL. */
 struct gres_files gres_files(const struct step *s, const struct task *t);
 struct gres_files gres_files_of_job(const struct step *s);
 void gres_files_free(struct gres_files *f);

@@ -172,10 +172,18 @@ static bool cores_limit(const struct step *s)
 		log_info("cgroup: cannot write %s/cpuset.cpus: %s", dir, strerror(errno));
 	if (step_cpus_of_job(s, &all)) {
 		CPU_OR(&all, &all, &own);
-		(void)cpus_write(job, &all);    /* refused while another step has not come this far: that one does it */
+		/* EBUSY: another step is starting and still has all CPUs; it will write the job's itself */
+		if (!cpus_write(job, &all) && errno != EBUSY)
+			log_info("cgroup: cannot write %s/cpuset.cpus: %s", job, strerror(errno));
 	}
 	free(job);
 	return good;
+}
+
+static void own_devices_allow(const char *dir, const struct gres_files *f)
+{
+	if (!unified() && !cgroup_allow(dir, f->own, f->own_count))
+		log_info("cgroup: %s cannot be given its devices: %s", dir, strerror(errno));
 }
 
 static bool devices_limit(const char *dir, const struct step *s, const struct task *t)
@@ -185,8 +193,7 @@ static bool devices_limit(const char *dir, const struct step *s, const struct ta
 
 	if (!good)
 		log_error("devices cannot be kept from %s: %s", s->name, strerror(errno));
-	if (!unified())
-		cgroup_allow(dir, f.own, f.own_count);
+	own_devices_allow(dir, &f);
 	gres_files_free(&f);
 	return good;
 }
@@ -197,8 +204,7 @@ static void job_devices_limit(const struct step *s)
 	struct gres_files f = gres_files_of_job(s);
 	char *job = cgroup_of_job(&groups, group[CG_DEVICES]);
 
-	if (!unified())
-		cgroup_allow(job, f.own, f.own_count);
+	own_devices_allow(job, &f);
 	if ((f.denied_count || f.own_count) && !cgroup_deny_job(&groups, job, f.denied, f.denied_count))
 		log_info("cgroup: devices cannot be kept from %s: %s", job, strerror(errno));
 	free(job);
@@ -226,7 +232,7 @@ static void groups_make(const struct step *s)
 	}
 }
 
-/* Is this the first kind that has its group? */
+/* Kinds may share a group.  True for the first of them, so that each group is visited once. */
 static bool leads_tree(int k)
 {
 	for (int i = 0; i < k; i++)

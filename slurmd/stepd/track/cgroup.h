@@ -23,8 +23,9 @@ bool cgroup_add_task(const struct step *s, const struct task *t);
 /* How many of its processes the kernel has ended because the memory was used up.  What happened
  * in other tasks than these may be missing. */
 unsigned cgroup_oom_kills(const struct task *tasks, uint32_t count);
-/* Do groups count the processor time of tasks?  If so, the second sets a task's group_user_usec and group_sys_usec. */
+/* Do groups count the processor time of tasks? */
 bool cgroup_times_tasks(void);
+/* Set a task's group_user_usec and group_sys_usec, if its group counts them. */
 void cgroup_task_time(struct task *t);
 /* The memory that is charged to a task now.  False: no group counts it. */
 bool cgroup_task_memory(const struct task *t, uint64_t *bytes);
