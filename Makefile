@@ -38,7 +38,7 @@ obj = $(patsubst %.c,$(B)/%.o,$(call src,$(1)))
 # A main() lives in a file called main.c and is left out of the archives.
 # Every room (see CONTRIBUTING.md) is an archive of its own.
 CORE_ROOMS := $(addprefix slurmctld/core/,state assoc place sched job submit step resv node) slurmctld/core
-CTLD_ROOMS := $(addprefix slurmctld/,engine copy stats net journal agent dbd site show filter http standby rpc import) slurmctld
+CTLD_ROOMS := $(addprefix slurmctld/,engine copy stats net journal agent dbd site show filter jobcomp http standby rpc import) slurmctld
 NODE_ROOMS := $(addprefix slurmd/,core cgroup spank site net job rpc) slurmd
 STEP_ROOMS := $(addprefix slurmd/stepd/,given io track report mpi task) slurmd/stepd
 DBD_ROOMS := $(addprefix slurmdbd/,store net roll rpc import) slurmdbd
@@ -106,6 +106,10 @@ $(B)/%.o: %.c
 # srun --mpi=pmix: the headers now, the library when a step asks for it.
 $(B)/slurmd/stepd/mpi/pmix.o: CPPFLAGS += $(shell $(PKG_CONFIG) --exists pmix && \
 	echo -DHAVE_PMIX && $(PKG_CONFIG) --cflags pmix | sed 's/-I/-isystem /g')
+# The same for servers that take records of jobs and profiles.
+optional = $(shell $(PKG_CONFIG) --exists $(1) && echo -DHAVE_$(2) && $(PKG_CONFIG) --cflags $(1))
+$(B)/daemon/post.o: CPPFLAGS += $(call optional,libcurl,CURL)
+$(B)/slurmctld/jobcomp/kafka.o: CPPFLAGS += $(call optional,rdkafka,RDKAFKA)
 $(B)/wire/%.o: WARN += -Wconversion
 $(B)/slurmctld/core/%.o: WARN += -Wconversion
 

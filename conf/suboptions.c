@@ -21,6 +21,7 @@ enum sub_effect { HERE, USER, NONE };
 #define COUNT   ""
 #define SECONDS "seconds"
 #define MINUTES "minutes"
+#define MSEC    "milliseconds"
 #define USEC    "microseconds"
 #define WORD                SUB_WORD, NULL, 0, 0
 #define TEXT                SUB_TEXT, NULL, 0, 0

@@ -5,6 +5,7 @@
 
 #include "slurmctld/agent/agent.h"
 #include "slurmctld/dbd/dbd.h"
+#include "slurmctld/jobcomp/jobcomp.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/reply.h"
 #include "slurmctld/site/config_files.h"
@@ -62,6 +63,9 @@ static void carry_out_one(struct ctld *c, struct effect *e, struct commit *o)
 		break;
 	case EFF_COMPLETED:
 		run_jobcomp(c, e->text);
+		break;
+	case EFF_WATCHED:
+		jobcomp_release(c->jobcomp);
 		break;
 	case EFF_DEBUG_LEVEL:
 		c->log_level = e->level;

@@ -13,6 +13,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/core.h"
 #include "slurmctld/filter/script.h"
+#include "slurmctld/jobcomp/jobcomp.h"
 #include "slurmctld/site/dynamic.h"
 #include "wire/base/words.h"
 #include "wire/states.h"
@@ -93,16 +94,14 @@ static enum err keys(const struct conf *conf, struct err_text *why)
 
 static enum err submit_script(const struct conf *conf, struct err_text *why)
 {
-	char *path = mem_strdup(conf->path);
 	struct err_text text = { "" };
 	struct script *s = NULL;
 	enum err e = E_OK;
 
 	if (words_have(conf->jobsubmitplugins, "lua") ||
 	    words_have(conf->jobsubmitplugins, "job_submit/lua"))
-		e = script_open(dirname(path), conf->clustername, &s, &text);
+		e = script_open(SCRIPT_JOB_SUBMIT, conf, &s, &text);
 	script_close(s);
-	free(path);
 	return e ? err_set(why, e, "JobSubmitPlugins=lua: %s", text.text) : E_OK;
 }
 
@@ -125,6 +124,7 @@ uint32_t check_print(const char *path, FILE *out)
 	struct conf *conf = NULL;
 	enum err e = dynamic_conf_load(path, NULL, &conf, &problems);
 	uint32_t errors = conf_problems_print(&problems, out);
+	struct err_text records = { "" };
 	bool may_look;
 
 	conf_problems_fini(&problems);
@@ -145,6 +145,8 @@ uint32_t check_print(const char *path, FILE *out)
 		fprintf(out, "%s: error: %s\n", path, why.text);
 		errors++;
 	}
+	if (may_look && jobcomp_check(conf, &records))
+		fprintf(out, "%s: warning: JobCompType=%s: %s\n", path, conf->jobcomptype, records.text);
 	if (!may_look)
 		fprintf(out, "%s: warning: keys, scripts and StateSaveLocation are looked at only "
 			     "for root and %s\n", path, conf->slurmuser);

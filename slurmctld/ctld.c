@@ -26,6 +26,7 @@
 #include "slurmctld/dbd/ledger.h"
 #include "slurmctld/filter/filter.h"
 #include "slurmctld/http/http.h"
+#include "slurmctld/jobcomp/jobcomp.h"
 #include "slurmctld/site/config_files.h"
 #include "slurmctld/site/dynamic.h"
 #include "slurmctld/journal/backup.h"
@@ -111,6 +112,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	struct core_event ev = { .kind = EV_RECONFIG, .quiet = quiet };
 	struct filter *filter = c->filter;
 	enum err plugins = E_OK;
+	bool jobcomp_renewed;
 	struct conf *conf = NULL;
 	enum err e = dynamic_conf_load(c->conf->path, c->conf->statesavelocation, &conf, &problems);
 
@@ -134,6 +136,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	anew_keep(c, conf);
 	config_files_free(c->files);
 	c->files = config_files_read(conf);
+	jobcomp_renewed = !quiet || !streq(conf->jobcomptype, c->conf->jobcomptype) || !streq(conf->jobcomploc, c->conf->jobcomploc);
 	ev.conf = conf;
 	if (c->active)
 		commit_run(c, &ev, NULL);
@@ -156,6 +159,8 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 		log_error("the key is not taken up: %s", keys.text);
 	sackds_tell(c);
 	dbd_follow_conf(c->dbd);
+	if (jobcomp_renewed)
+		jobcomp_follow(c);
 	http_configure(c);
 	log_info("reconfigured from %s", conf->path);
 	if (!quiet)
@@ -221,7 +226,7 @@ static void on_end(void *arg, short what)
 
 	(void)what;
 	ctld_flush(c);
-	if (c->lost || (commit_idle(c) && !agent_active(c->agent) && !conns_open(c->conns)) ||
+	if (c->lost || (commit_idle(c) && !agent_active(c->agent) && !conns_open(c->conns) && jobcomp_idle(c->jobcomp)) ||
 	    clock_mono_usec() > c->end_by)
 		loop_break(c->loop);
 	else
@@ -350,6 +355,7 @@ static enum err start_core(struct ctld *c, bool waited, struct err_text *why)
 	c->core->cleared = c->opt.clean;
 	c->core->took_over = c->index > 0;
 	c->core->control_index = c->index;
+	jobcomp_follow(c);
 	core_start(c->core, now, &eff);
 	c->started = now;
 	c->active = true;
@@ -508,6 +514,8 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 		log_fatal("%s", why.text);
 	if (conf->control_count == 1 && !lead_wanted(conf))
 		take_alone(c);
+	else
+		jobcomp_follow(c);
 	return c;
 }
 
@@ -596,6 +604,7 @@ void ctld_free(struct ctld *c)
 	lease_close(c->lease);
 	lead_free(c->lead);
 	last_answers_send(c);
+	jobcomp_free(c->jobcomp);
 	programs_free(c->programs);     /* may wait, but not with the lease */
 	commit_free(c->commits);
 	views_free(c->views);

@@ -120,9 +120,10 @@ struct ctld {
 	struct stats *stats;
 	struct http *http;              /* NULL: nobody has asked yet */
 	struct programs *programs;
+	struct jobcomp *jobcomp;        /* NULL: JobCompType has never needed it */
 	struct pool *lua;               /* the one thread of job_submit.lua; NULL: there never was a script */
 	struct filter *filter;          /* JobSubmitPlugins; NULL: none */
-	uint32_t filter_calls;          /* requests with the site's script, which waits for its own children */
+	uint32_t filter_calls;          /* work for the site's Lua scripts, which wait for their own children */
 	struct scripts *scripts;        /* those just submitted */
 
 	struct commit_queue *commits;            /* core steps on their way to durability */

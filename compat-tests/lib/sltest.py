@@ -351,6 +351,14 @@ def may_group(kind):
         os.access("/sys/fs/cgroup/cgroup.subtree_control", os.W_OK)
 
 
+def has_plugin(name):
+    """Are the daemons ours, or those of 26.05 with this plugin installed?  If not, that counts as a skip."""
+    if OURS or (VER >= (26, 5) and _glob.glob(f"{slcluster.root_of(REL)}/usr/lib/*/slurm-wlm/{name}.so")):
+        return True
+    skip(name, "it is compared with that plugin of 26.05")
+    return False
+
+
 def cancel_all(c=None):
     """Leave nothing behind for the next test."""
     for user in ("root", "alice", "bob"):

@@ -55,7 +55,7 @@ int main(void)
 		{ "JobSubmitPlugins=lua", "JobSubmitPlugins", FINE, FINE },
 		{ "JobSubmitPlugins=job_submit/pbs", "is not served", ENDS, FINE },
 		{ "JobSubmitPlugins=own", "there is no such plugin", ENDS, SAID },
-		{ "JobCompType=jobcomp/elasticsearch", "is not served: ended jobs", SAID, FINE },
+		{ "JobCompType=jobcomp/mysql", "is not served: ended jobs", SAID, FINE },
 		{ "JobCompType=jobcomp/x", "there is no such plugin", SAID, SAID },
 		{ "AcctGatherEnergyType=acct_gather_energy/ipmi", "it measures no energy", SAID, FINE },
 		{ "SwitchType=switch/hpe_slingshot", "is not served", SAID, SAID },

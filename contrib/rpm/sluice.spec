@@ -17,6 +17,7 @@ BuildRequires:  pkgconfig(libevent) pkgconfig(libevent_pthreads) pkgconfig(sqlit
 BuildRequires:  pkgconfig(json-c) pkgconfig(nettle) pkgconfig(hogweed) gmp-devel pkgconfig(hwloc) pkgconfig(yaml-0.1)
 BuildRequires:  pkgconfig(liblz4) pkgconfig(lua) >= 5.4
 BuildRequires:  pkgconfig(libnghttp2) pkgconfig(libprotobuf-c) /usr/bin/protoc-c
+BuildRequires:  pkgconfig(libcurl) pkgconfig(rdkafka)
 
 %description
 slurmctld, slurmd and slurmdbd for the installed clients of every Slurm release

@@ -660,6 +660,9 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_REMARK:
 		remark_take(c, ev);
 		break;
+	case EV_ADMIN_COMMENT:
+		jobcomp_comment(c, ev);
+		break;
 	}
 	topo_follow(c);
 	if (c->parts_changed)

@@ -221,7 +221,9 @@ enum err dbd_load_tres(struct dbd *d, struct dbd_conn *k, struct err_text *why)
 	if (!e) {
 		const struct dbd_tres_list *l = reply;
 
+		pthread_mutex_lock(&d->lock);           /* for dbd_tres_numbered() */
 		dbd_names_tres(&d->names, l->list, l->count == NO_VAL ? 0 : l->count);
+		pthread_mutex_unlock(&d->lock);
 	}
 	arena_fini(&mem);
 	return e;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/state/record.h"
+#include "slurmctld/core/state/tres.h"
 #include "slurmctld/journal/scripts.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
@@ -258,4 +259,18 @@ enum err dbd_send(struct dbd *d, struct dbd_conn *k, struct err_text *why)
 	e = !d->sending->next || d->refused ? send_one(d, k, why) : send_bundle(d, k, why);
 	set_recording(d, false);
 	return e;
+}
+
+const char *dbd_tres_numbered(const struct ctld *c, const char *text, struct arena *mem)
+{
+	uint64_t *v = arena_alloc(mem, c->core->tres_count * sizeof *v);
+
+	tres_parse(c->core, text, 0, v);
+	text = tres_numbers(c->core, v, false, mem);
+	if (!c->dbd)
+		return dbd_adapt_tres(&(struct dbd_names){ 0 }, text, mem);
+	pthread_mutex_lock(&c->dbd->lock);
+	text = dbd_adapt_tres(&c->dbd->names, text, mem);
+	pthread_mutex_unlock(&c->dbd->lock);
+	return text;
 }

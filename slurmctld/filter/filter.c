@@ -5,7 +5,6 @@
  * the core with what was changed, or back with what the script said. */
 #include "slurmctld/filter/filter.h"
 
-#include <libgen.h>
 #include <stdlib.h>
 
 #include "conf/suboptions.h"
@@ -69,11 +68,9 @@ static bool filter_has(const struct filter *f, enum plugin plugin)
 static enum err script_start(struct filter *f, struct ctld *c, const struct conf *conf,
 			     struct err_text *why)
 {
-	char *path = mem_strdup(conf->path);
 	struct err_text own = { "" };
-	enum err e = script_open(dirname(path), conf->clustername, &f->script, &own);
+	enum err e = script_open(SCRIPT_JOB_SUBMIT, conf, &f->script, &own);
 
-	free(path);
 	if (e)
 		return err_set(why, e, "JobSubmitPlugins=lua: %s", own.text);
 	if (!c->lua)
@@ -373,22 +370,8 @@ static void passage_begin(struct passage *p)
 static void on_job_script(void *arg, struct job_script *s)
 {
 	struct passage *p = arg;
-	struct script_call *k = p->call;
 
-	for (uint32_t i = 0; s && i < k->more.count; i++) {
-		struct script_word *w = &k->more.word[i];
-
-		if (w->kind == WORD_TEXT && streq(w->word, "script"))
-			w->text = arena_strdup(k->mem, s->script);
-		if (w->kind == WORD_TEXTS && streq(w->word, "argv") && s->argv_count) {
-			const char **argv = arena_alloc(k->mem, s->argv_count * sizeof *argv);
-
-			for (uint32_t n = 0; n < s->argv_count; n++)
-				argv[n] = arena_strdup(k->mem, s->argv[n]);
-			w->texts = argv;
-			w->number = s->argv_count;
-		}
-	}
+	shown_script_add(p->call, s);
 	job_script_unref(s);
 	passage_begin(p);
 }

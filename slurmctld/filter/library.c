@@ -29,7 +29,7 @@ static int slurm_log_format(lua_State *l)
 {
 	enum log_level level = (enum log_level)lua_tointeger(l, lua_upvalueindex(1));
 
-	log_line(level, "job_submit.lua: %s", text_format(l));
+	log_line(level, "%s.lua: %s", script_of(l)->name, text_format(l));
 	return 0;
 }
 
@@ -40,13 +40,13 @@ static int slurm_log(lua_State *l)
 						 LVL_DEBUG3, LVL_DEBUG4 };
 	lua_Integer n = luaL_checkinteger(l, 1);
 
-	log_line(levels[n < 0 ? 0 : n > 5 ? 5 : n], "job_submit.lua: %s", luaL_optstring(l, 2, ""));
+	log_line(levels[n < 0 ? 0 : n > 5 ? 5 : n], "%s.lua: %s", script_of(l)->name, luaL_optstring(l, 2, ""));
 	return 0;
 }
 
 static int slurm_error(lua_State *l)
 {
-	log_error("job_submit.lua: %s", luaL_optstring(l, 1, ""));
+	log_error("%s.lua: %s", script_of(l)->name, luaL_optstring(l, 1, ""));
 	return 0;
 }
 
@@ -85,7 +85,7 @@ static int slurm_qos_priority(lua_State *l)
 			whole_push(l, s->call->qos[i].priority);
 			return 1;
 		}
-	log_error("job_submit.lua: get_qos_priority: no QOS has the name %s", name);
+	log_error("%s.lua: get_qos_priority: no QOS has the name %s", script_of(l)->name, name);
 	return 0;
 }
 
@@ -207,7 +207,7 @@ static int slurm_index(lua_State *l)
 {
 	struct script *s = lua_touserdata(l, lua_upvalueindex(1));
 
-	if (!s->call || !streq(lua_tostring(l, 2), "jobs"))
+	if (!s->call || !s->call->job || !streq(lua_tostring(l, 2), "jobs"))
 		return 0;
 	jobs_push(s, l);
 	lua_pushvalue(l, -1);

@@ -64,6 +64,7 @@ static const char *const read_only[] = {
 };
 
 #define CORE_SPEC_THREAD 0x8000
+#define ADMIN_COMMENT_MAX 65535         /* what the database of Slurm's slurmdbd holds */
 
 static const struct wire_field *field_find(const struct wire_desc *d, const char *name)
 {
@@ -380,8 +381,15 @@ static int record_newindex(lua_State *l)
 			how.kind == GRES ? gres_named(mem, text) : arena_strdup(mem, text);
 	} else if (f && f->codec <= C_flag) {
 		wire_store(member + f->off, f->size, number_take(l, f->size, &how));
+	} else if (!r->script->call->job && streq(word, "admin_comment")) {
+		struct script_call *k = r->script->call;
+
+		text = luaL_checkstring(l, 3);
+		luaL_argcheck(l, strlen(text) <= ADMIN_COMMENT_MAX, 3, "longer than 65535 bytes");
+		k->admin_comment = arena_strdup(mem, text);
+		k->record->admin_comment = *text ? k->admin_comment : NULL;
 	} else {
-		log_error("job_submit.lua: the field %s cannot be set", word);
+		log_error("%s.lua: the field %s cannot be set", r->script->name, word);
 	}
 	return 0;
 }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A site's job_submit.lua: loaded, loaded again when it changed, and run. */
+ * A site's job_submit.lua or jobcomp.lua: loaded, loaded again when it changed, and run. */
+#include <libgen.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 
+#include "conf/conf.h"
 #include "slurmctld/filter/pattern.h"
 #include "slurmctld/filter/script_i.h"
 #include "wire/base/log.h"
@@ -25,12 +27,9 @@ static time_t seconds_now(void)
 
 static void time_look(lua_State *l)
 {
-	struct script *s;
+	const struct script *s = script_of(l);
 
-	lua_getfield(l, LUA_REGISTRYINDEX, "sluice.script");
-	s = lua_touserdata(l, -1);
-	lua_pop(l, 1);
-	if (s && seconds_now() > s->end)
+	if (s->call && seconds_now() > s->end)
 		luaL_error(l, "ran for more than %d seconds", TIME_LIMIT_SEC);
 }
 
@@ -77,6 +76,7 @@ static enum err script_load(struct script *s, const char *cluster, struct err_te
 		lua_close(l);
 		return err_set(why, E_FAIL, "%s: %m", s->path);
 	}
+	script_of(l) = s;
 	luaL_openlibs(l);
 	pattern_open(l, time_look);
 	records_open(l);
@@ -88,8 +88,8 @@ static enum err script_load(struct script *s, const char *cluster, struct err_te
 		lua_close(l);
 		return E_FAIL;
 	}
-	for (int i = 0; i < 2; i++) {
-		const char *name = i ? "slurm_job_modify" : "slurm_job_submit";
+	for (int i = 0; s->functions[i]; i++) {
+		const char *name = s->functions[i];
 
 		if (lua_getglobal(l, name) != LUA_TFUNCTION) {
 			lua_close(l);
@@ -110,14 +110,22 @@ unsigned script_reads(const struct script *s)
 	return s->reads;
 }
 
-enum err script_open(const char *dir, const char *cluster, struct script **out,
+enum err script_open(enum script_kind kind, const struct conf *conf, struct script **out,
 		     struct err_text *why)
 {
+	static const struct { const char *name, *functions[3]; } kinds[] = {
+		[SCRIPT_JOB_SUBMIT] = { "job_submit", { "slurm_job_submit", "slurm_job_modify" } },
+		[SCRIPT_JOBCOMP] = { "jobcomp", { "slurm_jobcomp_log_record" } },
+	};
 	struct script *s = mem_zalloc(sizeof *s);
+	char *beside = mem_strdup(conf->path);
 	enum err e;
 
-	s->path = mem_printf("%s/job_submit.lua", dir);
-	e = script_load(s, cluster, why);
+	s->name = kinds[kind].name;
+	s->functions = kinds[kind].functions;
+	s->path = mem_printf("%s/%s.lua", dirname(beside), s->name);
+	free(beside);
+	e = script_load(s, conf->clustername, why);
 	if (e) {
 		script_close(s);
 		return e;
@@ -150,9 +158,9 @@ static void script_renew(struct script *s)
 	snprintf(cluster, sizeof cluster, "%s", lua_tostring(s->lua, -1));
 	lua_pop(s->lua, 2);
 	if (script_load(s, cluster, &why))
-		log_error("job_submit/lua: %s; the script as it was before goes on", why.text);
+		log_error("%s/lua: %s; the script as it was before goes on", s->name, why.text);
 	else
-		log_info("job_submit/lua: %s was loaded again", s->path);
+		log_info("%s/lua: %s was loaded again", s->name, s->path);
 }
 
 /* ---- running ------------------------------------------------------------ */
@@ -188,20 +196,44 @@ static void resvs_set(struct script *s, struct script_call *k)
 	lua_pop(s->lua, 1);
 }
 
-enum err filter_script_run(struct script *s, struct script_call *k)
+static void call_begin(struct script *s, struct script_call *k)
 {
-	enum err rc = E_OK;
-	int args = 3;
-
 	script_renew(s);
 	s->call = k;
 	s->serial++;
 	if (!k->end)    /* a crontab may be thousands of jobs, and others wait for their turn */
 		k->end = seconds_now() + TIME_LIMIT_SEC;
 	s->end = k->end;
-	lua_pushlightuserdata(s->lua, s);
-	lua_setfield(s->lua, LUA_REGISTRYINDEX, "sluice.script");
 	lua_sethook(s->lua, on_instructions, LUA_MASKCOUNT, HOOK_EVERY);
+}
+
+static void call_end(struct script *s)
+{
+	lua_settop(s->lua, 0);
+	lua_gc(s->lua, LUA_GCSTEP, 200);
+	s->call = NULL;
+}
+
+enum err script_log_record(struct script *s, struct script_call *k)
+{
+	bool failed;
+
+	call_begin(s, k);
+	lua_getglobal(s->lua, s->functions[0]);
+	record_push(s, &job_info_members_desc, k->record, &k->more);
+	failed = lua_pcall(s->lua, 1, 0, 0);
+	if (failed)
+		log_error("jobcomp/lua: %s", lua_isstring(s->lua, -1) ? lua_tostring(s->lua, -1) : "an error without a text");
+	call_end(s);
+	return failed ? E_FAIL : E_OK;
+}
+
+enum err filter_script_run(struct script *s, struct script_call *k)
+{
+	enum err rc = E_OK;
+	int args = 3;
+
+	call_begin(s, k);
 	resvs_set(s, k);
 	lua_getglobal(s->lua, k->record ? "slurm_job_modify" : "slurm_job_submit");
 	record_push_job(s);
@@ -226,8 +258,6 @@ enum err filter_script_run(struct script *s, struct script_call *k)
 	} else {
 		log_info("job_submit/lua: %s: non-numeric return code", s->path);
 	}
-	lua_settop(s->lua, 0);
-	lua_gc(s->lua, LUA_GCSTEP, 200);
-	s->call = NULL;
+	call_end(s);
 	return rc;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * job_submit.lua: the functions slurm_job_submit and slurm_job_modify, with the
- * names and fields that such scripts use under Slurm.  One thread at a time. */
+ * job_submit.lua and jobcomp.lua, with the names of functions and fields that such
+ * scripts use under Slurm.  One thread at a time for each. */
 #ifndef SLURMCTLD_FILTER_SCRIPT_H
 #define SLURMCTLD_FILTER_SCRIPT_H
 
@@ -9,6 +9,7 @@
 #include "wire/base/mem.h"
 #include "wire/types.h"
 
+struct conf;
 struct job_desc_msg;
 struct job_info_members;
 struct partition_info_members;
@@ -47,13 +48,13 @@ struct script_jobs {
 /* What one call shows to the script.  Everything lives in mem. */
 struct script_call {
 	struct arena *mem;
-	struct job_desc_msg *job;       /* may be changed */
+	struct job_desc_msg *job;       /* may be changed; NULL for jobcomp.lua */
 	const char *user_name;          /* of job->user_id */
 	uint32_t het_offset;            /* its place in a heterogeneous job, or NO_VAL */
 	const char *default_account;    /* of that user; NULL: unknown */
 	struct script_assoc *assoc;     /* of that user */
 	uint32_t assocs;
-	struct job_info_members *record;/* of the job that is to be changed; NULL: a new one */
+	struct job_info_members *record;/* of the job that is to be changed, or has ended; NULL: a new one */
 	struct script_words more;       /* of that job */
 	struct partition_info_members *part;
 	uint32_t parts;
@@ -67,10 +68,12 @@ struct script_call {
 	uint32_t uid;                   /* who asks */
 	int64_t end;                    /* monotonic: for all jobs of the request; 0 not begun */
 	char *user_msg;                 /* what log_user said; in mem */
+	const char *admin_comment;      /* what jobcomp.lua has set it to; NULL: it has not */
 };
 
-/* dir: of slurm.conf, where job_submit.lua is.  cluster: its name. */
-enum err script_open(const char *dir, const char *cluster, struct script **out,
+enum script_kind { SCRIPT_JOB_SUBMIT, SCRIPT_JOBCOMP };
+/* Its file is beside slurm.conf. */
+enum err script_open(enum script_kind kind, const struct conf *conf, struct script **out,
 		     struct err_text *why);
 void script_close(struct script *s);
 /* What it may ask for, by the words in its file.  Any thread. */
@@ -81,5 +84,7 @@ unsigned script_reads(const struct script *s);
  * it returned.  A script that changed on disk is loaded first; while the new one
  * has errors the old one goes on. */
 enum err filter_script_run(struct script *s, struct script_call *k);
+/* The same for slurm_jobcomp_log_record, whose value means nothing.  E_FAIL: it had an error. */
+enum err script_log_record(struct script *s, struct script_call *k);
 
 #endif

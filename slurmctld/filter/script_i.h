@@ -13,6 +13,8 @@
 
 struct script {
 	lua_State *lua;
+	const char *name;               /* "job_submit" or "jobcomp" */
+	const char *const *functions;   /* that it must have, until NULL */
 	char *path;
 	struct timespec changed;        /* of the file that is loaded */
 	struct script_call *call;       /* under way */
@@ -20,6 +22,9 @@ struct script {
 	time_t end;                     /* monotonic: it may run until then */
 	_Atomic unsigned reads;         /* READS_*: what it speaks of */
 };
+
+/* Coroutines inherit it. */
+#define script_of(l) (*(struct script **)lua_getextraspace(l))
 
 /* ---- records.c --------------------------------------------------------- */
 /* Once for each state of Lua, before the others. */

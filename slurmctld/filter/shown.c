@@ -9,6 +9,8 @@
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/state/resv.h"
+#include "slurmctld/dbd/dbd.h"
+#include "slurmctld/journal/scripts.h"
 #include "slurmctld/show/fill.h"
 #include "wire/base/sluid.h"
 #include "wire/proto/assoc.h"
@@ -144,6 +146,8 @@ static const char *sluid_copy(uint64_t sluid, struct arena *mem)
 	return sluid ? arena_strdup(mem, sluid_text(sluid, text)) : NULL;
 }
 
+#define ENDED_WORDS 2           /* that shown_ended() adds */
+
 /* What is known of a job and shown by no client. */
 static void job_more(const struct job *j, struct script_call *k)
 {
@@ -157,9 +161,9 @@ static void job_more(const struct job *j, struct script_call *k)
 		{ "script", WORD_TEXT, 0, NULL, NULL },         /* known later */
 		{ "spank_job_env", spanks ? WORD_TEXTS : WORD_TEXT, spanks, NULL, spank },
 		{ "spank_job_env_size", WORD_NUMBER, spanks, NULL, NULL },
-		{ "sluid", WORD_TEXT, 0, sluid_copy(j->sluid, k->mem), NULL },
+		{ "sluid", WORD_TEXT, 0, sluid_copy(j->run->db_index ? j->run->db_index : j->sluid, k->mem), NULL },
 		{ "original_sluid", WORD_TEXT, 0, sluid_copy(j->sluid, k->mem), NULL },
-		{ "array_task_cnt", j->array ? WORD_NUMBER : WORD_TEXT, j->array ? j->array->left : 0, NULL, NULL },
+		{ "array_task_cnt", j->array_job_id || j->array ? WORD_NUMBER : WORD_TEXT, j->array ? j->array->left : 0, NULL, NULL },
 		{ "direct_set_prio", WORD_NUMBER, j->direct_prio, NULL, NULL },
 		{ "orig_dependency", WORD_TEXT, 0,
 		  text_or_null(k->mem, job_str(j, JS_ORIG_DEPENDENCY)), NULL },
@@ -175,16 +179,60 @@ static void job_more(const struct job *j, struct script_call *k)
 		{ "wait4switch_start", WORD_NUMBER,
 		  j->wait ? (uint64_t)j->wait->switches_since : 0, NULL, NULL },
 	};
-	k->more.word = arena_alloc(k->mem, sizeof words);
+	k->more.word = arena_alloc(k->mem, sizeof words + ENDED_WORDS * sizeof *words);
 	memcpy(k->more.word, words, sizeof words);
 	k->more.count = sizeof words / sizeof *words;
+}
+
+static void record_copy(const struct ctld *c, const struct job *j, struct script_call *k)
+{
+	struct job_info_members m;
+
+	wire_init(&job_info_members_desc, &m);
+	fill_job(c->core, j, SHOW_DETAIL, &m, k->mem);
+	k->record = arena_alloc(k->mem, sizeof *k->record);
+	wire_copy(&job_info_members_desc, k->record, &m, k->mem);
+	job_more(j, k);
+}
+
+struct script_call *shown_ended(struct ctld *c, const struct job *j, uint32_t state, struct arena *mem)
+{
+	struct script_call *k = arena_zalloc(mem, sizeof *k);
+
+	k->mem = mem;
+	record_copy(c, j, k);
+	k->record->std_out = arena_strdup(mem, job_std_out(j));
+	if (state == JOB_RESIZING)
+		k->record->job_state |= state;
+	else if (job_is_pending(j))
+		k->record->job_state = state == JOB_PENDING ? JOB_REQUEUE : state;
+	words_add(&k->more, (struct script_word){ "tres_req_str", WORD_TEXT, 0, dbd_tres_numbered(c, job_str(j, JS_TRES_REQ), mem), NULL });
+	words_add(&k->more, (struct script_word){ "tres_alloc_str", WORD_TEXT, 0, dbd_tres_numbered(c, job_str(j, JS_TRES_ALLOC), mem), NULL });
+	return k;
+}
+
+void shown_script_add(struct script_call *k, const struct job_script *s)
+{
+	for (uint32_t i = 0; s && i < k->more.count; i++) {
+		struct script_word *w = &k->more.word[i];
+
+		if (w->kind == WORD_TEXT && streq(w->word, "script"))
+			w->text = arena_strdup(k->mem, s->script);
+		if (w->kind == WORD_TEXTS && streq(w->word, "argv") && s->argv_count) {
+			const char **argv = arena_alloc(k->mem, s->argv_count * sizeof *argv);
+
+			for (uint32_t n = 0; n < s->argv_count; n++)
+				argv[n] = arena_strdup(k->mem, s->argv[n]);
+			w->texts = argv;
+			w->number = s->argv_count;
+		}
+	}
 }
 
 struct script_call *shown_new(struct ctld *c, struct request *r, const struct job_desc_msg *first)
 {
 	struct script_call *k = arena_zalloc(&r->mem, sizeof *k);
 	const struct job *j = NULL;
-	struct job_info_members m;
 	const struct core_event ev = { .caller = r->caller };
 	uint32_t uid = first->user_id;
 
@@ -202,12 +250,7 @@ struct script_call *shown_new(struct ctld *c, struct request *r, const struct jo
 	resvs_copy(c, r, k);
 	qos_copy(c, r, k);
 	assocs_copy(c->core, uid, k);
-	if (!j)
-		return k;
-	wire_init(&job_info_members_desc, &m);
-	fill_job(c->core, j, SHOW_DETAIL, &m, &r->mem);
-	k->record = arena_alloc(&r->mem, sizeof *k->record);
-	wire_copy(&job_info_members_desc, k->record, &m, &r->mem);
-	job_more(j, k);
+	if (j)
+		record_copy(c, j, k);
 	return k;
 }

@@ -8,7 +8,6 @@
 #include "slurmctld/http/http.h"
 
 #include <arpa/inet.h>
-#include <dlfcn.h>
 #include <errno.h>
 #include <microhttpd.h>
 #include <signal.h>
@@ -17,6 +16,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "daemon/optional.h"
 #include "slurmctld/http/pages.h"
 #include "slurmctld/net/conn.h"
 #include "wire/base/log.h"
@@ -33,10 +33,7 @@
 	X(MHD_queue_response) X(MHD_destroy_response) X(MHD_lookup_connection_value) \
 	X(MHD_get_connection_values) X(MHD_get_connection_info)
 static struct {
-	void *library;
-#define X(f) __typeof__(&f) f;
-	MHD_FUNCTIONS(X)
-#undef X
+	MHD_FUNCTIONS(OPTIONAL_MEMBER)
 } mhd;
 
 struct http {
@@ -51,26 +48,17 @@ struct http {
 
 static bool library_load(void)
 {
-	static bool tried;
-
-	if (mhd.library || tried)
-		return mhd.library;
-	tried = true;
-	mhd.library = dlopen("libmicrohttpd.so.12", RTLD_NOW | RTLD_LOCAL);
-	if (!mhd.library) {
-		log_error("HTTP requests are not answered: %s", dlerror());
-		return false;
-	}
-#define X(f) \
-	if (!(*(void **)&mhd.f = dlsym(mhd.library, #f))) { \
-		log_error("HTTP requests are not answered: libmicrohttpd has no " #f); \
-		dlclose(mhd.library); \
-		mhd.library = NULL; \
-		return false; \
-	}
-	MHD_FUNCTIONS(X)
+	static const char *const files[] = { "libmicrohttpd.so.12", NULL };
+#define X(f) { #f, &mhd.f },
+	static const struct optional_symbol symbols[] = { MHD_FUNCTIONS(X) { NULL, NULL } };
 #undef X
-	return true;
+	static bool tried, loaded;
+	struct err_text why = { "" };
+
+	if (!tried && !(loaded = optional_load(files, symbols, &why) == E_OK))
+		log_error("HTTP requests are not answered: %s", why.text);
+	tried = true;
+	return loaded;
 }
 
 /* ---- a request ---------------------------------------------------------- */

@@ -7,15 +7,16 @@
 
 #define SCRIPT_TIMEOUT_SEC 300
 
-/* From when to when the job has had the nodes of which a record tells. */
-static int64_t size_since(const struct job *j)
+struct job_span jobcomp_span(const struct core *c, const struct job *j, uint32_t state)
 {
-	return j->run->resize_time ? j->run->resize_time : j->start_time;
-}
+	/* A job that was requeued after its end still shows the size of that run, which is not for the record of the next. */
+	bool ran = job_str(j, JS_NODES);
 
-static int64_t size_until(const struct core *c, const struct job *j, uint32_t state)
-{
-	return state == JOB_RESIZING ? c->now : j->run->end_time;
+	return (struct job_span){
+		.since = j->run->resize_time ? j->run->resize_time : j->start_time,
+		.until = state == JOB_RESIZING ? c->now : j->run->end_time,
+		.cpus = ran ? j->run->total_cpus : 0, .nodes = ran ? j->run->total_nodes : 0,
+	};
 }
 
 /* ---- jobcomp/filetxt ----------------------------------------------------- */
@@ -57,17 +58,12 @@ static const char *completed_whole(const struct job *j, struct effects *out)
 					    j->rare->het_job_id, j->rare->het_job_offset) : array;
 }
 
-/* A job that was requeued after its end still shows the size of that run, which is not for the record of the next. */
-static uint32_t of_this_run(const struct job *j, uint32_t size)
-{
-	return job_str(j, JS_NODES) ? size : 0;
-}
-
 /* The line of jobcomp/filetxt; what only the shell knows (names, the zone of
  * times) is marked: the character 1, u uid, g gid or t time, and 1 again. */
 static void completed_line(struct core *c, struct job *j, uint32_t state, struct effects *out)
 {
 	const char *nodes = job_str(j, JS_NODES);
+	struct job_span span = jobcomp_span(c, j, state);
 	struct effect *e;
 
 	e = effects_add(out, EFF_COMPLETED);
@@ -78,8 +74,8 @@ static void completed_line(struct core *c, struct job *j, uint32_t state, struct
 		"SubmitTime=\001t%lld\001 EligibleTime=\001t%lld\001%s DerivedExitCode=%u:%u ExitCode=%u:%u ",
 		j->id, j->uid, j->uid, j->gid, j->gid, completed_word(out, job_str(j, JS_NAME)),
 		job_state_text(state), or_empty(j->part ? j->part->name : job_str(j, JS_PARTITION)),
-		limit_text(out, j), (long long)size_since(j), (long long)size_until(c, j, state),
-		nodes ? nodes : "(null)", of_this_run(j, j->run->total_nodes), of_this_run(j, j->run->total_cpus),
+		limit_text(out, j), (long long)span.since, (long long)span.until,
+		nodes ? nodes : "(null)", span.nodes, span.cpus,
 		completed_word(out, job_str(j, JS_WORK_DIR)), or_empty(job_str(j, JS_RESERVATION)),
 		or_empty(job_str(j, JS_TRES_REQ)), completed_word(out, job_str(j, JS_ACCOUNT)),
 		or_empty(job_str(j, JS_QOS)), completed_word(out, job_str(j, JS_WCKEY)),
@@ -109,14 +105,14 @@ static void add_record_ids(struct env *e, const struct job *j)
 	add_number(e, "PACKJOBOFFSET", j->rare->het_job_offset);
 }
 
-static void add_record_times(struct env *e, const struct core *c, const struct job *j, uint32_t state)
+static void add_record_times(struct env *e, const struct job *j, const struct job_span *span)
 {
 	uint32_t limit = j->time_limit_min == NO_VAL && j->part ? j->part->max_time_min : j->time_limit_min;
 
 	add_number(e, "SUBMIT", j->submit_time);
 	add_number(e, "ELIGIBLE", j->eligible_time);
-	add_number(e, "START", size_since(j));
-	add_number(e, "END", size_until(c, j, state));
+	add_number(e, "START", span->since);
+	add_number(e, "END", span->until);
 	add(e, "LIMIT", limit >= NO_VAL ? "UNLIMITED" : span_text(&e->out->mem, limit * INT64_C(60)));
 }
 
@@ -128,12 +124,13 @@ static const char **record_environment(struct core *c, struct effects *out, cons
 		{ "RESERVATION", JS_RESERVATION }, { "WORK_DIR", JS_WORK_DIR },
 	};
 	const char *by = record_started_by(j);
+	struct job_span span = jobcomp_span(c, j, state);
 	struct env e = { .out = out, .cap = NAMES_MAX };
 
 	e.v = arena_zalloc(&out->mem, (e.cap + 1) * sizeof(*e.v));
 	e.v[e.n++] = DEFAULT_PATH;
 	add_record_ids(&e, j);
-	add_record_times(&e, c, j, state);
+	add_record_times(&e, j, &span);
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)     /* these are there also when empty */
 		add(&e, texts[i].name, job_str(j, texts[i].s) ? job_str(j, texts[i].s) : "");
 	add(&e, "CLUSTER", c->conf->clustername);
@@ -145,8 +142,8 @@ static const char **record_environment(struct core *c, struct effects *out, cons
 	add(&e, "BATCH", j->batch ? "yes" : "no");
 	add(&e, "DB_FLAGS", !c->records ? (by ? by : "None") :
 	    arena_printf(&out->mem, "%s%sStartReceived", by ? by : "", by ? "," : ""));
-	add_number(&e, "PROCS", of_this_run(j, j->run->total_cpus));
-	add_number(&e, "NODECNT", of_this_run(j, j->run->total_nodes));
+	add_number(&e, "PROCS", span.cpus);
+	add_number(&e, "NODECNT", span.nodes);
 	add(&e, "STDIN", job_str(j, JS_STD_IN));
 	add(&e, "STDOUT", job_std_out(j));
 	add(&e, "STDERR", job_str(j, JS_STD_ERR));
@@ -168,6 +165,31 @@ static void completed_script(struct core *c, const struct job *j, uint32_t state
 	e->timeout_sec = SCRIPT_TIMEOUT_SEC;
 }
 
+/* ---- other types: slurmctld/jobcomp --------------------------------------- */
+
+static void watcher_show(struct core *c, const struct job *j, uint32_t state, struct effects *out)
+{
+	if (c->watcher && c->watcher(c->watcher_arg, j, state))
+		effects_add(out, EFF_WATCHED);
+}
+
+void jobcomp_started(struct core *c, const struct job *j, struct effects *out)
+{
+	watcher_show(c, j, JOB_RUNNING, out);
+}
+
+void jobcomp_comment(struct core *c, const struct core_event *ev)
+{
+	struct job *j = job_find(c, ev->job_id);
+
+	if (!j)
+		return;
+	job_str_set(j, JS_ADMIN_COMMENT, *ev->text ? ev->text : NULL);
+	job_dirty(c, j);
+	if (job_is_finished(j) && j->run->restart_cnt == ev->run)
+		record_job_end_again(c, j);
+}
+
 void jobcomp_note(struct core *c, struct job *j, uint32_t state, struct effects *out)
 {
 	const char *type = c->conf->jobcomptype;
@@ -177,4 +199,6 @@ void jobcomp_note(struct core *c, struct job *j, uint32_t state, struct effects 
 		completed_line(c, j, state, out);
 	else if (type && strstr(type, "script") && c->conf->jobcomploc && *c->conf->jobcomploc)
 		completed_script(c, j, state, out);
+	else
+		watcher_show(c, j, state, out);
 }

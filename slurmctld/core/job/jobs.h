@@ -85,6 +85,14 @@ void inactive_pinged(struct core *c, const struct core_event *ev, struct effects
 void job_client_missed(struct core *c, const struct core_event *ev, struct effects *out);
 /* jobcomp.c: a run of the job has ended in this state, or goes on with fewer nodes (JOB_RESIZING). */
 void jobcomp_note(struct core *c, struct job *j, uint32_t state, struct effects *out);
+void jobcomp_started(struct core *c, const struct job *j, struct effects *out);
+void jobcomp_comment(struct core *c, const struct core_event *ev);      /* EV_ADMIN_COMMENT */
+/* What a record in that state tells of: the job has had so many CPUs and nodes in this time. */
+struct job_span {
+	int64_t since, until;
+	uint32_t cpus, nodes;
+};
+struct job_span jobcomp_span(const struct core *c, const struct job *j, uint32_t state);
 /* Add what an allocation's answer carries of the environment. */
 void job_environment_add(struct core *c, struct effects *out, const struct job *j, bool granted,
 			 const char ***env, uint32_t *count);

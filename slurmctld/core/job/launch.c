@@ -489,6 +489,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	c->stats.started++;
 	histogram_add(&c->stats.wait, c->now_usec - j->eligible_time * 1000000);
 	mail_started(c, j, out);
+	jobcomp_started(c, j, out);
 	if (modes_switch(c, j) || j->rare->reboot)
 		prep_reboot(c, j, out);
 	prep_begin(c, j, out);

@@ -27,7 +27,8 @@ enum event_kind {
 	EV_PROGRAM,     /* a program of EFF_RUN with a run number ended */
 	EV_RECORDED,    /* the accounting service has the records up to this one */
 	EV_ACCOUNTS,    /* its accounts, users and QOS as they are now */
-	EV_REMARK       /* something was noticed about a running job: state/remark.h */
+	EV_REMARK,      /* something was noticed about a running job: state/remark.h */
+	EV_ADMIN_COMMENT        /* jobcomp.lua has set that of job_id, which had been requeued `run` times */
 };
 
 /* What a program at the controller is for. */
@@ -103,7 +104,7 @@ struct core_event {
 	uint64_t record;
 	bool nodes_only;                /* of "all" */
 	const struct accounts_lists *accounts;  /* EV_ACCOUNTS; assoc/assoc.h */
-	const char *text;               /* EV_REMARK, of job_id */
+	const char *text;               /* EV_REMARK, EV_ADMIN_COMMENT: of job_id */
 	/* EV_GROUPS */
 	uint32_t part, resv_id;         /* of a reservation: part is the group's place */
 	const uint32_t *uids, *gids;
@@ -128,7 +129,8 @@ enum effect_kind {
 	EFF_RUN_KILL,   /* kill PrologSlurmctld of job_id */
 	EFF_DEBUG_LEVEL,/* log level: level (enum log_level as slurm numbers it, 0..9) */
 	EFF_DEBUG_FLAGS,/* DebugFlags: flags_plus, flags_minus */
-	EFF_CLIENT_PING /* as EFF_CLIENT, and EV_CLIENT_PINGED follows */
+	EFF_CLIENT_PING,/* as EFF_CLIENT, and EV_CLIENT_PINGED follows */
+	EFF_WATCHED     /* core.watcher may tell others what it has seen */
 };
 
 enum journal_table { TAB_META, TAB_JOB, TAB_NODE, TAB_PART, TAB_RESV, TAB_TRIGGER, TAB_CRONTAB,

@@ -341,6 +341,12 @@ static void record_job_end(struct core *c, struct job *j, uint32_t state, int64_
 	arena_reset(&c->record_mem);
 }
 
+void record_job_end_again(struct core *c, struct job *j)
+{
+	if (c->records)
+		record_job_end(c, j, job_base(j), j->run->end_time);
+}
+
 static void record_suspend(struct core *c, struct job *j)
 {
 	struct dbd_job_suspend m;

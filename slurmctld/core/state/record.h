@@ -21,6 +21,8 @@ void record_job_moved(struct core *c, struct job *j, uint32_t from);
 /* The next life of a job in the queue has a number of its own: its steps end under the old one.  To be called for
  * a finished job that is requeued, before it has the new number; record_job_moved() calls it for others. */
 void record_back(struct core *c, struct job *j);
+/* A finished job has got another comment. */
+void record_job_end_again(struct core *c, struct job *j);
 /* All that the service takes for waiting or running end now. */
 void record_jobs_forgotten(struct core *c);
 /* The state in which a run has ended whose job is back in the queue. */

@@ -249,6 +249,10 @@ struct core {
 	uint32_t control_index;         /* ours in the list of controllers; set before core_start */
 	bool cleared;                   /* slurmctld -c; set before core_start */
 	bool took_over;                 /* from a primary that is gone; set before core_start */
+	/* Is shown a job that starts (JOB_RUNNING), shrinks (JOB_RESIZING) or ends a run in that state: by the end of the
+	 * event a requeued job has forgotten the run.  It changes nothing here.  True: EFF_WATCHED follows.  May be NULL. */
+	bool (*watcher)(void *arg, const struct job *j, uint32_t state);
+	void *watcher_arg;
 	uint32_t alloc_reply_job;       /* its allocation is in the answer being made */
 	struct arena scratch;           /* within one function */
 	struct wire_out pack;           /* likewise: images */
