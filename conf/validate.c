@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "conf/amounts.h"
+#include "conf/gather.h"
 #include "conf/value.h"
 #include "conf/suboptions.h"
 #include "wire/base/words.h"
@@ -699,4 +700,5 @@ void conf_validate(struct parse *p)
 	ports_fill(p);
 	task_plugin_check(p);
 	mpi_check(p);
+	gather_check(p);
 }

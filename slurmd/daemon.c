@@ -49,6 +49,7 @@
 #include "slurmd/site/spool.h"
 #include "slurmd/job/steps.h"
 #include "slurmd/site/own_cpus.h"
+#include "slurmd/site/traffic.h"
 #include "wire/base/log.h"
 
 #define LEAVE_SEC 60            /* less than systemd gives a service to stop */
@@ -184,6 +185,7 @@ void daemon_reconfigure(struct daemon *d)
 	machine_tell(d);
 	device_checks_follow(d);
 	energy_follow(d);
+	traffic_check(d->site->conf);
 	overuse_follow(d);
 	register_send(d, 0, false);
 }
@@ -409,6 +411,7 @@ static int daemon_serve(struct daemon *d)
 	health_check_first(d);
 	device_checks_follow(d);
 	energy_follow(d);
+	traffic_check(d->site->conf);
 	overuse_follow(d);
 	register_send(d, 0, true);
 	loop_run(d->loop);

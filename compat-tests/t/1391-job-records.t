@@ -63,7 +63,7 @@ def failed(c):
 
 
 def logs(c, words, name):
-    ok(wait_for(lambda: words in c.said("slurmctld"), 20), name, c.said("slurmctld")[-600:])
+    ok(wait_for(lambda: words in slurp(c.path("log", "slurmctld.log")), 20), name, c.said("slurmctld"))
 
 
 def crash(c):
@@ -151,7 +151,7 @@ def troubles(c, server):
     server.answer()
     configure(c, JobCompParams=None)
     then(["unanswered"], "a reconfigure does not wait for a server that hangs")
-    ok("secret" not in c.said("slurmctld"), "the password is not logged")
+    ok("secret" not in slurp(c.path("log", "slurmctld.log")), "the password is not logged")
     same(os.stat(c.path("state", "jobcomp.db")).st_mode & 0o77, 0, "only SlurmUser reads the spool")
 
 

@@ -164,13 +164,12 @@ static const char *node_places(const struct dbd_names *n, const char *nodes, str
  * AccountingStorageTRES names. */
 static void adapt_usage(const struct dbd_names *n, struct jobacctinfo *a)
 {
-	static const char mem[] = "gres/gpumem", util[] = "gres/gpuutil";
+	for (uint32_t i = 0; i < a->tres_ids_count; i++) {
+		const char *name = tres_node_name(a->tres_ids[i]);
 
-	for (uint32_t i = 0; i < a->tres_ids_count; i++)
-		if (a->tres_ids[i] == TRES_GPU_MEM_ID)
-			a->tres_ids[i] = dbd_names_tres_id(n, mem, sizeof mem - 1);
-		else if (a->tres_ids[i] == TRES_GPU_UTIL_ID)
-			a->tres_ids[i] = dbd_names_tres_id(n, util, sizeof util - 1);
+		if (name)
+			a->tres_ids[i] = dbd_names_tres_id(n, name, strlen(name));
+	}
 }
 
 /* ---- records ----------------------------------------------------------- */

@@ -4,6 +4,7 @@
  *
  *   RUN       tasks run (extern: until somebody terminates it)
  *   KILL      the tasks ended; what they left behind is killed
+ *   PROFILE   the file of --profile is closed; at most PROFILE_WAIT_SEC
  *   DRAIN     output on its way to srun; at most IO_WAIT_SEC
  *   SETTLE    srun prints it; so that "task exited" follows the task's words
  *   CHILDREN  step daemons below us in the tree have to report
@@ -35,6 +36,7 @@
 #include "slurmd/stepd/unkillable.h"
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/stepd/mpi/mpi.h"
+#include "slurmd/stepd/profile/profile.h"
 #include "slurmd/stepd/stepmgr_server.h"
 #include "slurmd/stepd/report/report.h"
 #include "slurmd/stepd/step.h"
@@ -43,7 +45,6 @@
 #include "slurmd/stepd/task/plugins.h"
 #include "slurmd/stepd/task/session.h"
 #include "wire/base/log.h"
-#include "wire/base/words.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/step.h"
 #include "wire/proto/stepmgr.h"
@@ -54,9 +55,10 @@
 #define EXIT_GROUP_MS     100   /* tasks that end together are reported together */
 #define SETTLE_MS         50
 #define LAST_REPORT_SEC   2     /* for steps that only SIGKILL has ended */
+#define PROFILE_WAIT_SEC  10
 #define KILL_RETRY_MS     100
 
-enum phase { PHASE_RUN, PHASE_KILL, PHASE_CONTAINER, PHASE_KILL_AGAIN, PHASE_DRAIN,
+enum phase { PHASE_RUN, PHASE_KILL, PHASE_PROFILE, PHASE_CONTAINER, PHASE_KILL_AGAIN, PHASE_DRAIN,
 	     PHASE_SETTLE, PHASE_CHILDREN, PHASE_MANAGED, PHASE_REPORT };
 
 static struct life {
@@ -470,7 +472,7 @@ static void life_reap(struct step *s)
 	while ((pid = wait4(-1, &status, WNOHANG, &ru)) > 0) {
 		proc_gone(pid);
 		if (mpi_reaped(pid) || container_reaped(pid) || unkillable_reaped(pid) ||
-		    gpu_use_reaped(pid))
+		    gpu_use_reaped(pid) || profile_reaped(pid, status))
 			continue;
 		life_reaped(s, pid, status, &ru);
 	}
@@ -596,6 +598,15 @@ static bool drain_over(struct step *s)
 	return false;
 }
 
+static bool profile_over(void)
+{
+	if (life.phase_over)
+		profile_give_up();
+	if (profile_is_awaited() && !event_pending(life.phase_timer, EV_TIMEOUT, NULL))
+		timer_set(life.phase_timer, PROFILE_WAIT_SEC * 1000);
+	return !profile_is_awaited();
+}
+
 static bool settle_over(struct step *s)
 {
 	if (!s->io || s->setup_rc || life.phase_over || io_hung_up(s->io) ||
@@ -678,6 +689,8 @@ void life_check(struct step *s)
 	if (life.phase == PHASE_RUN && run_over(s)) {
 		out_of_memory_check(s, NULL);   /* logins, and what tasks have left behind */
 		acct_sample_groups(s);
+		acct_moved_sample();
+		profile_end();
 		manage_over();
 		s->state = STATE_ENDING;
 		event_del(life.sample);
@@ -685,6 +698,8 @@ void life_check(struct step *s)
 		life_enter(PHASE_KILL);
 	}
 	if (life.phase == PHASE_KILL && kill_over(s))
+		life_enter(PHASE_PROFILE);
+	if (life.phase == PHASE_PROFILE && profile_over())
 		life_enter(PHASE_CONTAINER);
 	/* what ends a container runs the user's programs: they may have left some behind */
 	if (life.phase == PHASE_CONTAINER && container_gone(s))
@@ -820,34 +835,6 @@ static void life_launch(struct step *s)
 	step_go(s);
 }
 
-static const char *acctg_freq(const struct step *s)
-{
-	return s->launch ? s->launch->acctg_freq : s->batch ? s->batch->acctg_freq : NULL;
-}
-
-/* --acctg-freq, or what the site says. */
-static long sample_sec(const struct step *s)
-{
-	long own = site_task_seconds(acctg_freq(s));
-	long site = site_task_seconds(s->conf->jobacctgatherfrequency);
-
-	if (!s->conf->jobacctgathertype)
-		return 0;
-	/* who is ended for too much memory is looked at as often as the site wants */
-	if (site > 0 && (!own || own > site) && conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, OverMemoryKill)))
-		return site;
-	return own >= 0 ? own : site;
-}
-
-/* The same of energy, which is read with the tasks unless it is named. */
-static long energy_sec(const struct step *s)
-{
-	const char *own = words_value(acctg_freq(s), "energy");
-	const char *said = own ? own : words_value(s->conf->jobacctgatherfrequency, "energy");
-
-	return said && atol(said) > 0 ? atol(said) : sample_sec(s);
-}
-
 /* The extern step of a job's first node may be the job's step manager. */
 static void manager_start(struct step *s)
 {
@@ -886,7 +873,7 @@ bool life_adopt(struct step *s, pid_t pid)
 void life_start(struct step *s)
 {
 	const char *track = s->conf->proctracktype;
-	long sec = sample_sec(s);
+	long sec = acct_task_sec(s);
 
 	/* All types of tracking but linuxproc keep orphans. */
 	if (!track || !strstr(track, "linuxproc") || s->flags & LAUNCH_WAIT_FOR_CHILDREN)
@@ -899,10 +886,12 @@ void life_start(struct step *s)
 	life.stop_timer = evtimer_new(s->base, on_stop_timer, s);
 	life.stuck_timer = evtimer_new(s->base, on_stuck_timer, s);
 	life.sample = evtimer_new(s->base, on_sample, s);
-	s->reporter = report_new(s, life_check);
 	s->start_time = time(NULL);
 	life.unconfined = !cgroup_open(s);
-	acct_energy_start(s, energy_sec(s));
+	profile_open(s);
+	s->reporter = report_new(s, life_check);
+	acct_energy_start(s);
+	acct_moved_start(s);
 	if (s->kind == KIND_EXTERN) {
 		s->state = STATE_RUNNING;
 		x11_start(s);
@@ -917,5 +906,6 @@ void life_start(struct step *s)
 		gpu_use_start(s);
 		on_sample(-1, 0, s);
 	}
+	profile_begin();
 	life_check(s);
 }

@@ -88,6 +88,7 @@ struct task {
 		uint64_t ms, percent_ms;        /* how long its GPUs were watched; use times time */
 	} gpu, gpu_mark[2];             /* in all; and when the last minutes began (gpu.c) */
 	uint64_t gpu_mem, gpu_most;             /* bytes and percents at most, of all its GPUs */
+	struct gpu_load { uint64_t percent, bytes; } gpu_now;   /* at the last look */
 };
 
 struct step {

@@ -419,18 +419,24 @@ static void tres_fill(const struct core *c, struct effects *out, struct node_reg
 		{ 4, "node", NULL }, { 5, "billing", NULL }, { 6, "fs", "disk" },
 		{ 7, "vmem", NULL }, { 8, "pages", NULL },
 		{ TRES_GPU_MEM_ID, "gres", "gpumem" }, { TRES_GPU_UTIL_ID, "gres", "gpuutil" },
+		{ TRES_LUSTRE_ID, "fs", "lustre" }, { TRES_OFED_ID, "ic", "ofed" }, { TRES_SYSFS_ID, "ic", "sysfs" },
 	};
 	uint32_t n = sizeof(all) / sizeof(*all);
 
-	if (tres_find(c, "gres/gpumem", strlen("gres/gpumem")) == NO_VAL)
-		n -= 2;         /* nobody wants to know */
 	r->tres_list = arena_alloc(&out->mem, n * sizeof(*r->tres_list));
-	r->tres_list_count = n;
+	r->tres_list_count = 0;
 	for (uint32_t i = 0; i < n; i++) {
-		wire_init(&slurmdb_tres_rec_desc, &r->tres_list[i]);
-		r->tres_list[i].id = all[i].id;
-		r->tres_list[i].type = all[i].type;
-		r->tres_list[i].name = all[i].name;
+		/* the two kinds of GPU use go together */
+		const char *name = tres_node_name(all[i].id == TRES_GPU_UTIL_ID ? TRES_GPU_MEM_ID : all[i].id);
+		struct slurmdb_tres_rec *t;
+
+		if (name && tres_find(c, name, strlen(name)) == NO_VAL)
+			continue;       /* nobody wants to know */
+		t = &r->tres_list[r->tres_list_count++];
+		wire_init(&slurmdb_tres_rec_desc, t);
+		t->id = all[i].id;
+		t->type = all[i].type;
+		t->name = all[i].name;
 	}
 }
 

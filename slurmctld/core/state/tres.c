@@ -93,6 +93,13 @@ void tres_parse(const struct core *c, const char *text, uint64_t dflt, uint64_t 
 	}
 }
 
+const char *tres_node_name(uint32_t id)
+{
+	static const char *const names[] = { "gres/gpumem", "gres/gpuutil", "fs/lustre", "ic/ofed", "ic/sysfs" };
+
+	return id >= TRES_GPU_MEM_ID && id <= TRES_SYSFS_ID ? names[id - TRES_GPU_MEM_ID] : NULL;
+}
+
 const char *tres_numbers(const struct core *c, const uint64_t *v, bool zeros, struct arena *mem)
 {
 	struct strbuf b = { 0 };

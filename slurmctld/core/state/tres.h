@@ -23,9 +23,11 @@ enum tres {
 	TRES_FIXED
 };
 
-/* What nodes call the use of GPUs.  The database has numbers of its own for it, which only the
+/* What nodes call the use of GPUs, and their traffic.  The database has numbers of its own for these, which only the
  * thread that talks to it knows; they never get as high. */
-enum tres_node_id { TRES_GPU_MEM_ID = 2147480001, TRES_GPU_UTIL_ID };
+enum tres_node_id { TRES_GPU_MEM_ID = 2147480001, TRES_GPU_UTIL_ID, TRES_LUSTRE_ID, TRES_OFED_ID, TRES_SYSFS_ID };
+/* "gres/gpumem" and so on; NULL for other numbers. */
+const char *tres_node_name(uint32_t id);
 
 /* (Re)build c->tres, the names in order, from the configuration. */
 void tres_build(struct core *c);

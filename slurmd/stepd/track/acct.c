@@ -57,6 +57,14 @@ void acct_add_task(struct acct *a, const struct acct_task *t)
 	side_add(&a->in, ACCT_ENERGY, 0, t->node, INFINITE64);
 	side_add(&a->out, ACCT_ENERGY, 0, t->node, INFINITE64);
 	side_add(&a->out, ACCT_DISK, t->write_bytes, t->node, t->task);
+	for (enum acct_tres i = ACCT_LUSTRE; i < ACCT_COUNT; i++) {
+		uint64_t in, out;
+
+		if (!acct_moved(i, &in, &out))
+			continue;
+		side_add(&a->in, i, in, t->node, t->task);
+		side_add(&a->out, i, out, t->node, t->task);
+	}
 	if (!t->gpus)
 		return;
 	side_add(&a->in, ACCT_GPU_MEM, t->gpu_mem, t->node, t->task);
@@ -106,6 +114,11 @@ static const struct kind fixed[ACCT_FIXED] = {
 	{ 4, "node", "", ACCT_NODE }, { 5, "billing", "", ACCT_BILLING }, { 6, "fs", "disk", ACCT_DISK },
 	{ 7, "vmem", "", ACCT_VMEM }, { 8, "pages", "", ACCT_PAGES }
 };
+/* Their numbers are the controller's choice. */
+static const struct kind named[] = {
+	{ 0, "gres", "gpumem", ACCT_GPU_MEM }, { 0, "gres", "gpuutil", ACCT_GPU_UTIL },
+	{ 0, "fs", "lustre", ACCT_LUSTRE }, { 0, "ic", "ofed", ACCT_OFED }, { 0, "ic", "sysfs", ACCT_SYSFS },
+};
 static struct { const struct kind *v; uint32_t n; } kinds = { fixed, ACCT_FIXED };
 
 void acct_kinds(const char *text)
@@ -121,10 +134,9 @@ void acct_kinds(const char *text)
 			continue;
 		if (k->id >= 1 && k->id <= ACCT_FIXED)
 			k->at = (enum acct_tres)(k->id - 1);
-		else if (streq(k->type, "gres") && streq(k->name, "gpumem"))
-			k->at = ACCT_GPU_MEM;
-		else if (streq(k->type, "gres") && streq(k->name, "gpuutil"))
-			k->at = ACCT_GPU_UTIL;
+		for (size_t i = 0; i < sizeof named / sizeof *named; i++)
+			if (streq(k->type, named[i].type) && streq(k->name, named[i].name))
+				k->at = named[i].at;
 		n++;
 	}
 	if (n) {
@@ -278,13 +290,12 @@ static uint64_t gpu_mean(const struct task *t, bool lately)
 	return ms ? (t->gpu.percent_ms - from.percent_ms + ms / 2) / ms : 0;
 }
 
-/* The last look found neither a process nor memory of this task. */
-static bool is_past(const struct task *t)
+bool acct_task_is_past(const struct task *t)
 {
 	return t->reaped && !t->rss && !t->vsize;
 }
 
-static void task_add(const struct step *s, const struct task *t, struct acct *a, bool lately)
+struct acct_task acct_of_task(const struct step *s, const struct task *t, bool lately)
 {
 	uint64_t rss = acct_peak(s, (uint64_t)t->rusage.ru_maxrss << 10);
 	struct acct_task use = {
@@ -308,7 +319,14 @@ static void task_add(const struct step *s, const struct task *t, struct acct *a,
 		use.rss_freed = use.rss - t->rss;
 		use.vsize_freed = use.vsize - t->vsize;
 	}
-	if (lately && is_past(t)) {     /* sstat does not show these two; the page does */
+	return use;
+}
+
+static void task_add(const struct step *s, const struct task *t, struct acct *a, bool lately)
+{
+	struct acct_task use = acct_of_task(s, t, lately);
+
+	if (lately && acct_task_is_past(t)) {     /* sstat does not show these two; the page does */
 		a->user_usec += use.user_usec;
 		a->sys_usec += use.sys_usec;
 	} else if (t->pid) {
@@ -321,7 +339,7 @@ uint32_t acct_tasks_left(const struct step *s)
 	uint32_t n = 0;
 
 	for (uint32_t i = 0; i < s->task_count; i++)
-		n += !is_past(&s->tasks[i]);
+		n += !acct_task_is_past(&s->tasks[i]);
 	return n;
 }
 

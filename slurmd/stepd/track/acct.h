@@ -13,7 +13,8 @@ struct jobacctinfo;
 /* The first eight have the ids 1 to 8 with every controller. */
 enum acct_tres {
 	ACCT_CPU, ACCT_MEM, ACCT_ENERGY, ACCT_NODE, ACCT_BILLING, ACCT_DISK,
-	ACCT_VMEM, ACCT_PAGES, ACCT_FIXED, ACCT_GPU_MEM = ACCT_FIXED, ACCT_GPU_UTIL, ACCT_COUNT
+	ACCT_VMEM, ACCT_PAGES, ACCT_FIXED, ACCT_GPU_MEM = ACCT_FIXED, ACCT_GPU_UTIL,
+	ACCT_LUSTRE, ACCT_OFED, ACCT_SYSFS, ACCT_COUNT
 };
 
 struct acct_side {
@@ -51,6 +52,9 @@ void acct_to_wire(const struct acct *a, struct jobacctinfo *out, bool with_tres,
 void acct_from_wire(struct acct *a, const struct jobacctinfo *in);
 
 struct step;
+/* pace.c: the seconds between two looks at tasks, and at "energy", "network" or "filesystem".  Not above 0: none are asked for. */
+long acct_task_sec(const struct step *s);
+long acct_node_sec(const struct step *s, const char *word);
 /* sample.c: look at the living processes: a task's greatest use so far. */
 void acct_sample(struct step *s);
 /* Look only at the tasks' control groups, which outlast their processes. */
@@ -71,8 +75,17 @@ uint64_t acct_memory_now(const struct step *s);
 void acct_login_began(struct step *s, pid_t pid);
 void acct_login_ended(struct step *s, uint32_t i);
 /* energy.c: joules are counted as coming in, watts as going out.  lately: as for acct_step(). */
-void acct_energy_start(const struct step *s, long every_sec);
+void acct_energy_start(const struct step *s);
+bool acct_energy_watts(uint32_t *watts);        /* false: not measured */
 void acct_energy_add(const struct step *s, struct acct *a, bool lately);
+/* moved.c: the node's traffic from the start until the last sample.  False: that kind is not measured. */
+void acct_moved_start(const struct step *s);
+void acct_moved_sample(void);
+bool acct_moved(enum acct_tres tres, uint64_t *in, uint64_t *out);
+/* One task; lately: as for acct_step(). */
+struct acct_task acct_of_task(const struct step *s, const struct task *t, bool lately);
+/* The last look found neither a process nor memory of this task. */
+bool acct_task_is_past(const struct task *t);
 /* All tasks of this node, finished or not.  lately: the use of GPUs and power is that of the
  * last minutes, not the mean of all the time, and sums of memory are those of the last look, not of peaks.
  * Only acct_tasks_left() tasks count then, but for the sums of processor time. */

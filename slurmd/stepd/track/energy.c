@@ -16,14 +16,22 @@ static void on_meter_due(evutil_socket_t fd, short what, void *arg)
 	(void)meter_read(step_meter, clock_mono_usec() / 1000);
 }
 
-void acct_energy_start(const struct step *s, long every_sec)
+void acct_energy_start(const struct step *s)
 {
+	long named = acct_node_sec(s, "energy"), every_sec = named ? named : acct_task_sec(s);
 	struct timeval every = { .tv_sec = every_sec > 0 && every_sec < METER_READ_SEC ? every_sec : METER_READ_SEC };
 
 	/* slurmd has said what is missing */
 	step_meter = meter_open("", s->conf->acctgatherenergytype, clock_mono_usec() / 1000, NULL);
 	if (step_meter)
 		event_add(event_new(s->base, -1, EV_PERSIST, on_meter_due, NULL), &every);
+}
+
+bool acct_energy_watts(uint32_t *watts)
+{
+	if (step_meter)
+		*watts = meter_read(step_meter, clock_mono_usec() / 1000).watts;
+	return step_meter;
 }
 
 static void energy_put(struct acct_side *side, uint64_t node, uint64_t least, uint64_t most, uint64_t sum)

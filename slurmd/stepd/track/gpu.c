@@ -64,7 +64,7 @@ static bool task_with(const struct step *s, pid_t pid, uint32_t *task)
 
 static void use_take(struct step *s, const struct gpu_use *v, size_t n, uint64_t ms)
 {
-	struct { uint64_t percent, bytes; } *sum = mem_zalloc((s->task_count + 1) * sizeof *sum);
+	struct gpu_load *sum = mem_zalloc((s->task_count + 1) * sizeof *sum);
 	uint32_t t;
 
 	for (size_t i = 0; i < n; i++)
@@ -81,6 +81,7 @@ static void use_take(struct step *s, const struct gpu_use *v, size_t n, uint64_t
 			k->gpu_mark[0] = k->gpu_mark[1];
 			k->gpu_mark[1] = k->gpu;
 		}
+		k->gpu_now = sum[t];
 		k->gpu.ms += ms;
 		k->gpu.percent_ms += sum[t].percent * ms;
 		k->gpu_most = sum[t].percent > k->gpu_most ? sum[t].percent : k->gpu_most;

@@ -234,6 +234,7 @@ void acct_sample(struct step *s)
 	struct proc *v;
 	uint32_t n = proc_snapshot(&v), *owner;
 
+	acct_moved_sample();
 	proc_list_of(v, n, &mine);
 	owner = mem_zalloc((mine.n + 1) * sizeof *owner);
 	for (uint32_t i = 0; i < mine.n; i++) {
