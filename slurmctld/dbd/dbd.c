@@ -729,15 +729,13 @@ bool dbd_meets(struct dbd *d, const struct caller *who, const char *account,
 	const struct core *core = d->ctld->core;
 	bool wait;
 
-	if (!(core->conf->accountingstorageenforce & ENFORCE_ASSOCS))
-		return false;
 	if (!core->accounts) {          /* a new cluster: they are being read, if there are any */
 		if (clock_mono_usec() - d->begun > MEET_USEC)
 			return false;
 		change_await(d, MEET_USEC, done, arg);
 		return true;
 	}
-	if (!who->user[0] || assoc_of_user(core, who->uid, account, NULL))
+	if (!(core->conf->accountingstorageenforce & ENFORCE_ASSOCS) || !who->user[0] || assoc_of_user(core, who->uid, account, NULL))
 		return false;
 	if (dbd_introduce(d, who, done, arg))
 		return true;
