@@ -6,12 +6,18 @@
 #include <string.h>
 #include <strings.h>
 
-#include "conf/parse.h"
+#include "conf/keys.h"
 #include "wire/base/words.h"
 
 #define WRITTEN(p, key) (&(p)->c->gather_origin[CONF_GATHER_KEY_##key])
 #define NAMED(p, key) (&(p)->c->origin[CONF_KEY_##key])
-#define WARN(p, at, ...) parse_problem_at(p, (at)->file, (at)->line, false, __VA_ARGS__)
+#define WARN(p, at, ...) (p)->tell((p)->arg, at, arena_printf(&(p)->c->mem, __VA_ARGS__))
+
+struct check {
+	struct conf *c;
+	gather_tell *tell;
+	void *arg;
+};
 
 uint32_t gather_profile_bits(const char *text)
 {
@@ -28,18 +34,19 @@ uint32_t gather_profile_bits(const char *text)
 	return bits;
 }
 
-static void words_check(struct parse *p, const struct conf_origin *at, const char *known)
+static void words_check(const struct check *p, const struct conf_origin *at, const char *known)
 {
 	for (const char *w = at->text; w && *w; w += strcspn(w, ","), w += *w == ',')
 		if (*w != ',' && !words_have_by(known, w, strcspn(w, ","), strncasecmp))
 			WARN(p, at, "\"%.*s\" is none of %s", (int)strcspn(w, ","), w, known);
 }
 
-void gather_check(struct parse *p)
+void gather_check(struct conf *c, gather_tell *tell, void *arg)
 {
 	static const char series[] = "All,None,Energy,Task,Lustre,Filesystem,Network";
-	const char *type = p->c->acctgatherprofiletype;
-	struct conf_gather *g = &p->c->gather;
+	const struct check *p = &(struct check){ c, tell, arg };
+	const char *type = c->acctgatherprofiletype;
+	struct conf_gather *g = &c->gather;
 
 	if (!WRITTEN(p, interconnectofedport)->text && WRITTEN(p, infinibandofedport)->text)
 		g->interconnectofedport = g->infinibandofedport;
@@ -48,7 +55,7 @@ void gather_check(struct parse *p)
 	if (streq(type, "acct_gather_profile/influxdb") && (!g->profileinfluxdbhost || !g->profileinfluxdbdatabase))
 		WARN(p, NAMED(p, acctgatherprofiletype),
 		     "%s has no effect without ProfileInfluxDBHost and ProfileInfluxDBDatabase in acct_gather.conf", type);
-	if (words_have(p->c->acctgatherinterconnecttype, "acct_gather_interconnect/sysfs") && !g->sysfsinterfaces)
+	if (words_have(c->acctgatherinterconnecttype, "acct_gather_interconnect/sysfs") && !g->sysfsinterfaces)
 		WARN(p, NAMED(p, acctgatherinterconnecttype),
 		     "acct_gather_interconnect/sysfs has no effect without SysfsInterfaces in acct_gather.conf");
 	if (g->profileinfluxdbextratags && !words_have_nocase(g->profileinfluxdbflags, "grouped_fields"))

@@ -4,9 +4,7 @@
 #ifndef CONF_GATHER_H
 #define CONF_GATHER_H
 
-#include <stdint.h>
-
-struct parse;
+#include "conf/conf.h"
 
 /* --profile, as messages have it; 0: it was not given. */
 enum { PROFILE_NONE = 1, PROFILE_ENERGY = 2, PROFILE_TASK = 4, PROFILE_LUSTRE = 8, PROFILE_NETWORK = 16 };
@@ -14,6 +12,7 @@ enum { PROFILE_NONE = 1, PROFILE_ENERGY = 2, PROFILE_TASK = 4, PROFILE_LUSTRE = 
 /* Of "Energy,Task", "All" or "None"; 0: it names no series. */
 uint32_t gather_profile_bits(const char *text);
 /* Tell of plugins that lack a setting, and of values that have no effect.  None keeps a daemon from starting. */
-void gather_check(struct parse *p);
+typedef void gather_tell(void *arg, const struct conf_origin *at, const char *text);
+void gather_check(struct conf *c, gather_tell *tell, void *arg);
 
 #endif

@@ -678,6 +678,11 @@ static void mpi_check(struct parse *p)
 			"12000-12999; without them no step can start");
 }
 
+static void gather_problem(void *arg, const struct conf_origin *at, const char *text)
+{
+	parse_problem_at(arg, at->file, at->line, false, "%s", text);
+}
+
 void conf_validate(struct parse *p)
 {
 	names_resolve(p);
@@ -700,5 +705,5 @@ void conf_validate(struct parse *p)
 	ports_fill(p);
 	task_plugin_check(p);
 	mpi_check(p);
-	gather_check(p);
+	gather_check(p->c, gather_problem, p);
 }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/clock.h"
 #include "daemon/optional.h"
 #include "wire/base/mem.h"
 #include "wire/base/typed.h"
@@ -29,6 +30,7 @@ struct post {
 	struct curl_slist *headers;
 	bool (*cancelled)(void *arg);
 	void *arg;
+	int64_t begun_usec;
 	char answer[200];               /* its beginning */
 	size_t answered;
 };
@@ -48,7 +50,8 @@ static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t 
 	const struct post *p = arg;
 
 	(void)to_get, (void)got, (void)to_send, (void)sent;
-	return p->cancelled && p->cancelled(p->arg);
+	/* a young request may finish: the server has it, and would get it again */
+	return p->cancelled && clock_mono_usec() - p->begun_usec > 1000000 && p->cancelled(p->arg);
 }
 
 #define SET(option, value) (lib.curl_easy_setopt(p->curl, CURLOPT_##option, value) == CURLE_OK)
@@ -90,6 +93,9 @@ long post_send(struct post *p, const char *body, struct err_text *why)
 	long status = 0;
 
 	p->answered = 0;
+	p->begun_usec = clock_mono_usec();
+	if (p->cancelled && p->cancelled(p->arg))
+		rc = CURLE_ABORTED_BY_CALLBACK;
 	if (rc == CURLE_OK)
 		rc = lib.curl_easy_perform(p->curl);
 	if (rc == CURLE_OK)

@@ -14,7 +14,7 @@ struct post_settings {
 	const char *ca_file;            /* NULL: the system's authorities */
 	bool any_certificate;
 	long timeout_sec;
-	bool (*cancelled)(void *arg);   /* asked about once a second; may be NULL */
+	bool (*cancelled)(void *arg);   /* asked before a request, and about once a second during it; may be NULL */
 	void *arg;
 };
 

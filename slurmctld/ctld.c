@@ -578,6 +578,7 @@ void ctld_free(struct ctld *c)
 	for (int i = 0; i < 6; i++)
 		watch_stop(&c->signals[i]);
 	watch_stop(&c->end_timer);
+	jobcomp_stop(c->jobcomp);
 	http_free(c);
 	ledger_hurry(c->ledger);
 	dbd_free(c->dbd);

@@ -8,6 +8,7 @@
 import base64
 import json
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -15,8 +16,8 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
 from slservers import Http, Kafka  # noqa: E402
-from sltest import (OURS, REL, has_plugin, job, like, main, new_cluster, ok, run, same, sbatch, shared, slurp, wait_end,  # noqa: E402
-                    wait_for, wait_state)
+from sltest import (OURS, REL, has_plugin, job, like, main, new_cluster, ok, popen, run, same, sbatch, shared, skip,  # noqa: E402
+                    slurp, wait_end, wait_for, wait_state)
 
 SCRIPT = '#!/bin/sh\n\t# "Grüße"\nsleep 1; exit 3\n'
 LUA = """
@@ -34,13 +35,17 @@ end
 """
 
 
+def accounts_add(c):
+    for order in ("add cluster linux", "add account science", "add account phys parent=science", "add user alice account=phys"):
+        run(f"sacctmgr -i {order}", c=c)
+
+
 def site(prepare):
     """With accounts and the node c1.  prepare(c) returns further keys of slurm.conf."""
     c = new_cluster(start=False, conf={**sldbd.ACCT, "Licenses": "cad:4", "AccountingStorageTRES": "license/cad"})
 
     def before():
-        for order in ("add cluster linux", "add account science", "add account phys parent=science", "add user alice account=phys"):
-            run(f"sacctmgr -i {order}", c=c)
+        accounts_add(c)
         c.write_conf(**prepare(c))
     sldbd.accounted(c, "ours" if OURS else REL, nodes=["c1"], before=before)
     return c
@@ -136,7 +141,7 @@ def troubles(c, server):
     crash(c)
     then(["c", "misfit"], "what waits outlives a crash")
 
-    server.answer(delay=1.5)
+    server.answer(delay=2.3)
     cancelled(c, "late")
     wait_for(lambda: indexed(server)[-1]["job_name"] == "late")
     server.answer()
@@ -145,11 +150,22 @@ def troubles(c, server):
     cancelled(c, "d")
     then(["late", "d"], "flush_timeout: at the end an answer is waited for, and nothing comes twice")
 
+    server.answer(delay=.1)
+    array = sbatch("-H -p normal -J many -a 1-40", wrap="true", c=c)
+    for task in range(1, 41):
+        run(f"scontrol update jobid={array}_{task} jobname=task{task}", c=c)
+    configure(c, JobCompParams=None)
+    run(f"scancel {array}", c=c)
+    configure(c)
+    cancelled(c, "e")
+    then(["e"], "nor does a reconfigure in the middle of many repeat one")
+    same(sum(d["job_name"].startswith("task") for d in indexed(server)), 40, "or leave one out")
+
     server.answer(503, delay=100)
     cancelled(c, "unanswered")
     wait_for(lambda: "unanswered" in server.posts()[-1]["body"])
     server.answer()
-    configure(c, JobCompParams=None)
+    configure(c)
     then(["unanswered"], "a reconfigure does not wait for a server that hangs")
     ok("secret" not in slurp(c.path("log", "slurmctld.log")), "the password is not logged")
     same(os.stat(c.path("state", "jobcomp.db")).st_mode & 0o77, 0, "only SlurmUser reads the spool")
@@ -239,7 +255,32 @@ def lua():
     script(c, LUA.replace('"%s %s', '"new %s %s'))
     cancelled(c, "edited")
     ok(record("new edited"), "an edited script is loaded")
+    if OURS:
+        os.remove(shared("go", c))
+        cancelled(c, "slow")
+        c.kill("slurmctld")
+        logs(c, "no record of JobCompType, slurmctld ends", "a script that hangs does not keep slurmctld from ending")
     c.stop()
 
 
-main(elasticsearch, kafka, lua)
+def accounts_come_late():
+    c = new_cluster(start=False, conf=sldbd.ACCT)
+    sldbd.Dbd(c, "ours").start()
+    accounts_add(c)
+    os.kill(c.pid("slurmdbd"), signal.SIGSTOP)
+    began = time.time()
+    c.start_ctld()
+    wait_for(lambda: "Running as primary" in c.said("slurmctld"))
+    first = popen("sbatch --parsable -H -p normal --wrap true", c=c, user="alice")
+    wait_for(lambda: first.poll() is not None, .5)
+    os.kill(c.pid("slurmdbd"), signal.SIGCONT)
+    j = first.communicate()[0].strip().split(";")[0]
+    name = "the first job of a new controller has its default account, also where none is enforced"
+    if time.time() - began < 3:
+        same(job(j, c)["Account"], "phys", name)
+    else:
+        skip(name, "slurmctld waits three seconds for the accounts, and this machine is slower")
+    c.stop()
+
+
+main(elasticsearch, kafka, lua, *[accounts_come_late] * OURS)

@@ -713,6 +713,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"jobid=\S+ (NumTasks|TresPerTask)=", r"^job \S+ NtasksPerTRES$", r"[1-9]", "",
           "on both the update overrides --ntasks-per-gpu: stock goes on showing it"),
     Known(ANY, " -L |Licenses=", r"^job \S+ Reason$", LIMIT, "Licenses", TWO, "PENDING"),
+    Known(ANY, " -L |Licenses=", r"^job \S+ Reason$", "Licenses", LIMIT, "ours names a limit first: licenses that come free would not let it start", "PENDING"),
     Known(ANY, "MaxMemPerNode=", r"^job \S+ Reason$", "MaxMemPerLimit", "QOSMaxCpuPerJobLimit", TWO, "PENDING"),
     Known(ANY, " -H ", r"^job \S+ Reason$", r"Job's_QOS_not_permitted\S+", "JobHeldUser", "the job is held, and its partition refuses its QOS: either is told"),
     Known(ANY, "Priority=0|uhold ", r"^job \S+ Reason$", "JobHeldAdmin", "JobHeldUser",

@@ -17,6 +17,9 @@
 #define WAITING_MAX 200000
 #define BATCH_MAX 512
 #define SCRIPTS_MAX 32          /* of one batch: each may have megabytes */
+/* A usual copy fits into one block of these sizes. */
+#define DOCUMENT_BYTES 2400
+#define CALL_BYTES 3600
 
 /* A job as it was when it ended or started. */
 struct copy {
@@ -39,6 +42,7 @@ struct jobcomp {
 	struct copy *first, **last;
 	uint32_t waiting, released;     /* so many of the first are in the journal */
 	bool script_stale;              /* jobcomp.lua is to be loaded anew */
+	bool stopped;                   /* core and journal may be gone */
 
 	struct conf *conf;              /* of the batch; NULL: there is none */
 	struct copy *batch[BATCH_MAX];
@@ -162,7 +166,7 @@ static void on_script(void *arg, struct job_script *s)
 
 static void batch_begin(struct jobcomp *all)
 {
-	if (all->conf || (!all->released && !all->script_stale))
+	if (all->stopped || all->conf || (!all->released && !all->script_stale))
 		return;
 	all->conf = conf_ref(all->ctld->conf);
 	all->reloads = all->script_stale;
@@ -185,7 +189,7 @@ static void batch_done(struct work *w)
 	struct jobcomp *all = (struct jobcomp *)w;
 
 	all->ctld->filter_calls--;
-	for (unsigned i = 0; i < all->count && !all->ctld->lost; i++) {
+	for (unsigned i = 0; i < all->count && !all->stopped && !all->ctld->lost; i++) {
 		const struct copy *k = all->batch[i];
 
 		if (k->call && k->call->admin_comment)
@@ -212,8 +216,8 @@ static bool on_job(void *arg, const struct job *j, uint32_t state)
 		return false;
 	}
 	k = mem_alloc(sizeof *k);
-	*k = (struct copy){ .all = all, .mem = ARENA_SMALL, .job_id = j->id, .restarts = j->run->restart_cnt,
-			    .of_start = state == JOB_RUNNING };
+	*k = (struct copy){ .all = all, .mem.cap = is_lua(conf) ? CALL_BYTES : DOCUMENT_BYTES, .job_id = j->id,
+			    .restarts = j->run->restart_cnt, .of_start = state == JOB_RUNNING };
 	if (is_lua(conf))
 		k->call = shown_ended(all->ctld, j, state, &k->mem);
 	else
@@ -262,6 +266,12 @@ void jobcomp_follow(struct ctld *c)
 bool jobcomp_idle(const struct jobcomp *all)
 {
 	return !all || !all->conf;
+}
+
+void jobcomp_stop(struct jobcomp *all)
+{
+	if (all)
+		all->stopped = true;
 }
 
 void jobcomp_free(struct jobcomp *all)

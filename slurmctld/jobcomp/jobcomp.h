@@ -15,6 +15,8 @@ void jobcomp_follow(struct ctld *c);
 void jobcomp_release(struct jobcomp *all);
 /* Is all that was released in the spool, or through the script?  True of NULL. */
 bool jobcomp_idle(const struct jobcomp *all);
+/* Begin nothing more: the daemon is about to be taken apart.  NULL is a no-op. */
+void jobcomp_stop(struct jobcomp *all);
 /* After the last look into the mailbox.  The log names the jobs that still wait.  NULL is a no-op. */
 void jobcomp_free(struct jobcomp *all);
 /* For slurmctld -t: would records get as far as the network, or the script? */

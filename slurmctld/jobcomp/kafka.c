@@ -10,17 +10,19 @@
 
 #include "conf/parse.h"
 #include "conf/suboptions.h"
+#include "daemon/clock.h"
 #include "daemon/optional.h"
 #include "wire/base/log.h"
 #include "wire/base/typed.h"
 
 #define POLL_MS 100
+#define GRACE_USEC 1000000      /* messages this young are not cancelled: the broker may have them, and would get them again */
 #define BLANKS " \t"
 
 #define FUNCTIONS(X) \
 	X(rd_kafka_conf_new) X(rd_kafka_conf_set) X(rd_kafka_conf_destroy) X(rd_kafka_conf_set_dr_msg_cb) \
 	X(rd_kafka_conf_set_log_cb) X(rd_kafka_conf_set_error_cb) X(rd_kafka_conf_set_opaque) X(rd_kafka_new) \
-	X(rd_kafka_producev) X(rd_kafka_poll) X(rd_kafka_destroy) X(rd_kafka_err2str)
+	X(rd_kafka_producev) X(rd_kafka_poll) X(rd_kafka_destroy) X(rd_kafka_err2str) X(rd_kafka_conf_get)
 static struct {
 	FUNCTIONS(OPTIONAL_MEMBER)
 } lib;
@@ -61,6 +63,16 @@ static enum err line_take(rd_kafka_conf_t *settings, char *line, const char *pat
 	return E_OK;
 }
 
+static enum err settings_complete(rd_kafka_conf_t *settings, const char *path, struct err_text *why)
+{
+	size_t size = 0;
+
+	if (lib.rd_kafka_conf_get(settings, "bootstrap.servers", NULL, &size) != RD_KAFKA_CONF_OK || size < 2)
+		return err_set(why, E_FAIL, "%s has no line bootstrap.servers=HOST:PORT", path);
+	/* a document leaves the spool when its success is reported */
+	return line_take(settings, (char[]){ "delivery.report.only.error=false" }, path, why);
+}
+
 static rd_kafka_conf_t *settings_read(const char *path, struct err_text *why)
 {
 	static const char *const files[] = { "librdkafka.so.1", NULL };
@@ -78,8 +90,7 @@ static rd_kafka_conf_t *settings_read(const char *path, struct err_text *why)
 	line = strtok_r(text + (typed_begin(text) - text), "\r\n", &rest);
 	while (line && line_take(settings, line, path, why) == E_OK)
 		line = strtok_r(NULL, "\r\n", &rest);
-	/* a document leaves the spool when its success is reported */
-	if (line || line_take(settings, (char[]){ "delivery.report.only.error=false" }, path, why)) {
+	if (line || settings_complete(settings, path, why)) {
 		lib.rd_kafka_conf_destroy(settings);
 		settings = NULL;
 	}
@@ -169,6 +180,7 @@ static void *kafka_open(const struct conf *conf, bool (*cancelled)(void *arg), v
 static void kafka_send(void *server, struct spooled *v, unsigned count, struct err_text *why)
 {
 	struct kafka *k = server;
+	int64_t begun = clock_mono_usec();
 
 	k->why = why;
 	for (struct spooled *d = v; d < v + count; d++) {
@@ -181,7 +193,7 @@ static void kafka_send(void *server, struct spooled *v, unsigned count, struct e
 		else
 			k->unanswered++;
 	}
-	while (k->unanswered && !k->cancelled(k->arg))
+	while (k->unanswered && (clock_mono_usec() - begun < GRACE_USEC || !k->cancelled(k->arg)))
 		lib.rd_kafka_poll(k->producer, POLL_MS);
 }
 

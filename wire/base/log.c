@@ -128,6 +128,11 @@ void log_reopen(void)
 }
 
 /* The directory is held open: the process may go where a user decides what the path means (a job's own /tmp). */
+int log_file_fd(void)
+{
+	return file_fd;
+}
+
 void log_follow_rotation(void)
 {
 	char *slash = strrchr(file_path, '/'), dir[sizeof file_path];

@@ -34,6 +34,8 @@ void log_set_tag(const char *tag);
 void log_set_levels(enum log_level to_stderr, enum log_level to_file);
 /* Open (append) the log file; NULL closes it.  Returns errno or 0. */
 int log_open_file(const char *path);
+/* The descriptor of that file, for a child that closes all others; -1: none. */
+int log_file_fd(void);
 /* Reopen after rotation. */
 void log_reopen(void);
 /* For a process that nobody tells: before each line it looks whether another file has the name of its log. */

@@ -5,8 +5,8 @@
  * The functions are those of HDF5 1.10 and later, as its manual describes them.  Objects are not closed one by one:
  * H5close() does that, and the process ends. */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -63,17 +63,20 @@ static enum err library_load(struct err_text *why)
 /* The user can put links into his directory, so the file is written with his rights alone. */
 static bool directory_enter(const struct step *s, const char *dir)
 {
-	char *own = mem_printf("%s/%s", dir, s->user);
 	bool good;
+	int top;
 
 	umask(022);
-	good = (!mkdir(dir, 0755) || errno == EEXIST) && (mkdir(own, 0700) ? errno == EEXIST : !lchown(own, s->uid, s->gid));
-	good = good && user_become(s) == E_OK;
+	top = !mkdir(dir, 0755) || errno == EEXIST ? open(dir, O_PATH | O_DIRECTORY | O_NOFOLLOW) : -1;
+	if (top < 0)
+		return false;
+	good = mkdirat(top, s->user, 0700) ? errno == EEXIST : !fchownat(top, s->user, s->uid, s->gid, AT_SYMLINK_NOFOLLOW);
+	good = good && user_become(s) == E_OK && !prctl(PR_SET_DUMPABLE, 0);
 	/* another node may have made it, and not given it away yet */
-	for (int tries = 0; good && access(own, W_OK) && tries < 20; tries++)
+	for (int tries = 0; good && faccessat(top, s->user, W_OK, 0) && tries < 20; tries++)
 		usleep(50000);
-	free(own);
-	return good && !prctl(PR_SET_DUMPABLE, 0);
+	close(top);
+	return good;
 }
 
 static bool attribute_put(const char *name, uint32_t number)

@@ -51,12 +51,10 @@ static int writer_main(const struct step *s, const struct series_store *store, i
 {
 	struct err_text why = { "" };
 
-	/* It may outlive the step, whose sockets must close with the step. */
 	signal(SIGCHLD, SIG_DFL);
 	closelog();
-	(void)log_open_file(NULL);
-	descriptors_close(3, &fd, 1);
-	(void)log_open_file(s->start.log_file);
+	/* It may outlive the step, whose sockets must close with the step. */
+	descriptors_close(3, (const int[]){ fd, log_file_fd() }, 2);
 	if (rows_keep(s, store, fd, &why) == E_OK)
 		return 0;
 	log_error("%s: %s", s->conf->acctgatherprofiletype, why.text);
