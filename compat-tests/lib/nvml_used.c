@@ -57,6 +57,13 @@ static unsigned lines_of(const void *g, struct line *v, unsigned most)
 	return n;
 }
 
+int nvmlDeviceGetPowerUsage(void *g, unsigned *milliwatts)
+{
+	lines_of(g, NULL, 0);           /* it may hang */
+	*milliwatts = (number(g) + 1) * 100000;
+	return 0;
+}
+
 int nvmlDeviceGetComputeRunningProcesses_v3(void *g, unsigned *n, struct process *out)
 {
 	struct line v[64];

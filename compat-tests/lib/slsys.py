@@ -30,7 +30,7 @@ class Sys:
     def path(self, path):
         return f"{self.dir}/{path}" if path.startswith("cpu") else f"{self.dir}/top/{path}"
 
-    def start(self):
+    def start(self, env=None):
         """Start the node's daemon."""
         root = slcluster.root_of(self.c.meta["nodes"][self.node]).rstrip("/")
         binds = []
@@ -40,4 +40,4 @@ class Sys:
                 shutil.copytree(f"{real}/topology", f"{mine}/topology")
             binds.append((mine, real))
         binds += [(f"{root}/sys/{name}", f"{self.dir}/top/{name}") for name in KEPT]
-        self.c.start_node(self.node, binds=[*binds, (f"{root}{self.dir}/top", "/sys")])
+        self.c.start_node(self.node, env=env, binds=[*binds, (f"{root}{self.dir}/top", "/sys")])

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "slurmd/site/gpupower.h"
 #include "slurmd/site/sysfile.h"
 #include "wire/base/mem.h"
 #include "wire/base/words.h"
@@ -27,6 +28,7 @@ static const struct meter_kind {
 };
 
 struct counter {
+	const struct gpu_choice *gpus;  /* or else: */
 	const struct meter_kind *kind;
 	char *dir;
 	uint64_t last, range;           /* range: where it begins again; 0 not known */
@@ -47,6 +49,12 @@ static bool zone_counts(const char *dir)
 	return sysfile_text(dir, "name", name, sizeof name) && (!strncmp(name, "package-", 8) || streq(name, "dram"));
 }
 
+static void counter_keep(struct meter *m, const struct counter *k)
+{
+	m->v = mem_realloc(m->v, (m->count + 1) * sizeof *m->v);
+	m->v[m->count++] = *k;
+}
+
 static void counters_add(struct meter *m, const char *root, const struct meter_kind *kind)
 {
 	char *pattern = mem_printf("%s%s", root, kind->dirs);
@@ -61,14 +69,13 @@ static void counters_add(struct meter *m, const char *root, const struct meter_k
 			continue;
 		(void)sysfile_number(dir, "max_energy_range_uj", &k.range);
 		k.dir = mem_strdup(dir);
-		m->v = mem_realloc(m->v, (m->count + 1) * sizeof *m->v);
-		m->v[m->count++] = k;
+		counter_keep(m, &k);
 	}
 	globfree(&found);
 	free(pattern);
 }
 
-struct meter *meter_open(const char *root, const char *kinds, int64_t now_ms, struct err_text *why)
+struct meter *meter_open(const char *root, const char *kinds, const struct gpu_choice *gpus, int64_t now_ms, struct err_text *why)
 {
 	struct meter m = { .opened_ms = now_ms, .marked_ms = now_ms, .least_watts = UINT32_MAX };
 
@@ -81,6 +88,12 @@ struct meter *meter_open(const char *root, const char *kinds, int64_t now_ms, st
 		counters_add(&m, root, kind);
 		if (m.count == before)
 			err_set(why, E_FAIL, "%s measures nothing here: no %s/%s can be read", kind->name, kind->dirs, kind->energy);
+	}
+	if (gpus && words_have(kinds, GPU_POWER_PLUGIN)) {
+		struct counter k = { .gpus = gpus };
+
+		(void)gpu_power_read(gpus, &k.last, &k.microwatts);     /* a file that comes later begins at 0 */
+		counter_keep(&m, &k);
 	}
 	return m.count ? memcpy(mem_alloc(sizeof m), &m, sizeof m) : NULL;
 }
@@ -103,6 +116,16 @@ static void counter_read(struct counter *k, int64_t since_ms)
 		k->marked_uj = k->used_uj;
 }
 
+static void gpus_read(struct counter *k)
+{
+	uint64_t v;
+
+	if (!gpu_power_read(k->gpus, &v, &k->microwatts))
+		return;
+	k->used_uj += v >= k->last ? v - k->last : 0;   /* somebody has removed the file */
+	k->last = v;
+}
+
 static uint64_t whole_units(uint64_t micro)
 {
 	return (micro + MILLION / 2) / MILLION;
@@ -115,7 +138,10 @@ struct meter_reading meter_read(struct meter *m, int64_t now_ms)
 	struct meter_reading r;
 
 	for (uint32_t i = 0; i < m->count; i++) {
-		counter_read(&m->v[i], since_ms);
+		if (m->v[i].gpus)
+			gpus_read(&m->v[i]);
+		else
+			counter_read(&m->v[i], since_ms);
 		uj += m->v[i].used_uj;
 		microwatts += m->v[i].microwatts;
 	}

@@ -11,6 +11,7 @@
 /* A counter may begin again after some minutes: it is read at least so often. */
 #define METER_READ_SEC 60
 
+struct gpu_choice;
 struct meter;
 
 /* Since the meter was opened. */
@@ -21,8 +22,8 @@ struct meter_reading {
 };
 
 /* root is "" but in tests; times are in milliseconds of a clock that is never set.  NULL: nothing is measured.
- * why tells of a kind that is named and has no counter here. */
-struct meter *meter_open(const char *root, const char *kinds, int64_t now_ms, struct err_text *why);
+ * why tells of a kind that is named and has no counter here.  gpus has to outlive the meter; NULL: none count. */
+struct meter *meter_open(const char *root, const char *kinds, const struct gpu_choice *gpus, int64_t now_ms, struct err_text *why);
 struct meter_reading meter_read(struct meter *m, int64_t now_ms);
 void meter_close(struct meter *m);
 

@@ -45,14 +45,14 @@ static void energy(void)
 	struct meter_reading r;
 	struct meter *m;
 
-	ok(!meter_open(root, RAPL, 0, &why) && strstr(why.text, "powercap"), "no counters: %s", why.text);
+	ok(!meter_open(root, RAPL, NULL, 0, &why) && strstr(why.text, "powercap"), "no counters: %s", why.text);
 	zone("0", "package-0", 261000);
 	zone("0:0", "core", 1);
 	zone("0:1", "dram", 10);
 	zone("1", "package-1", 500);
 	zone("2", "psys", 1);
-	ok(!meter_open(root, NULL, 0, NULL), "none is named");
-	m = meter_open(root, "acct_gather_energy/ipmi," RAPL, 5000, NULL);
+	ok(!meter_open(root, NULL, NULL, 0, NULL), "none is named");
+	m = meter_open(root, "acct_gather_energy/ipmi," RAPL, NULL, 5000, NULL);
 	zone("0", "package-0", 261900);
 	zone("0:0", "core", 700);
 	zone("0:1", "dram", 110);
@@ -68,7 +68,7 @@ static void energy(void)
 	ok(r.joules == 4002 && r.watts == 300, "a millisecond tells nothing of power");
 	meter_close(m);
 	shell("mkdir -p sys/devices/platform/aem.1 && cd sys/devices/platform/aem.1 && echo 7000000 > energy1_input");
-	m = meter_open(root, "acct_gather_energy/ibmaem", 0, NULL);
+	m = meter_open(root, "acct_gather_energy/ibmaem", NULL, 0, NULL);
 	shell("cd sys/devices/platform/aem.1 && echo 9000000 > energy1_input && echo 150000000 > power1_average");
 	r = meter_read(m, 10);
 	ok(r.joules == 2 && r.watts == 150, "ibmaem counts in millionths");

@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * What the node takes while a step runs: all of that is the step's, whoever else is there. */
+ * What the node takes while a step runs: all of that is the step's, whoever else is there.  Of GPUs
+ * only its own count. */
 #include <event2/event.h>
+#include <stdlib.h>
 
 #include "daemon/clock.h"
+#include "slurmd/site/gpupower.h"
 #include "slurmd/site/meter.h"
+#include "slurmd/stepd/given/gresdev.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/track/acct.h"
+#include "wire/base/words.h"
 
 static struct meter *step_meter;
+static struct gpu_choice step_gpus;
 
 static void on_meter_due(evutil_socket_t fd, short what, void *arg)
 {
@@ -21,8 +27,14 @@ void acct_energy_start(const struct step *s)
 	long named = acct_node_sec(s, "energy"), every_sec = named ? named : acct_task_sec(s);
 	struct timeval every = { .tv_sec = every_sec > 0 && every_sec < METER_READ_SEC ? every_sec : METER_READ_SEC };
 
+	if (words_have(s->conf->acctgatherenergytype, GPU_POWER_PLUGIN)) {
+		struct gres_files files = gres_files(s, NULL);
+
+		step_gpus = (struct gpu_choice){ .spool_dir = s->start.spool_dir, .v = files.own, .count = files.own_count };
+		free(files.denied);
+	}
 	/* slurmd has said what is missing */
-	step_meter = meter_open("", s->conf->acctgatherenergytype, clock_mono_usec() / 1000, NULL);
+	step_meter = meter_open("", s->conf->acctgatherenergytype, &step_gpus, clock_mono_usec() / 1000, NULL);
 	if (step_meter)
 		event_add(event_new(s->base, -1, EV_PERSIST, on_meter_due, NULL), &every);
 }
