@@ -29,9 +29,9 @@ class Server:
 
 
 class Http(Server):
-    def __init__(self, c: Any, pem: str = "") -> None:
+    def __init__(self, c: Any, pem: str = "", host: str = "127.0.0.1") -> None:
         """pem: a file with key and certificate, for https."""
-        super().__init__(c, "http", pem)
+        super().__init__(c, "http", pem, host)
 
     def answer(self, status: int = 201, word: str = "", delay: float = 0) -> None:
         """From now on a body with that word gets this status, and this late; others get 201 at once."""
@@ -55,7 +55,7 @@ class Kafka(Server):
         return [json.loads(line) for line in said.splitlines()]
 
 
-def serve_http(pem: str) -> None:
+def serve_http(pem: str, host: str) -> None:
     posts: list[dict[str, Any]] = []
     rule: dict[str, Any] = {"status": 201, "word": "", "delay": 0}
 
@@ -73,13 +73,13 @@ def serve_http(pem: str) -> None:
         def handle_error(self, *_: Any) -> None:
             """Clients go away in tests."""
 
-    server = Quiet(("127.0.0.1", 0), Handler)
+    server = Quiet((host, 0), Handler)
     if pem:
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(pem)
         server.socket = tls.wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    print(f"127.0.0.1:{server.server_port}", flush=True)
+    print(f"{host}:{server.server_port}", flush=True)
     for line in sys.stdin:
         rule.update(json.loads(line))
         print(json.dumps(posts), flush=True)

@@ -352,8 +352,8 @@ def may_group(kind):
 
 
 def has_plugin(name):
-    """Are the daemons ours, or those of 26.05 with this plugin installed?  If not, that counts as a skip."""
-    if OURS or (VER >= (26, 5) and _glob.glob(f"{slcluster.root_of(REL)}/usr/lib/*/slurm-wlm/{name}.so")):
+    """Are all daemons ours, or all those of 26.05 with this plugin installed?  If not, that counts as a skip."""
+    if DAEMONS == "ours" or ("ours" not in DAEMONS and VER >= (26, 5) and _glob.glob(f"{slcluster.root_of(REL)}/usr/lib/*/slurm-wlm/{name}.so")):
         return True
     skip(name, "it is compared with that plugin of 26.05")
     return False

@@ -14,9 +14,10 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import slctlds  # noqa: E402
 import sldbd  # noqa: E402
 from slservers import Http, Kafka  # noqa: E402
-from sltest import (OURS, REL, has_plugin, job, like, main, new_cluster, ok, popen, run, same, sbatch, shared, skip,  # noqa: E402
+from sltest import (ADDR, OURS, REL, has_plugin, job, like, main, new_cluster, ok, popen, run, same, sbatch, shared, skip,  # noqa: E402
                     slurp, wait_end, wait_for, wait_state)
 
 SCRIPT = '#!/bin/sh\n\t# "Grüße"\nsleep 1; exit 3\n'
@@ -263,6 +264,22 @@ def lua():
     c.stop()
 
 
+def takeover():
+    c = slctlds.make()
+    server = Http(c, host=ADDR["a"])
+    server.answer(503)
+    configure(c, JobCompType="jobcomp/elasticsearch", JobCompLoc=f"http://{server.address}/slurm/_doc")
+    c.start_ctld(name="slurmctld2")
+    cancelled(c, "before")
+    wait_for(lambda: server.posts() and slctlds.says(c, "slurmctld2", "background mode"), 30)
+    c.kill("slurmctld", 9)
+    server.answer()
+    wait_for(lambda: slctlds.in_control(c) == "slurmctld2", 60)
+    cancelled(c, "after")
+    arrive(lambda: indexed(server), ["before", "after"], "a standby that takes over sends what waits on the shared disk")
+    c.stop()
+
+
 def accounts_come_late():
     c = new_cluster(start=False, conf=sldbd.ACCT)
     sldbd.Dbd(c, "ours").start()
@@ -283,4 +300,4 @@ def accounts_come_late():
     c.stop()
 
 
-main(elasticsearch, kafka, lua, *[accounts_come_late] * OURS)
+main(elasticsearch, kafka, lua, *[takeover, accounts_come_late] * OURS)

@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..
 import sldbd  # noqa: E402
 from slservers import HOST_RELEASE, Http  # noqa: E402
 from slsys import Sys  # noqa: E402
-from sltest import (OURS, REL, check, has_plugin, like, main, new_cluster, ok, run, same, sbatch, shared, site_program,  # noqa: E402
+from sltest import (DAEMONS, OURS, REL, check, has_plugin, like, main, new_cluster, ok, run, same, sbatch, shared, site_program,  # noqa: E402
                     slurp, wait_end, wait_for)
 
 OF_TASKS = "CPUFrequency CPUTime CPUUtilization GPUMemMB GPUUtilization RSS VMSize Pages ReadMB WriteMB".split()
@@ -202,4 +202,4 @@ def infiniband():
     site.c.stop()
 
 
-main(influxdb, hdf5, *[infiniband] * OURS)
+main(influxdb, hdf5, *[infiniband] * (DAEMONS == "ours"))
