@@ -296,7 +296,7 @@ static struct bitset *sizes_shown(const struct job *j, struct arena *mem)
 /* Held since it came: what comes with its GPUs by default is not settled yet. */
 static bool never_eligible(const struct job *j)
 {
-	return job_is_pending(j) && !j->priority && !j->eligible_time;
+	return job_is_pending(j) && !j->priority && !j->eligible_time && !(j->bitflags & JOB_HELD_LATER) && !j->run->restart_cnt;
 }
 
 static const char *shown_per_gpu(const struct core *c, const struct job *j, bool mem, char buf[40])

@@ -10,6 +10,8 @@ static void update_hold(struct core *c, struct job *j, const struct change *k)
 {
 	bool user = !k->admin || k->d->alloc_sid == SID_USER_HOLD;
 
+	if (j->priority)
+		j->bitflags |= JOB_HELD_LATER;
 	j->priority = 0;
 	j->direct_prio = false;
 	if (job_is_pending(j) && j->eligible_time <= c->now)
