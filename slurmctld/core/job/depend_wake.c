@@ -349,6 +349,7 @@ void depend_wake(struct core *c, const struct job *j, struct effects *out)
 		return;
 	if (job_base(j) == JOB_CANCELLED && !c->dep_busy && cancelled_until(c, j) > c->now) {
 		cancelled_put(c, j->id, cancelled_until(c, j));
+		sched_keep_for_successors(c, j, cancelled_until(c, j));
 		return;
 	}
 	depend_wake_soon(c, j);

@@ -6,6 +6,7 @@
  * job with --requeue=expedite keeps its own until its Epilogs have said whether it runs again. */
 #include "conf/suboptions.h"
 #include "slurmctld/core/sched/sched_i.h"
+#include "slurmctld/core/state/depend_table.h"
 
 #define TOGETHER_SEC 2          /* so long at most the first clean node of a job waits for the others */
 
@@ -63,6 +64,35 @@ static void keep_together(struct core *c)
 	s->cleaning_count = kept;
 }
 
+void sched_keep_for_successors(struct core *c, const struct job *j, int64_t until)
+{
+	if (!j->alloc || !depend_has_successor(c, j))
+		return;
+	bitset_foreach(i, j->alloc->nodes) {
+		c->node[i]->cancelled_job = j->id;
+		c->node[i]->cancelled_until = until;
+	}
+	if (until > c->sched->cancelled_until)
+		c->sched->cancelled_until = until;
+}
+
+/* The successors may have been cancelled, too.  A clock that was set back prolongs nothing. */
+static void keep_for_successors(struct core *c)
+{
+	/* not the present time: a pass may come between the end of a pause and the tick that wakes them */
+	int64_t unwoken = c->dep_cancelled_count ? c->dep_cancelled[0].at : INT64_MAX;
+
+	for (uint32_t i = 0; c->sched->cancelled_until >= unwoken && i < c->node_count; i++) {
+		int64_t until = c->node[i] ? c->node[i]->cancelled_until : 0;
+		const struct job *j = until >= unwoken && until <= c->now + TOGETHER_SEC ? job_find(c, c->node[i]->cancelled_job) : NULL;
+
+		if (!j || !depend_has_successor(c, j))
+			continue;
+		keep_until(c->sched, until);
+		bitset_set(paused_nodes(c), i);
+	}
+}
+
 void cleaning_keep_nodes(struct core *c)
 {
 	bool by_part = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, reduce_completing_frag));
@@ -70,6 +100,7 @@ void cleaning_keep_nodes(struct core *c)
 
 	c->sched->paused_until = INT64_MAX;
 	keep_together(c);
+	keep_for_successors(c);
 	if (!c->conf->completewait && !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, enable_expedited_requeue)))
 		return;
 	paused_nodes(c);

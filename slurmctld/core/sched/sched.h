@@ -30,6 +30,8 @@ void sched_job_added(struct core *c, struct job *j);
 void sched_job_removed(struct core *c, struct job *j);
 /* A node of an ended job is clean, and the job is not yet.  True: the node waits for the rest of it. */
 bool sched_keeps_clean(struct core *c, struct job *j);
+/* Jobs that wait for this cancelled one are not looked at before then.  Nobody takes its nodes meanwhile. */
+void sched_keep_for_successors(struct core *c, const struct job *j, int64_t until);
 /* Its priority, size, partition or anything else that matters here changed. */
 void sched_job_changed(struct core *c, struct job *j);
 /* States of nodes, partitions or the configuration changed. */

@@ -175,6 +175,7 @@ struct sched {
 	bool blocked_told;              /* ops->blocked_nodes knows of some */
 	int64_t again_at;               /* the next pass while jobs are ready, if nothing else asks for one */
 	int64_t paused_until;           /* when nodes that cleaning.c keeps come free next */
+	int64_t cancelled_until;        /* the latest of all nodes */
 	uint32_t *cleaning, cleaning_count, cleaning_cap;       /* ids of jobs of which some nodes are clean */
 	int64_t preempt_at;             /* when somebody may be preempted that may not yet */
 	uint64_t **part_tres;           /* prio.c: by partition, as core->tres; NULL not asked yet */

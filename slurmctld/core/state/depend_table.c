@@ -188,6 +188,27 @@ bool depend_is_awaited(struct core *c, uint64_t what)
 	return c->depends.cap && table_next(c, &c->depends, what, true, &before);
 }
 
+static bool is_still_awaited(struct core *c, uint64_t what)
+{
+	struct job *o;
+
+	while ((o = table_next(c, &c->depends, what, true, &(uint32_t){ 0 })) && job_is_finished(o))
+		depend_unlink(c, o);
+	return o;
+}
+
+bool depend_has_successor(struct core *c, const struct job *j)
+{
+	uint32_t array = j->array_job_id;
+
+	if (!c->depends.cap)
+		return false;
+	if (is_still_awaited(c, depend_key(DEPEND_ENDED, j->id, 0)) || (c->singletons && is_still_awaited(c, depend_name(j))))
+		return true;
+	return array && (is_still_awaited(c, depend_key(DEPEND_ENDED, array, 0)) ||
+			 is_still_awaited(c, depend_key(DEPEND_TASK, array, j->array_task_id)));
+}
+
 uint32_t *depend_waiting(struct core *c, uint64_t what, uint32_t *count)
 {
 	uint32_t before = 0, n = 0, room = 0, *id = NULL;

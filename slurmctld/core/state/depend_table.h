@@ -45,6 +45,8 @@ uint64_t depend_name(const struct job *j);
 uint32_t *depend_waiting(struct core *c, uint64_t what, uint32_t *count);
 /* Is there any such job? */
 bool depend_is_awaited(struct core *c, uint64_t what);
+/* Does a job wait for the end of this one?  Those that have ended themselves do not count, and are unlinked. */
+bool depend_has_successor(struct core *c, const struct job *j);
 
 /* The job is in the list of jobs, and is new there or has a new name. */
 void namesake_add(struct core *c, const struct job *j);

@@ -112,6 +112,8 @@ struct node {
 	uint32_t record_reason;         /* a hash of the reason that the accounting service has */
 	uint32_t record_state;          /* the accounting service was told that it is lost ... */
 	bool record_lost;               /* ... in this state */
+	uint32_t cancelled_job;         /* the last one here whose successors were left waiting, */
+	int64_t cancelled_until;        /* and until when: sched/cleaning.c */
 	bool dirty;
 	struct node *dirty_next;
 	bool unsaved;                   /* in core->unsaved_nodes */

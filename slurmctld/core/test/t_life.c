@@ -489,6 +489,40 @@ static void job_scancel(struct world *w, uint32_t id)
 	rpc_as(w, w->uid, REQUEST_KILL_JOB, &k);
 }
 
+/* The pause after a cancellation costs the next job of a chain no turn, and others no time once the chain is gone. */
+static void successor_keeps_its_turn(bool singleton, bool cancelled_too)
+{
+	uint32_t first, next, other;
+	struct job_desc_msg *d;
+	struct world w;
+	char after[32];
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	d = desc(&w, true);
+	d->req_nodes = w.c->node[0]->name;
+	d->shared = 0;
+	first = submit(&w, d);
+	sched(&w);
+	snprintf(after, sizeof after, "afterany:%u", first);
+	d->dependency = singleton ? "singleton" : after;
+	next = submit(&w, d);
+	d->dependency = NULL;
+	d->name = "other";
+	other = submit(&w, d);
+	job_scancel(&w, first);
+	clean(&w, first);
+	sched(&w);
+	ok(job_is_pending(job_find(w.c, next)) && job_is_pending(job_find(w.c, other)), "the node of a cancelled job waits for its successor");
+	if (cancelled_too)
+		job_scancel(&w, next);
+	else
+		tick(&w, 2);
+	sched(&w);
+	ok(job_is_running(job_find(w.c, cancelled_too ? other : next)), cancelled_too ? "until that is cancelled, too" : "which then gets it");
+	world_end(&w);
+}
+
 /* scancel ends a chain of jobs one by one: none may start between two orders. */
 static void chain_is_cancelled(void)
 {
@@ -767,6 +801,8 @@ int main(void)
 	arrays();
 	dependencies();
 	singletons();
+	for (int i = 0; i < 4; i++)
+		successor_keeps_its_turn(i & 1, i & 2);
 	chain_is_cancelled();
 	begun_and_special();
 	task_by_task();
