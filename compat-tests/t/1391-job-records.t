@@ -9,6 +9,7 @@ import base64
 import json
 import os
 import signal
+import sqlite3
 import subprocess
 import sys
 import time
@@ -138,6 +139,9 @@ def troubles(c, server):
     cancelled(c, "misfit", "c")
     then(["c"], "a document that is refused holds up no other")
     logs(c, "refused, and kept for later", "and is in the log")
+    spool = sqlite3.connect(f"file:{c.path('state', 'jobcomp.db')}?mode=ro", uri=True)
+    ok(wait_for(lambda: spool.execute("SELECT count(*) FROM document").fetchall() == [(1,)]), "it alone stays in the spool")
+    spool.close()
     server.answer()
     crash(c)
     then(["c", "misfit"], "what waits outlives a crash")
