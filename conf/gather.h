@@ -9,7 +9,7 @@
 /* --profile, as messages have it; 0: it was not given. */
 enum { PROFILE_NONE = 1, PROFILE_ENERGY = 2, PROFILE_TASK = 4, PROFILE_LUSTRE = 8, PROFILE_NETWORK = 16 };
 
-/* Of "Energy,Task", "All" or "None"; 0: it names no series. */
+/* The PROFILE_ bits for a text such as "Energy,Task", "All" or "None"; 0: the text names no series. */
 uint32_t gather_profile_bits(const char *text);
 /* Tell of plugins that lack a setting, and of values that have no effect.  None keeps a daemon from starting. */
 typedef void gather_tell(void *arg, const struct conf_origin *at, const char *text);

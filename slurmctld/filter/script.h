@@ -72,7 +72,7 @@ struct script_call {
 };
 
 enum script_kind { SCRIPT_JOB_SUBMIT, SCRIPT_JOBCOMP };
-/* Its file is beside slurm.conf. */
+/* Load job_submit.lua or jobcomp.lua from the directory of slurm.conf. */
 enum err script_open(enum script_kind kind, const struct conf *conf, struct script **out,
 		     struct err_text *why);
 void script_close(struct script *s);
@@ -84,7 +84,8 @@ unsigned script_reads(const struct script *s);
  * it returned.  A script that changed on disk is loaded first; while the new one
  * has errors the old one goes on. */
 enum err filter_script_run(struct script *s, struct script_call *k);
-/* The same for slurm_jobcomp_log_record, whose value means nothing.  E_FAIL: it had an error. */
+/* Run slurm_jobcomp_log_record, after loading a script that has changed.  What the function returns is
+ * ignored.  E_FAIL: the script raised an error. */
 enum err script_log_record(struct script *s, struct script_call *k);
 
 #endif

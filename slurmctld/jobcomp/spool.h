@@ -22,11 +22,11 @@ struct spool;
 /* The file is opened when it is first needed, and again after each failure. */
 struct spool *spool_new(const char *dir);
 void spool_free(struct spool *s);
-/* All or none. */
+/* Store all documents of v, or none. */
 enum err spool_add(struct spool *s, const struct spooled *v, unsigned count, struct err_text *why);
-/* The oldest whose numbers are above `after`: at most *count, and fewer if they are long. */
+/* Read the oldest documents whose numbers are above `after`: at most *count, and fewer if they are long. */
 enum err spool_read(struct spool *s, int64_t after, struct spooled *v, unsigned *count, struct err_text *why);
-/* Those that are SPOOLED_TAKEN go. */
+/* Delete the documents of v whose outcome is SPOOLED_TAKEN. */
 enum err spool_forget(struct spool *s, const struct spooled *v, unsigned count, struct err_text *why);
 
 #endif

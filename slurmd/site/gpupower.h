@@ -9,7 +9,7 @@
 
 #define GPU_POWER_PLUGIN "acct_gather_energy/gpu"
 
-/* Whose power. */
+/* The GPUs whose counters are added up. */
 struct gpu_choice {
 	const char *spool_dir;
 	bool all;
@@ -20,7 +20,7 @@ struct gpu_choice {
 /* The counters never go back.  False: there is no such file (yet). */
 bool gpu_power_read(const struct gpu_choice *of, uint64_t *microjoules, uint64_t *microwatts);
 
-/* That process; it ends when its stdin does.  Returns its exit code. */
+/* The main function of "slurmstepd gpu-power", which ends when its stdin is closed.  Returns its exit code. */
 enum { GPU_POWER_NO_GPU = 2, GPU_POWER_NO_FILE };
 int gpu_power_serve(const char *spool_dir);
 

@@ -411,32 +411,32 @@ static void node_reg_invalid(struct core *c, struct node *n, const char *why, st
 		node_reason(c, n, why, c->conf->slurm_uid, c->now);
 }
 
+static void tres_append(struct effects *out, struct node_reg_resp *r, uint32_t id, const char *name)
+{
+	struct slurmdb_tres_rec *t = &r->tres_list[r->tres_list_count++];
+	size_t slash = strcspn(name, "/");
+
+	wire_init(&slurmdb_tres_rec_desc, t);
+	t->id = id;
+	t->type = name[slash] ? arena_strndup(&out->mem, name, slash) : name;
+	t->name = name[slash] ? name + slash + 1 : NULL;
+}
+
 /* The trackable resources a node daemon shall account for. */
 static void tres_fill(const struct core *c, struct effects *out, struct node_reg_resp *r)
 {
-	static const struct { uint32_t id; const char *type, *name; } all[] = {
-		{ 1, "cpu", NULL }, { 2, "mem", NULL }, { 3, "energy", NULL },
-		{ 4, "node", NULL }, { 5, "billing", NULL }, { 6, "fs", "disk" },
-		{ 7, "vmem", NULL }, { 8, "pages", NULL },
-		{ TRES_GPU_MEM_ID, "gres", "gpumem" }, { TRES_GPU_UTIL_ID, "gres", "gpuutil" },
-		{ TRES_LUSTRE_ID, "fs", "lustre" }, { TRES_OFED_ID, "ic", "ofed" }, { TRES_SYSFS_ID, "ic", "sysfs" },
-	};
-	uint32_t n = sizeof(all) / sizeof(*all);
+	static const char *const fixed[TRES_FIXED] = { "cpu", "mem", "energy", "node", "billing", "fs/disk", "vmem", "pages" };
 
-	r->tres_list = arena_alloc(&out->mem, n * sizeof(*r->tres_list));
+	r->tres_list = arena_alloc(&out->mem, (TRES_FIXED + (TRES_SYSFS_ID - TRES_GPU_MEM_ID + 1)) * sizeof(*r->tres_list));
 	r->tres_list_count = 0;
-	for (uint32_t i = 0; i < n; i++) {
+	for (uint32_t i = 0; i < TRES_FIXED; i++)
+		tres_append(out, r, i + 1, fixed[i]);
+	for (uint32_t id = TRES_GPU_MEM_ID; id <= TRES_SYSFS_ID; id++) {
 		/* the two kinds of GPU use go together */
-		const char *name = tres_node_name(all[i].id == TRES_GPU_UTIL_ID ? TRES_GPU_MEM_ID : all[i].id);
-		struct slurmdb_tres_rec *t;
+		const char *wanted = tres_node_name(id == TRES_GPU_UTIL_ID ? TRES_GPU_MEM_ID : id);
 
-		if (name && tres_find(c, name, strlen(name)) == NO_VAL)
-			continue;       /* nobody wants to know */
-		t = &r->tres_list[r->tres_list_count++];
-		wire_init(&slurmdb_tres_rec_desc, t);
-		t->id = all[i].id;
-		t->type = all[i].type;
-		t->name = all[i].name;
+		if (tres_find(c, wanted, strlen(wanted)) != NO_VAL)
+			tres_append(out, r, id, tres_node_name(id));
 	}
 }
 

@@ -53,7 +53,7 @@ static int writer_main(const struct step *s, const struct series_store *store, i
 
 	signal(SIGCHLD, SIG_DFL);
 	closelog();
-	/* It may outlive the step, whose sockets must close with the step. */
+	/* The writer may outlive the step, so it must not keep the step's sockets open. */
 	descriptors_close(3, (const int[]){ fd, log_file_fd() }, 2);
 	if (rows_keep(s, store, fd, &why) == E_OK)
 		return 0;

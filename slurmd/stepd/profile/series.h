@@ -25,7 +25,7 @@ struct series_row {
 	double v[SERIES_COLUMNS];
 };
 
-/* It works in a process of its own, which may block. */
+/* Where rows are kept.  These functions run in the writer, a process of its own, and may block. */
 struct series_store {
 	enum err (*open)(const struct step *s, struct err_text *why);
 	enum err (*add)(const struct step *s, const struct series_row *row, struct err_text *why);
@@ -34,7 +34,7 @@ struct series_store {
 };
 extern const struct series_store series_hdf5, series_influxdb;
 
-/* Fork that process.  Rows are written to *fd, which does not block; it ends when that is closed.  -1 with errno: it failed. */
+/* Fork the writer and return its pid, or -1 with errno.  Rows go to *fd, which does not block; closing *fd ends the writer. */
 pid_t series_writer_start(const struct step *s, const struct series_store *store, int *fd);
 
 #endif
