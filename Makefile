@@ -37,8 +37,8 @@ obj = $(patsubst %.c,$(B)/%.o,$(call src,$(1)))
 
 # A main() lives in a file called main.c and is left out of the archives.
 # Every room (see CONTRIBUTING.md) is an archive of its own.
-CORE_ROOMS := $(addprefix slurmctld/core/,state assoc place sched job submit step resv node) slurmctld/core
-CTLD_ROOMS := $(addprefix slurmctld/,engine copy stats net journal agent dbd site show filter jobcomp http standby rpc import) slurmctld
+CORE_ROOMS := $(addprefix slurmctld/core/,state assoc place sched job burst submit step resv node) slurmctld/core
+CTLD_ROOMS := $(addprefix slurmctld/,engine copy stats net journal agent dbd site show filter jobcomp burst http standby rpc import) slurmctld
 NODE_ROOMS := $(addprefix slurmd/,core cgroup spank site net job rpc) slurmd
 STEP_ROOMS := $(addprefix slurmd/stepd/,given io track profile report mpi task) slurmd/stepd
 DBD_ROOMS := $(addprefix slurmdbd/,store net roll rpc import) slurmdbd

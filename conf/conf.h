@@ -206,12 +206,28 @@ struct conf_mode_line {
 	bool rebootless;
 };
 
+struct conf_users {
+	const char *text;               /* NULL: no list was given */
+	uid_t *uid;
+	uint32_t count;
+};
+
 /* helpers.conf.  A mode is a feature that a helper switches on, as a rule with a reboot. */
 struct conf_modes {
 	const char *names;              /* all, with commas; NULL: there are none */
 	struct conf_mode_line *helpers, *exclusive;
 	uid_t *user;                    /* AllowUserBoot; NULL: everybody */
 	uint32_t user_count, exec_sec;
+};
+
+/* burst_buffer.conf */
+#define BURST_NO_PERSISTENT 0x01u
+#define BURST_PRIVATE 0x08u
+#define BURST_TEARDOWN_FAILURE 0x10u
+struct conf_burst {
+	const char *directive;          /* "#BB_LUA"; NULL: there are no burst buffers */
+	struct conf_users allow, deny;
+	uint32_t flags, poll_sec, other_sec, in_sec, out_sec, validate_sec;
 };
 
 /* Where the text of a key came from; text NULL when no file set it. */
@@ -273,6 +289,7 @@ struct conf {
 	struct conf_gather gather;
 	struct conf_oci oci;    /* conf_read_oci() */
 	struct conf_modes modes;
+	struct conf_burst burst;
 	struct conf_namespace ns;       /* conf_read_namespace() */
 	const struct conf_sub_value *subs;      /* words inside keys: conf/suboptions.h */
 	/* per key: */

@@ -114,6 +114,7 @@ bool parse_side_file(struct parse *p, const char *name);
 void conf_topo_read(struct parse *p);
 void conf_resources_read(struct parse *p);      /* resources.yaml; conf_topo_read calls it */
 void conf_helpers_read(struct parse *p);        /* helpers.conf; conf_topo_read calls it */
+void conf_burst_read(struct parse *p);          /* burst_buffer.conf; likewise */
 
 /* Parse with an own reader.  path is slurm.conf for it. */
 enum err conf_parse_reader(const struct conf_reader *reader, const char *path,

@@ -226,6 +226,7 @@ void conf_topo_read(struct parse *p)
 
 	conf_resources_read(p);
 	conf_helpers_read(p);
+	conf_burst_read(p);
 	if (!topo_yaml_read(p))
 		topo_conf_read(p);
 	if (p->failed)

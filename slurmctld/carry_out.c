@@ -4,6 +4,7 @@
 #include "slurmctld/carry_out.h"
 
 #include "slurmctld/agent/agent.h"
+#include "slurmctld/burst/burst.h"
 #include "slurmctld/dbd/dbd.h"
 #include "slurmctld/jobcomp/jobcomp.h"
 #include "slurmctld/net/conn.h"
@@ -89,6 +90,9 @@ static void carry_out_one(struct ctld *c, struct effect *e, struct commit *o)
 		break;
 	case EFF_RUN_KILL:
 		programs_kill(c->programs, e->job_id);
+		break;
+	case EFF_BURST:
+		burst_call(c, e);
 		break;
 	case EFF_PUT:
 		if (e->table == TAB_RECORD && c->dbd)

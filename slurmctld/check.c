@@ -125,6 +125,7 @@ uint32_t check_print(const char *path, FILE *out)
 	enum err e = dynamic_conf_load(path, NULL, &conf, &problems);
 	uint32_t errors = conf_problems_print(&problems, out);
 	struct err_text records = { "" };
+	struct script *buffers = NULL;
 	bool may_look;
 
 	conf_problems_fini(&problems);
@@ -147,6 +148,9 @@ uint32_t check_print(const char *path, FILE *out)
 	}
 	if (may_look && jobcomp_check(conf, &records))
 		fprintf(out, "%s: warning: JobCompType=%s: %s\n", path, conf->jobcomptype, records.text);
+	if (may_look && conf->burst.directive && script_open(SCRIPT_BURST_BUFFER, conf, &buffers, &records))
+		fprintf(out, "%s: warning: jobs that ask for a burst buffer are refused: %s\n", path, records.text);
+	script_close(buffers);
 	if (!may_look)
 		fprintf(out, "%s: warning: keys, scripts and StateSaveLocation are looked at only "
 			     "for root and %s\n", path, conf->slurmuser);

@@ -17,6 +17,7 @@
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmctld/agent/agent.h"
+#include "slurmctld/burst/burst.h"
 #include "slurmctld/carry_out.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/net/labels.h"
@@ -161,6 +162,8 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	dbd_follow_conf(c->dbd);
 	if (jobcomp_renewed)
 		jobcomp_follow(c);
+	if (c->active)
+		burst_configure(c);
 	http_configure(c);
 	log_info("reconfigured from %s", conf->path);
 	if (!quiet)
@@ -359,6 +362,7 @@ static enum err start_core(struct ctld *c, bool waited, struct err_text *why)
 	core_start(c->core, now, &eff);
 	c->started = now;
 	c->active = true;
+	burst_configure(c);
 	commit_take(c, &eff);
 	if (!c->ledger)         /* else the thread of c->dbd finds out */
 		c->dbd_home = dbd_home_start(c->conf, c->opt.conf_path, c->auth_global);
@@ -596,6 +600,7 @@ void ctld_free(struct ctld *c)
 	pool_free(c->groups);
 	replier_free(c->replier);
 
+	burst_stop(c);
 	agent_free(c->agent);
 	conns_free(c->conns);
 	if (c->lost)

@@ -121,6 +121,7 @@ struct ctld {
 	struct http *http;              /* NULL: nobody has asked yet */
 	struct programs *programs;
 	struct jobcomp *jobcomp;        /* NULL: JobCompType has never needed it */
+	struct calls *calls;            /* of burst_buffer.lua; NULL until we have control */
 	struct pool *lua;               /* the one thread of job_submit.lua; NULL: there never was a script */
 	struct filter *filter;          /* JobSubmitPlugins; NULL: none */
 	uint32_t filter_calls;          /* work for the site's Lua scripts, which wait for their own children */

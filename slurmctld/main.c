@@ -14,6 +14,7 @@
 #include "daemon/pidfile.h"
 #include "daemon/process.h"
 #include "daemon/program.h"
+#include "slurmctld/burst/burst.h"
 #include "slurmctld/check.h"
 #include "slurmctld/ctld.h"
 #include "slurmctld/import/import.h"
@@ -251,6 +252,8 @@ int main(int argc, char **argv)
 	struct conf *conf;
 	uint32_t index;
 
+	if (streq(argv[0], BURST_PROGRAM))
+		return burst_main(argc, argv);
 	/* One heap for all threads: the idle daemon is a few megabytes. */
 	mallopt(M_ARENA_MAX, 1);
 	mallopt(M_TRIM_THRESHOLD, 1 << 20);

@@ -35,6 +35,11 @@ void clock_went_back(struct core *c, int64_t now)
 		sooner(&n->last_busy, now);
 		sooner(&n->ask_at, now);
 	}
+	if (c->burst) {
+		c->burst->call_at = c->burst->look_at = c->burst->rested_at = now;
+		for (struct buffer *b = c->burst->held; b; b = b->next)
+			sooner(&b->due, now);
+	}
 	for (uint32_t i = 0; i < c->dep_cancelled_count; i++)
 		sooner(&c->dep_cancelled[i].at, now);
 	for (struct job *j = c->job_first; j; j = j->next) {

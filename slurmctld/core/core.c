@@ -307,6 +307,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		node_line_settle(c, c->node[i], out);
 	jobs_hold_unlicensed(c, out);
 	depend_start(c, out);
+	burst_settle(c, false, out);
 	all = effects_bitset(out, c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		if (node_worth_asking(c->node[i]))
@@ -336,6 +337,7 @@ void core_free(struct core *c)
 
 	if (!c)
 		return;
+	burst_free(c);
 	sched_free(c);
 	placer_free(c->placer);
 	if (c->license_use)
@@ -449,11 +451,15 @@ void core_flush(struct core *c, struct effects *out)
 
 		c->dirty_jobs = j->dirty_next;
 		j->dirty = false;
+		if (c->burst)
+			burst_follow(c, j, out);
 		timer_set(c, j);
 		assoc_job_follow(c, j);
 		record_job_follow(c, j);
 		job_save_later(c, j, JOB_ROWS_ALL);
 	}
+	if (c->burst)
+		sched_follow(c);
 	while (c->dirty_nodes) {
 		struct node *n = c->dirty_nodes;
 
@@ -512,6 +518,8 @@ static void core_schedule(struct core *c, bool slice, struct effects *out)
 		return;
 	if (!slice)
 		depend_wake_late(c, out);
+	if (!slice && c->burst)
+		burst_look(c, out);
 	if (sched_pass(c, &core_sched_ops, out, slice))
 		c->stats.bf_active = true;
 	else
@@ -601,6 +609,8 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		aging_run(c);           /* after the shares, which a start does not have yet */
 		widths_find(c);
 		gang_run(c, out);
+		if (c->burst)
+			burst_run(c, out);
 		if (resv_due(c) <= c->now)
 			resv_run(c, out);
 		if (sched_next_time(c) <= c->now)
@@ -624,6 +634,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		break;
 	case EV_RECONFIG:
 		reconfig_apply(c, ev, out);
+		burst_settle(c, !ev->quiet, out);
 		trigger_event(c, TRIGGER_RECONFIG);
 		break;
 	case EV_SACKD:
@@ -656,6 +667,13 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		possible_forget(c);     /* QOS may lift a partition's limits */
 		defaults_follow(c);
 		(void)share_run(c, out);
+		break;
+	case EV_BURST:
+		burst_returned(c, ev, out);
+		break;
+	case EV_POOLS:
+		if (c->burst)
+			burst_pools_take(c, ev->body);
 		break;
 	case EV_REMARK:
 		remark_take(c, ev);
@@ -719,6 +737,10 @@ int64_t core_next_time(const struct core *c)
 		t = c->used_up_at;
 	if (c->power.at < t)
 		t = c->power.at;
+	if (c->burst && c->burst->call_at < t)
+		t = c->burst->call_at;
+	if (c->burst && c->burst->look_at < t)
+		t = c->burst->look_at;
 	if (c->aging_at < t)
 		t = c->aging_at;
 	if (c->timer_count && c->timers[0].at < t)

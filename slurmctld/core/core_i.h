@@ -5,6 +5,7 @@
 #ifndef SLURMCTLD_CORE_CORE_I_H
 #define SLURMCTLD_CORE_CORE_I_H
 
+#include "slurmctld/core/burst/buffers.h"
 #include "slurmctld/core/core.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/node/nodes.h"

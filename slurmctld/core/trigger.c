@@ -14,6 +14,7 @@
 
 #define TRIGGERS_MAX 10000      /* of one user */
 static const struct { uint32_t type; uint16_t res; const char *name; } other_event[] = {
+	{ TRIGGER_BURST_BUFFER, TRIGGER_RES_OTHER, "burst_buffer" },
 	{ TRIGGER_PRI_CTLD_FAIL, TRIGGER_RES_SLURMCTLD, "primary_slurmctld_failure" },
 	{ TRIGGER_PRI_CTLD_RES_OP, TRIGGER_RES_SLURMCTLD, "primary_slurmctld_resumed_operation" },
 	{ TRIGGER_PRI_CTLD_RES_CTRL, TRIGGER_RES_SLURMCTLD, "primary_slurmctld_resumed_control" },

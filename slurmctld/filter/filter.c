@@ -331,8 +331,7 @@ static void passage_done(struct work *w)
 	request_free(r);
 }
 
-/* The jobs that r is about; 0: none that concern a filter. */
-static uint32_t jobs_of(struct request *r, struct job_desc_msg **job)
+uint32_t filter_jobs_of(struct request *r, struct job_desc_msg **job)
 {
 	struct job_desc_list_msg *list = r->body;
 
@@ -398,7 +397,7 @@ bool filter_take(struct ctld *c, struct request *r)
 
 	if (!c->filter || r->filtered)
 		return false;
-	jobs = jobs_of(r, &job);
+	jobs = filter_jobs_of(r, &job);
 	if (!jobs)
 		return false;
 	reads = c->filter->script ? script_reads(c->filter->script) : 0;

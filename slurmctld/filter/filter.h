@@ -11,12 +11,15 @@
 #include "slurmctld/ctld.h"
 
 struct filter;
+struct job_desc_msg;
 
 /* Read JobSubmitPlugins of conf and the script: *out is NULL when there is nothing to ask. */
 enum err filter_new(struct ctld *c, const struct conf *conf, struct filter **out,
 		    struct err_text *why);
 /* Requests that are with it go on. */
 void filter_free(struct filter *f);
+/* The jobs that r is about; 0: none that concern a filter. */
+uint32_t filter_jobs_of(struct request *r, struct job_desc_msg **job);
 /* Is r a request that the filters want to see first?  Then it is theirs, and
  * goes on to the core, or back to its sender, by itself. */
 bool filter_take(struct ctld *c, struct request *r);

@@ -11,6 +11,21 @@
 
 /* ---- the table "slurm" -------------------------------------------------- */
 
+static void (*other_log)(enum log_level level, const char *text);
+
+void library_log_to(void (*fn)(enum log_level level, const char *text))
+{
+	other_log = fn;
+}
+
+static void script_log(lua_State *l, enum log_level level, const char *text)
+{
+	if (other_log)
+		other_log(level, text);
+	else
+		log_line(level, "%s.lua: %s", script_of(l)->name, text);
+}
+
 /* string.format of the arguments; the text stays on the stack. */
 static const char *text_format(lua_State *l)
 {
@@ -29,7 +44,7 @@ static int slurm_log_format(lua_State *l)
 {
 	enum log_level level = (enum log_level)lua_tointeger(l, lua_upvalueindex(1));
 
-	log_line(level, "%s.lua: %s", script_of(l)->name, text_format(l));
+	script_log(l, level, text_format(l));
 	return 0;
 }
 
@@ -40,13 +55,13 @@ static int slurm_log(lua_State *l)
 						 LVL_DEBUG3, LVL_DEBUG4 };
 	lua_Integer n = luaL_checkinteger(l, 1);
 
-	log_line(levels[n < 0 ? 0 : n > 5 ? 5 : n], "%s.lua: %s", script_of(l)->name, luaL_optstring(l, 2, ""));
+	script_log(l, levels[n < 0 ? 0 : n > 5 ? 5 : n], luaL_optstring(l, 2, ""));
 	return 0;
 }
 
 static int slurm_error(lua_State *l)
 {
-	log_error("%s.lua: %s", script_of(l)->name, luaL_optstring(l, 1, ""));
+	script_log(l, LVL_ERROR, luaL_optstring(l, 1, ""));
 	return 0;
 }
 
@@ -274,6 +289,8 @@ void library_open(struct script *s, lua_State *l, const char *cluster)
 		lua_pushcclosure(l, functions[i].fn, 1);
 		lua_setfield(l, -2, functions[i].name);
 	}
+	lua_pushliteral(l, "BUSY");
+	lua_setfield(l, -2, "SLURM_BB_BUSY");
 	lua_pushstring(l, cluster);
 	lua_setfield(l, -2, "CLUSTER_NAME");
 	lua_newtable(l);

@@ -29,7 +29,7 @@ static void time_look(lua_State *l)
 {
 	const struct script *s = script_of(l);
 
-	if (s->call && seconds_now() > s->end)
+	if (s->call && s->end && seconds_now() > s->end)
 		luaL_error(l, "ran for more than %d seconds", TIME_LIMIT_SEC);
 }
 
@@ -113,19 +113,28 @@ unsigned script_reads(const struct script *s)
 enum err script_open(enum script_kind kind, const struct conf *conf, struct script **out,
 		     struct err_text *why)
 {
-	static const struct { const char *name, *functions[3]; } kinds[] = {
+	return script_open_beside(kind, conf->path, conf->clustername, out, why);
+}
+
+enum err script_open_beside(enum script_kind kind, const char *conf_path, const char *cluster, struct script **out,
+			    struct err_text *why)
+{
+	static const struct { const char *name, *functions[12]; } kinds[] = {
 		[SCRIPT_JOB_SUBMIT] = { "job_submit", { "slurm_job_submit", "slurm_job_modify" } },
 		[SCRIPT_JOBCOMP] = { "jobcomp", { "slurm_jobcomp_log_record" } },
+		[SCRIPT_BURST_BUFFER] = { "burst_buffer", {
+			"slurm_bb_job_process", "slurm_bb_pools", "slurm_bb_setup", "slurm_bb_data_in", "slurm_bb_real_size", "slurm_bb_paths",
+			"slurm_bb_pre_run", "slurm_bb_post_run", "slurm_bb_data_out", "slurm_bb_job_teardown", "slurm_bb_get_status" } },
 	};
 	struct script *s = mem_zalloc(sizeof *s);
-	char *beside = mem_strdup(conf->path);
+	char *beside = mem_strdup(conf_path);
 	enum err e;
 
 	s->name = kinds[kind].name;
 	s->functions = kinds[kind].functions;
 	s->path = mem_printf("%s/%s.lua", dirname(beside), s->name);
 	free(beside);
-	e = script_load(s, conf->clustername, why);
+	e = script_load(s, cluster, why);
 	if (e) {
 		script_close(s);
 		return e;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * job_submit.lua and jobcomp.lua, with the names of functions and fields that such
+ * job_submit.lua, jobcomp.lua and burst_buffer.lua, with the names of functions and fields that such
  * scripts use under Slurm.  One thread at a time for each. */
 #ifndef SLURMCTLD_FILTER_SCRIPT_H
 #define SLURMCTLD_FILTER_SCRIPT_H
@@ -71,10 +71,13 @@ struct script_call {
 	const char *admin_comment;      /* what jobcomp.lua has set it to; NULL: it has not */
 };
 
-enum script_kind { SCRIPT_JOB_SUBMIT, SCRIPT_JOBCOMP };
-/* Load job_submit.lua or jobcomp.lua from the directory of slurm.conf. */
+enum script_kind { SCRIPT_JOB_SUBMIT, SCRIPT_JOBCOMP, SCRIPT_BURST_BUFFER };
+/* Load the script from the directory of slurm.conf. */
 enum err script_open(enum script_kind kind, const struct conf *conf, struct script **out,
 		     struct err_text *why);
+/* The same for a process that has not read slurm.conf. */
+enum err script_open_beside(enum script_kind kind, const char *conf_path, const char *cluster, struct script **out,
+			    struct err_text *why);
 void script_close(struct script *s);
 /* What it may ask for, by the words in its file.  Any thread. */
 #define SCRIPT_READS_JOBS    1u         /* slurm.jobs */

@@ -10,16 +10,17 @@
 #include <time.h>
 
 #include "slurmctld/filter/script.h"
+#include "wire/base/log.h"
 
 struct script {
 	lua_State *lua;
-	const char *name;               /* "job_submit" or "jobcomp" */
+	const char *name;               /* of its file, without ".lua" */
 	const char *const *functions;   /* that it must have, until NULL */
 	char *path;
 	struct timespec changed;        /* of the file that is loaded */
 	struct script_call *call;       /* under way */
 	uint64_t serial;                /* of that call */
-	time_t end;                     /* monotonic: it may run until then */
+	time_t end;                     /* monotonic: it may run until then; 0: for ever */
 	_Atomic unsigned reads;         /* READS_*: what it speaks of */
 };
 
@@ -42,6 +43,8 @@ void whole_push(lua_State *l, uint64_t v);
 /* ---- library.c --------------------------------------------------------- */
 /* The global table "slurm". */
 void library_open(struct script *s, lua_State *l, const char *cluster);
+/* What scripts of this process log goes to that function, not into its own log. */
+void library_log_to(void (*fn)(enum log_level level, const char *text));
 
 /* ---- convert.c --------------------------------------------------------- */
 /* Functions for Lua: a value to text and back.  Errors are errors of the script. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "conf/names.h"
+#include "slurmctld/burst/burst.h"
 #include "slurmctld/dbd/dbd.h"
 #include "slurmctld/filter/filter.h"
 #include "slurmctld/net/conn.h"
@@ -206,6 +207,8 @@ void rpc_core(struct ctld *c, struct request *r)
 		rpc_answer_rc(c, r, E_WRITING_TO_FILE);
 		return;
 	}
+	if (burst_take(c, r))
+		return;
 	hash_script(c, r, &ev);
 	label_owner(c, r, &ev);
 	commit_run(c, &ev, r);

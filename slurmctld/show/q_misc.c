@@ -147,22 +147,6 @@ void rpc_q_licenses(struct ctld *c, struct request *r)
 	rpc_answer(c, r, RESPONSE_LICENSE_INFO, &m);
 }
 
-void rpc_q_bb(struct ctld *c, struct request *r)
-{
-	struct burst_buffer_info_msg m;
-
-	wire_init(&burst_buffer_info_msg_desc, &m);
-	rpc_answer(c, r, RESPONSE_BURST_BUFFER_INFO, &m);
-}
-
-void rpc_q_bb_status(struct ctld *c, struct request *r)
-{
-	struct bb_status_resp_msg m;
-
-	wire_init(&bb_status_resp_msg_desc, &m);
-	rpc_answer(c, r, RESPONSE_BURST_BUFFER_STATUS, &m);
-}
-
 void rpc_q_control(struct ctld *c, struct request *r)
 {
 	struct control_status_msg m;

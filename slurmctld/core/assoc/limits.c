@@ -311,7 +311,7 @@ static void limit_note(struct gate *g, enum limit kind, uint32_t tres, uint64_t 
 	bool minutes = is_of_minutes(kind);
 
 	g->hit.bound = bound;
-	g->hit.unit = tres != TRES_MEM ? minutes ? " minutes" : "" : minutes ? " MB minutes" : " MB";
+	g->hit.unit = tres >= g->c->tres_count || !tres_is_megabytes(g->c, tres) ? minutes ? " minutes" : "" : minutes ? " MB minutes" : " MB";
 }
 
 /* An administrator chose how much of it the job has. */

@@ -59,7 +59,7 @@ void depend_sum_forget(struct core *c, uint32_t array_job_id)
 static struct array_sum sum_of(struct core *c, uint32_t array_job_id)
 {
 	const struct job *head = job_find(c, array_job_id);
-	struct array_sum s = { .job_id = array_job_id, .begun = true, .ended = true, .ok = true };
+	struct array_sum s = { .job_id = array_job_id, .begun = true, .ended = true, .ok = true, .torn_down = true };
 
 	if (head && job_is_pending(head))       /* it starts last, and would be the last to be looked at */
 		return (struct array_sum){ .job_id = array_job_id };
@@ -69,6 +69,7 @@ static struct array_sum sum_of(struct core *c, uint32_t array_job_id)
 	for (const struct job *t = job_array_first(c, array_job_id); t && s.begun; t = job_array_next(t)) {
 		s.begun &= depend_begun(t);
 		s.ended &= depend_ended(t);
+		s.torn_down &= burst_is_over(c, t);
 		s.ok &= depend_ended(t) && job_base(t) == JOB_COMPLETE;
 		s.last_start = t->start_time > s.last_start ? t->start_time : s.last_start;
 	}
@@ -134,8 +135,9 @@ static enum depend_result one_job(struct core *c, const struct cond *d, const st
 	switch (d->kind) {
 	case AFTER:
 		return depend_begun(o) && delay_is_over(c, d, o->start_time) ? DEPEND_MET : DEPEND_WAIT;
+	case AFTER_BURST:
+		return depend_ended(o) && burst_is_over(c, o) ? DEPEND_MET : DEPEND_WAIT;
 	case AFTER_ANY:
-	case AFTER_BURST:       /* nothing is staged out here */
 		return depend_ended(o) ? DEPEND_MET : DEPEND_WAIT;
 	case AFTER_NOT_OK:
 		if (ended_special(o))
@@ -178,7 +180,7 @@ static enum depend_result whole_array(struct core *c, const struct cond *d)
 	if (!all.ended)                 /* a task that failed may run again */
 		return DEPEND_WAIT;
 	if (d->kind == AFTER_ANY || d->kind == AFTER_BURST)
-		return DEPEND_MET;
+		return d->kind == AFTER_ANY || all.torn_down ? DEPEND_MET : DEPEND_WAIT;
 	return ok != (d->kind == AFTER_NOT_OK) ? DEPEND_MET : DEPEND_NEVER;
 }
 

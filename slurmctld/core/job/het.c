@@ -189,10 +189,10 @@ void het_pending_ended(struct core *c, struct job *j, uint32_t state, struct eff
 
 int64_t het_purge_at(const struct core *c, const struct job *l)
 {
-	int64_t last = l->run->end_time;
+	int64_t last = burst_is_over(c, l) ? l->run->end_time : c->now;
 
 	for (const struct job *k = l->ties->het_next; k; k = k->ties->het_next) {
-		if (!job_is_finished(k) || job_is_completing(k))
+		if (!job_is_finished(k) || job_is_completing(k) || !burst_is_over(c, k))
 			last = c->now;
 		last = k->run->end_time > last ? k->run->end_time : last;
 	}

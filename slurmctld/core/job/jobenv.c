@@ -249,7 +249,7 @@ uint32_t batch_environment(struct core *c, struct effects *out, const struct job
 	struct env e = { .out = out };
 
 	het_environment(c, out, j, &het, &hets);
-	e.cap = NAMES_MAX + hets;
+	e.cap = NAMES_MAX + hets + (job_str(j, JS_BURST_ENV) ? strlen(job_str(j, JS_BURST_ENV)) : 0);
 	e.v = arena_alloc(&out->mem, e.cap * sizeof(*e.v));
 	add_array(&e, c, j, true);
 	for (uint32_t i = 0; i < hets; i++)

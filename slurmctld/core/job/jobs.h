@@ -7,6 +7,7 @@
 
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/sched/sched.h"
+#include "slurmctld/core/state/burst.h"
 
 struct cred;
 struct gres_job_rec;
@@ -130,6 +131,10 @@ void gres_prep_fill(struct core *c, struct effects *out, const struct job *j,
 void prep_begin(struct core *c, struct job *j, struct effects *out);
 /* --reboot, before prep_begin(): the job's nodes are marked, and reboot_for_jobs() tells them. */
 void prep_reboot(struct core *c, const struct job *j, struct effects *out);
+/* Have all of the job's nodes booted? */
+bool prep_nodes_ready(const struct core *c, const struct job *j);
+/* The job's srun or salloc prints the text. */
+void job_tell_owner(struct core *c, struct job *j, const char *text, struct effects *out);
 /* Something that it waited for is there: is all ready now? */
 void prep_check(struct core *c, struct job *j, struct effects *out);
 /* How long a prolog or an epilog of the controller may run; 0: for ever. */
@@ -326,12 +331,14 @@ int64_t het_purge_at(const struct core *c, const struct job *leader);
 enum mail_type {
 	MAIL_BEGIN = 1, MAIL_END = 2, MAIL_FAIL = 4, MAIL_REQUEUE = 8, MAIL_TIME100 = 0x10,
 	MAIL_TIME90 = 0x20, MAIL_TIME80 = 0x40, MAIL_TIME50 = 0x80, MAIL_ARRAY_TASKS = 0x200,
-	MAIL_INVALID_DEPEND = 0x400
+	MAIL_STAGE_OUT = 0x100, MAIL_INVALID_DEPEND = 0x400
 };
 /* Can these recipients be given to a mail program?  A list, separated by commas. */
 bool mail_address_valid(const char *list);
 /* Is none of these recipients an option, a command, a file or another header?  Only such a list costs a job its submission. */
 bool mail_address_harmless(const char *list);
+/* The job's burst buffer is gone. */
+void mail_staged_out(struct core *c, const struct job *j, struct effects *out);
 /* The job's dependency cannot be met any more. */
 void mail_never_starts(struct core *c, const struct job *j, struct effects *out);
 /* The job started. */

@@ -103,9 +103,14 @@ enum err job_signal(struct core *c, struct job *j, uint16_t signal, uint16_t fla
 		    uint32_t uid, struct effects *out)
 {
 	bool whole = !(flags & (KILL_STEPS_ONLY | KILL_JOB_BATCH));
+	bool hurry = flags & KILL_HURRY && signal == SIGKILL && whole && j->ties->buffer;
 
+	if (hurry) {
+		j->bitflags |= JOB_KILL_HURRY;
+		job_dirty(c, j);
+	}
 	if (job_is_finished(j))
-		return E_ALREADY_DONE;
+		return hurry ? E_OK : E_ALREADY_DONE;
 	if (cron_job_kept(c, j, flags))
 		return E_CANNOT_CANCEL_CRON_JOB;
 	if (job_is_pending(j)) {

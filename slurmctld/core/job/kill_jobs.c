@@ -168,7 +168,7 @@ static bool kill_jobs_wanted(struct sweep *s, const struct job *j,
 	const char *why;
 
 	id_of_job(&own, j);
-	if (job_is_finished(j)) {
+	if (job_is_finished(j) && !(j->state & JOB_STAGE_OUT && s->m->flags & KILL_HURRY)) {
 		if (id)
 			kill_jobs_answer(s, &own, j->id, E_ALREADY_DONE, NULL);
 		return false;

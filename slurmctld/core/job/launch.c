@@ -46,10 +46,14 @@ void job_environment_add(struct core *c, struct effects *out, const struct job *
 	const char *inx = job_str(j, JS_ARRAY_INX);
 	const struct job_array *a = array_submitted(c, j);
 	uint32_t step;
-	char **v = arena_alloc(&out->mem, 6 * sizeof(*v));     /* one is the caller's */
+	char *paths = granted ? arena_strdup(&out->mem, job_str(j, JS_BURST_ENV)) : NULL, *save = NULL;
+	char **v = arena_alloc(&out->mem, (6 + (paths ? strlen(paths) : 0)) * sizeof(*v));      /* one is the caller's */
 
 	*count = 0;
 	*env = (const char **)v;
+	for (char *line = paths ? strtok_r(paths, "\n", &save) : NULL; line; line = strtok_r(NULL, "\n", &save))
+		if (*line != '=' && strchr(line, '='))
+			v[(*count)++] = line;
 	if (granted && job_is_managed(c, j))
 		v[(*count)++] = arena_printf(&out->mem, "SLURM_STEPMGR=%s",
 					     job_str(j, JS_BATCH_HOST));

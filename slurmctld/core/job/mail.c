@@ -19,6 +19,7 @@ static const struct { uint16_t type; const char *text; } words[] = {
 	{ MAIL_REQUEUE, "Requeued" }, { MAIL_TIME100, "Reached time limit" },
 	{ MAIL_TIME90, "Reached 90% of time limit" }, { MAIL_TIME80, "Reached 80% of time limit" },
 	{ MAIL_TIME50, "Reached 50% of time limit" }, { MAIL_INVALID_DEPEND, "Invalid dependency" },
+	{ MAIL_STAGE_OUT, "StageOut/Teardown" },
 };
 
 /* Mail programs take what begins with '-' for an option, with '|' for a command, and
@@ -96,6 +97,11 @@ static const char *mail_times(struct letter *l, const struct core *c, const stru
 		s = span_text(l->mem, j->start_time - j->submit_time);
 		add(l, "SLURM_JOB_QUEUED_TIME", s);
 		return arena_printf(l->mem, ", Queued time %s", s);
+	}
+	if (type == MAIL_STAGE_OUT) {
+		s = span_text(l->mem, c->now - j->run->end_time);
+		add(l, "SLURM_JOB_STAGE_OUT_TIME", s);
+		return arena_printf(l->mem, " time %s", s);
 	}
 	if (type == MAIL_INVALID_DEPEND || !j->start_time || !end)
 		return "";
@@ -259,6 +265,16 @@ static const struct job *speaker(const struct core *c, const struct job *j)
 void mail_never_starts(struct core *c, const struct job *j, struct effects *out)
 {
 	mail_event(c, speaker(c, j), MAIL_INVALID_DEPEND, out);
+}
+
+void mail_staged_out(struct core *c, const struct job *j, struct effects *out)
+{
+	if (!(j->rare->mail_type & MAIL_STAGE_OUT))
+		return;
+	for (const struct job *t = as_array(j) ? job_array_first(c, j->array_job_id) : NULL; t; t = job_array_next(t))
+		if (!job_is_finished(t) || !burst_is_over(c, t))
+			return;
+	mail_event(c, speaker(c, j), MAIL_STAGE_OUT, out);
 }
 
 void mail_started(struct core *c, const struct job *j, struct effects *out)

@@ -2,7 +2,7 @@
  *
  * From "has its nodes" to "runs", and the controller's part of the end.
  *
- * A job that has been given nodes is CONFIGURING while PrologSlurmctld runs or
+ * A job that has been given nodes is CONFIGURING while PrologSlurmctld or slurm_bb_pre_run runs or
  * nodes boot; only then do node daemons hear of it.  One that ended stays
  * COMPLETING until EpilogSlurmctld is over, too.  Programs that a restart
  * finds unfinished are run again. */
@@ -60,7 +60,7 @@ static uint8_t start_all(struct core *c, struct job *j, enum run_kind kind,
 
 /* ---- before ------------------------------------------------------------ */
 
-static bool nodes_ready(const struct core *c, const struct job *j)
+bool prep_nodes_ready(const struct core *c, const struct job *j)
 {
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		if (c->node[j->alloc->share[i].node]->state & NODE_POWER_AWAY)
@@ -102,8 +102,11 @@ static void prolog_configured(struct core *c, struct job *j, struct effects *out
 
 void prep_check(struct core *c, struct job *j, struct effects *out)
 {
-	if (j->state & JOB_CONFIGURING && job_is_running(j) && !j->run->prolog_ctld &&
-	    nodes_ready(c, j))
+	if (!(j->state & JOB_CONFIGURING) || !job_is_running(j) || j->run->prolog_ctld || !prep_nodes_ready(c, j))
+		return;
+	if (burst_is_awaited(c, j))
+		job_dirty(c, j);        /* its buffer may have waited for the nodes */
+	else
 		prolog_configured(c, j, out);
 }
 
@@ -126,13 +129,13 @@ void prep_reboot(struct core *c, const struct job *j, struct effects *out)
 
 void prep_begin(struct core *c, struct job *j, struct effects *out)
 {
-	bool ready = nodes_ready(c, j);
+	bool ready = prep_nodes_ready(c, j);
 
 	job_run(j)->prep_failed = false;
 	job_run(j)->prolog_ctld = 0;
 	if (c->conf->prologslurmctld.count)
 		job_run(j)->prolog_ctld = start_all(c, j, RUN_PROLOG, &c->conf->prologslurmctld, out);
-	if (!j->run->prolog_ctld && ready) {
+	if (!j->run->prolog_ctld && ready && !burst_is_awaited(c, j)) {
 		job_launch(c, j, out);
 		return;
 	}
@@ -141,7 +144,7 @@ void prep_begin(struct core *c, struct job *j, struct effects *out)
 	job_move(c, j, j->state | JOB_CONFIGURING | (ready ? 0 : JOB_POWER_UP_NODE));
 }
 
-static void tell_owner(struct core *c, struct job *j, const char *text, struct effects *out)
+void job_tell_owner(struct core *c, struct job *j, const char *text, struct effects *out)
 {
 	struct srun_user_msg *m = effects_body(out, SRUN_USER_MSG);
 
@@ -159,7 +162,7 @@ static void prolog_failed(struct core *c, struct job *j, struct effects *out)
 	}
 	effect_log(out, 3, "unable to requeue JobId=%u: %s", j->id,
 		   err_str(j->batch ? E_DISABLED : E_BATCH_ONLY));
-	tell_owner(c, j, "PrologSlurmctld failed, job killed", out);
+	job_tell_owner(c, j, "PrologSlurmctld failed, job killed", out);
 	job_run(j)->req_uid = 0;
 	het_end(c, j, JOB_CANCELLED, out);
 }

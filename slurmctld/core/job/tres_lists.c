@@ -21,12 +21,12 @@ static char *tres_given(struct core *c, const struct job *j)
 		for (uint32_t t = 0; sh->gres && t < types; t++)
 			gres[t] += c->node[sh->node]->gres[t].no_consume ? 0 : sh->gres[t];
 	}
-	s = licenses_tres(c, licenses_taken(j), tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres, 0));
+	s = licenses_tres(c, licenses_taken(j), burst_tres(c, j, tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres, 0)));
 	billing = tres_billing_of(c, j->part, s);
 	free(s);
 	s = tres_format(c, j->alloc->total_cpus, mem, j->alloc->node_count, gres, billing);
 	free(gres);
-	return licenses_tres(c, licenses_taken(j), s);
+	return licenses_tres(c, licenses_taken(j), burst_tres(c, j, s));
 }
 
 void job_tres_note(struct core *c, struct job *j)

@@ -8,6 +8,7 @@
 #include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/offer.h"
+#include "slurmctld/core/state/burst.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
@@ -456,6 +457,8 @@ uint32_t fit_limit_broken(struct core *c, const struct requirements *r, struct a
 		tres_parse(c, tres, 0, v);
 		free(tres);
 	}
+	if (burst_tres_index(c) != NO_VAL)
+		v[burst_tres_index(c)] = burst_size_of(r->job).bytes >> 20;
 	v[TRES_CPU] = p->total_cpus;
 	v[TRES_NODE] = p->node_count;
 	for (uint32_t i = 0; i < p->node_count; i++)

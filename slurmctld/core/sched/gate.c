@@ -9,6 +9,7 @@
  *   account       jobs, minutes and nodes that the association and QOS allow
  *   people        the groups, accounts and QOS that the partition allows
  *   array         tasks at a time
+ *   burst buffer  its data is staged in, where what it asks for is within the limits
  *   licenses      free now, where what it asks for is within the limits
  *   reservation   the job's own has begun, others leave nodes for it
  *   placement     nodes are free, and what they cost is within the limits */
@@ -17,6 +18,7 @@
 #include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/state/burst.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/part_access.h"
 #include "slurmctld/core/state/resv.h"
@@ -140,6 +142,10 @@ uint32_t job_may_start(const struct core *c, const struct job *j, const struct p
 		wait = part_people_refuse(c, j, p, access);
 	if (!wait && array_is_full(c, j))
 		wait = WAIT_ARRAY_TASK_LIMIT;
+	if (!wait && c->burst && burst_wait(c, j)) {
+		wait = assoc_may_ask(c, j, p);
+		return wait ? wait : burst_wait(c, j);
+	}
 	if (!wait && (!licenses_free(c, j) || job_licenses_are_kept(c, j, p))) {
 		wait = assoc_may_ask(c, j, p);  /* what nobody gives back is said first */
 		wait = wait ? wait : WAIT_LICENSES;

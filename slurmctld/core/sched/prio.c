@@ -269,13 +269,13 @@ static double factor_part(const struct core *c, const struct job *j)
 	return max ? (double)j->part->priority_job_factor / max : 0;
 }
 
-static double weight_in(const char *list, const char *name, uint32_t tres)
+static double weight_in(const struct core *c, const char *list, const char *name, uint32_t tres)
 {
 	size_t n = strlen(name);
 
 	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
 		if (strncasecmp(p, name, n) == 0 && p[n] == '=')
-			return tres_weight(p + n + 1, tres);
+			return tres_weight(c, p + n + 1, tres);
 	return 0;
 }
 
@@ -316,7 +316,7 @@ double sched_factor_tres(const struct core *c, const struct job *j, double *each
 	want = arena_zalloc(&mem, c->tres_count * sizeof(*want));
 	tres_parse(c, job_str(j, JS_TRES_REQ), 0, want);
 	for (uint32_t t = 0; t < c->tres_count; t++) {
-		double part = (double)want[t], w = want[t] || each ? weight_in(weights, c->tres[t], t) : 0;
+		double part = (double)want[t], w = want[t] || each ? weight_in(c, weights, c->tres[t], t) : 0;
 
 		if (!(c->conf->priorityflags & NO_NORMAL_TRES))
 			part = has[t] ? part / (double)has[t] : 0;

@@ -27,6 +27,8 @@ enum event_kind {
 	EV_PROGRAM,     /* a program of EFF_RUN with a run number ended */
 	EV_RECORDED,    /* the accounting service has the records up to this one */
 	EV_ACCOUNTS,    /* its accounts, users and QOS as they are now */
+	EV_BURST,       /* the call of an EFF_BURST has returned: job_id, run, text, and status 0 when it went well */
+	EV_POOLS,       /* body: the first struct burst_pool that the script has reported, or NULL */
 	EV_REMARK,      /* something was noticed about a running job: state/remark.h */
 	EV_ADMIN_COMMENT        /* jobcomp.lua has set that of job_id, which had been requeued `run` times */
 };
@@ -43,6 +45,7 @@ struct caller {
 	enum wire_version version;
 	struct wire_addr peer;          /* address of the connection */
 	bool vetted;                    /* its rights were looked at before JobSubmitPlugins */
+	bool buffer_vetted;             /* burst_buffer.lua has accepted its jobs */
 	char host[256];                 /* name the credential's address resolves to, or "" */
 	char user[64];                  /* name of who submits a job, "" unknown */
 	const char *identity;           /* the same user as a credential has described him (wire/identity.h); NULL: not */
@@ -127,6 +130,7 @@ enum effect_kind {
 	EFF_GROUPS,     /* resolve AllowGroups of a partition, or a group of a reservation */
 	EFF_RUN,        /* start a program; EV_PROGRAM when it ends, if run is not 0 */
 	EFF_RUN_KILL,   /* kill PrologSlurmctld of job_id */
+	EFF_BURST,      /* make the call that the buffer of job_id names, in place of one that runs */
 	EFF_DEBUG_LEVEL,/* log level: level (enum log_level as slurm numbers it, 0..9) */
 	EFF_DEBUG_FLAGS,/* DebugFlags: flags_plus, flags_minus */
 	EFF_CLIENT_PING,/* as EFF_CLIENT, and EV_CLIENT_PINGED follows */

@@ -157,7 +157,7 @@ char *tres_format(const struct core *c, uint64_t cpus, uint64_t mem_mb, uint32_t
 	add_count(&b, "cpu=", cpus);
 	if (mem_mb) {
 		strbuf_sep(&b, ",");
-		tres_memory(&b, mem_mb);
+		tres_megabytes(&b, "mem", mem_mb);
 	}
 	add_count(&b, "node=", nodes);
 	add_count(&b, "billing=", billing);

@@ -166,6 +166,7 @@ struct job_ties {
 	struct job *task_next;          /* in the same place of the hash of tasks */
 	struct job *het_next;           /* next component of a heterogeneous job */
 	struct job *dep_prev, *dep_next;/* those that wait for others */
+	struct buffer *buffer;          /* its burst buffer, or NULL */
 	uint32_t dep_bytes;             /* of its text, as counted in core->dep_bytes */
 	uint32_t tasks_running;         /* of an array, in the record with its id: those that count against its throttle */
 	bool dep_listed;                /* among those that wait for others */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "slurmctld/core/state/burst.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/tres.h"
@@ -254,12 +255,12 @@ char *job_tres_asked(struct core *c, const struct job *j)
 	gres_asked(c, j, units);
 	mem = mem_per_gres(c, j, units, mem);
 	if (j->part && j->part->billing_weights) {
-		s = tres_format(c, j->min_cpus, mem, j->min_nodes, units, 0);
+		s = burst_tres(c, j, tres_format(c, j->min_cpus, mem, j->min_nodes, units, 0));
 		s = licenses_tres(c, job_str(j, JS_LICENSES), s);
 		billing = tres_billing_of(c, j->part, s);
 		free(s);
 	}
-	s = tres_format(c, j->min_cpus, mem, j->min_nodes, units, billing);
+	s = burst_tres(c, j, tres_format(c, j->min_cpus, mem, j->min_nodes, units, billing));
 	free(units);
 	return licenses_tres(c, job_str(j, JS_LICENSES), s);
 }

@@ -152,7 +152,7 @@ struct core {
 	struct array_sums {             /* how far arrays are, while many that wait for them are looked at; depend.c */
 		struct array_sum {
 			uint32_t job_id;        /* 0: free */
-			bool begun, ended, ok;  /* of all tasks */
+			bool begun, ended, ok, torn_down;       /* of all tasks */
 			int64_t last_start;
 		} v[4];
 		uint32_t next, keepers;
@@ -175,6 +175,7 @@ struct core {
 	struct step_rows *step_rows;    /* rows of steps that wait for their jobs' rows; while loading */
 	bool no_step_rows;              /* the journal's layout has no TAB_STEP yet */
 	struct core_power power;
+	struct burst *burst;            /* burst.h; NULL: there are no burst buffers */
 	uint64_t last_run;              /* number of programs begun, of this life */
 	struct topo **topo;             /* the network; topo.c */
 	uint32_t topo_count;

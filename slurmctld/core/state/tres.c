@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "slurmctld/core/state/burst.h"
 #include "slurmctld/core/state/records.h"
 #include "wire/base/strbuf.h"
 
@@ -62,6 +63,11 @@ uint32_t tres_find(const struct core *c, const char *name, size_t len)
 	return NO_VAL;
 }
 
+bool tres_is_megabytes(const struct core *c, uint32_t tres)
+{
+	return tres == TRES_MEM || (tres >= TRES_FIXED && strncasecmp(c->tres[tres], "bb/", 3) == 0);
+}
+
 /* Memory counts in megabytes; it may have a unit, and then a fraction: 62.50G. */
 static uint64_t tres_number(const char *p, bool memory)
 {
@@ -89,7 +95,7 @@ void tres_parse(const struct core *c, const char *text, uint64_t dflt, uint64_t 
 		uint32_t i = tres_find(c, p, len);
 
 		if (i != NO_VAL && p[len] == '=')
-			v[i] = tres_number(p + len + 1, i == TRES_MEM);
+			v[i] = tres_number(p + len + 1, tres_is_megabytes(c, i));
 	}
 }
 
@@ -144,13 +150,13 @@ void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t
 		v[i] += units;
 }
 
-double tres_weight(const char *text, uint32_t tres)
+double tres_weight(const struct core *c, const char *text, uint32_t tres)
 {
 	char *end;
 	double w = strtod(text, &end);
 	const char *unit = "KMGTPE", *u = *end >= 'A' ? strchr(unit, *end >= 'a' ? *end - 'a' + 'A' : *end) : NULL;
 
-	if (u && tres == TRES_MEM)      /* it is counted in megabytes */
+	if (u && tres_is_megabytes(c, tres))
 		w *= 1024 * 1024;
 	for (; u && unit <= u; unit++)
 		w /= 1024;
@@ -181,7 +187,7 @@ double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 
 		if (i == NO_VAL || i == TRES_BILLING || list[len] != '=' || named_again(list, len))
 			continue;
-		cost = (double)v[i] * tres_weight(list + len + 1, i);
+		cost = (double)v[i] * tres_weight(c, list + len + 1, i);
 		/* of a node's own resources the dearest, if so configured, with its gres or without */
 		if ((flags & (MAX_TRES | MAX_TRES_GRES) &&
 		     (i == TRES_CPU || i == TRES_MEM || i == TRES_NODE)) ||
@@ -210,7 +216,7 @@ uint64_t tres_billing_of(struct core *c, const struct part *p, const char *text)
 
 /* Megabytes with the largest unit that keeps them a whole number or a half:
  * 1500M, 1.50G, 4G. */
-void tres_memory(struct strbuf *b, uint64_t mb)
+void tres_megabytes(struct strbuf *b, const char *name, uint64_t mb)
 {
 	static const char unit[] = "MGTPE";
 	const char *u = unit;
@@ -221,7 +227,8 @@ void tres_memory(struct strbuf *b, uint64_t mb)
 		half = whole % 1024;
 		whole /= 1024;
 	}
-	strbuf_add(b, "mem=");
+	strbuf_add(b, name);
+	strbuf_addc(b, '=');
 	strbuf_addu(b, whole);
 	if (half)
 		strbuf_add(b, ".50");
@@ -237,8 +244,8 @@ const char *tres_show(const struct core *c, const uint64_t *v, struct arena *mem
 		if (!v[i])
 			continue;
 		strbuf_sep(&b, ",");
-		if (i == TRES_MEM)
-			tres_memory(&b, v[i]);
+		if (tres_is_megabytes(c, i))
+			tres_megabytes(&b, c->tres[i], v[i]);
 		else
 			strbuf_printf(&b, "%s=%llu", c->tres[i], (unsigned long long)v[i]);
 	}
@@ -342,6 +349,8 @@ void tres_of_nodes(const struct core *c, const struct bitset *set, const struct 
 			v[t] = c->license_parts[i].total;
 		free(name);
 	}
+	for (const struct burst_pool *k = c->burst && burst_tres_index(c) != NO_VAL ? c->burst->pools : NULL; k; k = k->next)
+		v[burst_tres_index(c)] += k->total >> 20;
 	count_nodes(c, set, p, v);
 	count_gres(c, set, v);
 	v[TRES_BILLING] = !p && has_prices(c) ? prices_of(c, set) : tres_billing(c, p, v);

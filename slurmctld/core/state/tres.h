@@ -44,8 +44,10 @@ void tres_parse(const struct core *c, const char *text, uint64_t dflt, uint64_t 
 const char *tres_numbers(const struct core *c, const uint64_t *v, bool zeros, struct arena *mem);
 /* "cpu=4,mem=1.50G,billing=4,gres/gpu=2" in mem, as clients show what v counts; NULL: nothing. */
 const char *tres_show(const struct core *c, const uint64_t *v, struct arena *mem);
-/* The same of memory alone, "mem=1500M". */
-void tres_memory(struct strbuf *b, uint64_t mb);
+/* The same of one kind that is counted in megabytes, "mem=1500M". */
+void tres_megabytes(struct strbuf *b, const char *name, uint64_t mb);
+/* Memory is, and so are burst buffers. */
+bool tres_is_megabytes(const struct core *c, uint32_t tres);
 /* What a node has, or what jobs have of it, into v.  It bills what the dearest of its partitions
  * would take for all of it. */
 void tres_of_node(const struct core *c, const struct node *n, bool used, uint64_t *v);
@@ -57,7 +59,7 @@ uint32_t tres_of_gres(const struct core *c, const char *gres);
 /* Units of a gres type (index in core->gres_type) into v, for it and for its bare name. */
 void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v);
 /* The weight of one unit of a resource: "0.25G" is that of 1024 megabytes. */
-double tres_weight(const char *text, uint32_t tres);
+double tres_weight(const struct core *c, const char *text, uint32_t tres);
 /* What v costs under TRESBillingWeights of a partition; its CPUs where there are no weights. */
 double tres_cost(const struct core *c, const struct part *p, const uint64_t *v);
 /* That as the resource "billing" has it, rounded down. */

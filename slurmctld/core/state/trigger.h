@@ -39,6 +39,7 @@ enum trigger_res {
 #define TRIGGER_PRI_DBD_RES_OP     (1u << 17)
 #define TRIGGER_PRI_DB_FAIL        (1u << 18)
 #define TRIGGER_PRI_DB_RES_OP      (1u << 19)
+#define TRIGGER_BURST_BUFFER       (1u << 20)
 #define TRIGGER_DRAINING           (1u << 21)
 #define TRIGGER_RESUME             (1u << 22)
 

@@ -12,7 +12,6 @@
 #include "wire/base/strbuf.h"
 #include "wire/proto/job.h"
 
-#define COMPONENTS_MAX 128      /* as Slurm's commands have it */
 #define NAMES_LONGEST 65536
 
 /* One request while it is looked at. */

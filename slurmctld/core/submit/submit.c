@@ -393,10 +393,7 @@ static enum err check_all(struct core *c, struct draft *t)
 	}
 	if (rc == E_OK)
 		rc = check_gres(c, t);
-	/* Without burst buffers a request for one is a note, as in stock */
-	if (rc == E_OK && t->d->burst_buffer && *t->d->burst_buffer && c->conf->burstbuffertype)
-		rc = E_INVALID_BURST_BUFFER_REQUEST;
-	return rc;
+	return rc == E_OK ? submit_burst(c, t) : rc;
 }
 
 /* A QOS is a row of the database. */
@@ -501,6 +498,10 @@ static void copy_strings(const struct core *c, struct job *j, const struct draft
 	job_str_set(j, JS_ALLOC_NODE, t->alloc_node);
 	job_str_set(j, JS_LICENSES, t->licenses);
 	job_str_set(j, JS_WISHES, t->wishes);
+	if (t->has_buffer) {
+		burst_state_put(j, BURST_PENDING);
+		burst_size_put(j, &t->buffer);
+	}
 	/* the order of the names means something to "arbitrary" only */
 	if ((d->task_dist & DIST_NODE_MASK) != DIST_ARBITRARY)
 		submit_nodes_sort(c, j, JS_REQ_NODES);

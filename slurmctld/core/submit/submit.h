@@ -7,6 +7,8 @@
 
 #include "slurmctld/core/job/jobs.h"
 
+#define COMPONENTS_MAX 128      /* of a heterogeneous job, as Slurm's commands have it */
+
 struct job_desc_msg;
 
 /* Validate and build a job record that is in no list yet.  The job is heap;

@@ -4,6 +4,7 @@
 #ifndef SLUICE_CORE_SUBMIT_I_H
 #define SLUICE_CORE_SUBMIT_I_H
 
+#include "slurmctld/core/state/burst.h"
 #include "slurmctld/core/state/part_access.h"
 #include "slurmctld/core/submit/submit.h"
 
@@ -29,6 +30,8 @@ struct draft {
 	struct job_array *array;
 	char *array_text;               /* of --array=failed:JOBID; NULL: as asked */
 	char *wishes;                   /* of lines #SLUICE; NULL none */
+	bool has_buffer;
+	struct burst_size buffer;
 	struct err_text *why;
 };
 
@@ -53,6 +56,8 @@ enum err gres_shape_settle(struct core *c, const struct gres_texts *x, struct gr
 /* wishes.c: lines #SLUICE of the script, as JS_WISHES has them (heap); NULL: there are none. */
 enum err wishes_read(const struct core *c, const struct job_desc_msg *d, char **out,
 		     struct err_text *why);
+/* submit_burst.c: fills in buffer. */
+enum err submit_burst(const struct core *c, struct draft *t);
 /* learnt.c: mem=auto among them: ask for what jobs of that name took. */
 enum err memory_learnt(const struct core *c, struct draft *t);
 /* again.c: --array=failed:JOBID becomes the numbers of those tasks. */
