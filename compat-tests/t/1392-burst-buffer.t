@@ -214,7 +214,8 @@ def waiting():
     run("sacctmgr -i modify user alice set GrpTRES=bb/lua=-1", c=c)
 
 
-def several():
+def array():
+    """Slurm 26.05 holds all tasks but the last with this script."""
     behave("data_in.wait")
     j = submit("-a 1-4", "#BB_LUA pool=slow capacity=1 task=%a", "echo $SLURM_JOB_ID $SCRATCH >>" + at("tasks"))
     after = submit(f"-d afterburstbuffer:{j}", "")
@@ -224,6 +225,9 @@ def several():
     shows(after, "all tasks end", JobState="COMPLETED")
     ran = dict(line.split() for line in slurp(at("tasks")).splitlines())
     same(sorted((slurp(at(f"script.{t}"))[-2], path == f"/fast/{t}") for t, path in ran.items()), [(n, True) for n in "1234"], "each its own")
+
+
+def components():
     j = submit("", f"{ONE}\n#SBATCH hetjob\n#SBATCH -p normal --mem=10\n#BB_LUA pool=slow capacity=7")
     for k, size in ((j, "fast 1073741824"), (str(int(j) + 1), "slow 7")):
         called(k, "teardown")
@@ -325,6 +329,6 @@ function slurm_bb_get_status(...) return slurm.SUCCESS, table.concat({...}, "+")
 
 
 if OURS or REL == "26.05":
-    main(begin, refusals, life, interactive, room, waiting, several, requeue, failures, *([crashes, kept, other_scripts] if OURS else []))
+    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, crashes, kept, other_scripts] if OURS else []))
 else:
     main(lambda: skip("burst buffers", "the test's script is for 26.05"))

@@ -530,6 +530,17 @@ static enum err job_out(struct export *x, const struct job *j, struct job_record
 	return e;
 }
 
+/* Slurm would not go on with a function of burst_buffer.lua that it has not called itself. */
+static enum err buffer_at_rest(const struct job *j, struct err_text *why)
+{
+	enum burst_state s = burst_state_of(j);
+
+	if (s <= BURST_PENDING || s == BURST_STAGED_IN || s == BURST_RUNNING || s == BURST_COMPLETE)
+		return E_OK;
+	return err_set(why, E_FAIL, "the burst buffer of job %u is being filled or emptied: let slurmctld finish that, "
+		       "or end it with scancel --hurry", j->id);
+}
+
 enum err export_jobs(struct export *x, struct err_text *why)
 {
 	const struct saved_jobs head = { .next_job_id = x->core->next_job_id,
@@ -539,6 +550,8 @@ enum err export_jobs(struct export *x, struct err_text *why)
 
 	export_head(x, SAVED_HEAD);
 	wire_pack(&x->file, &saved_jobs_desc, &head, x->release);
+	for (struct job *j = x->core->job_first; j && !e; j = j->next)
+		e = buffer_at_rest(j, why);
 	for (struct job *j = x->core->job_first; j && !e; j = j->next) {
 		export_shares_sort(x->core, j);
 		e = job_out(x, j, m, why);

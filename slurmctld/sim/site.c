@@ -194,6 +194,7 @@ void site_wants(struct vcluster *v, struct job_desc_msg *d)
 	wants_shape(v, d);
 	wants_layout(v, d);
 	wants_place(v, d);
+	buffers_want(v, d);
 	if (v->kind->wild)
 		wild_wants(v, d);
 }

@@ -124,6 +124,10 @@ void vcluster_collect(struct vcluster *v, bool lost)
 						.status = v->calm || vcluster_rnd(v, 10) ? 0 : 1 << 8 });
 		if (e->kind == EFF_RUN && e->run_kind == RUN_POWER && !lost)
 			power_switched(v, e);
+		if (e->kind == EFF_BURST && !lost)
+			mail(v, (struct vmail){ .kind = MAIL_BUFFER, .job_id = e->job_id, .sluid = e->run });
+		if (v->buffers && !lost)
+			buffers_note(v, e);
 		told_note(v, e);
 		if (e->body && e->kind <= EFF_CLIENT)
 			body_pack(e);
@@ -301,6 +305,9 @@ static void deliver(struct vcluster *v, const struct vmail *m)
 	case MAIL_REGISTER:
 		node_registers(v, m->node);
 		break;
+	case MAIL_BUFFER:
+		buffers_return(v, m);
+		break;
 	case MAIL_PROGRAM:
 		step(&v->w, &(struct core_event){ .kind = EV_PROGRAM, .run_kind = m->type, .run = m->sluid, .job_id = m->job_id,
 						  .status = (int)m->status });
@@ -405,7 +412,7 @@ static void controller_dies(struct vcluster *v)
 			before[n++] = job_row_now(&v->w, &v->w.row[i]);
 	/* Answers to the dead one go nowhere. */
 	for (uint32_t i = 0; i < v->mails;)
-		if (v->mail[i].kind == MAIL_RESULT || v->mail[i].kind == MAIL_PROGRAM)
+		if (v->mail[i].kind == MAIL_RESULT || v->mail[i].kind == MAIL_PROGRAM || v->mail[i].kind == MAIL_BUFFER)
 			v->mail[i] = v->mail[--v->mails];
 		else
 			i++;
@@ -421,8 +428,8 @@ static void controller_dies(struct vcluster *v)
 		if (!j)
 			vcluster_fault(v, "job %u is gone after a restart", (uint32_t)before[i].key);
 		/* Nodes and kinds of gres that are gone leave their jobs.  A start looks anew at dependencies,
-		 * and at jobs whose nodes are being woken. */
-		if (j && !v->reconfigs && !(looks_anew && job_is_pending(j)) && !(v->kind->wild && j->start_time == v->w.now)) {
+		 * and at jobs whose nodes are being woken, and takes up buffers. */
+		if (j && !v->reconfigs && !j->ties->buffer && !(looks_anew && job_is_pending(j)) && !(v->kind->wild && j->start_time == v->w.now)) {
 			image_put_job(v->w.c, &out, j);
 			if (out.v[0].image_len != before[i].len ||
 			    memcmp(out.v[0].image, before[i].image, before[i].len) != 0)
@@ -431,11 +438,12 @@ static void controller_dies(struct vcluster *v)
 		effects_fini(&out);
 		free(before[i].image);
 	}
+	buffers_report(v);
 }
 
 static void reconfigure(struct vcluster *v, const char *text)
 {
-	struct core_event ev = { .kind = EV_RECONFIG, .conf = files_read(text) };
+	struct core_event ev = { .kind = EV_RECONFIG, .conf = buffers_conf(v, text) };
 
 	/* read again as it was, everything has to hold as before */
 	v->reconfigs += v->kind->conf[1] != NULL;
@@ -484,7 +492,8 @@ void vcluster_begin(struct vcluster *v, uint64_t seed)
 	v->kind = vkind_of(seed);
 	if (!v->kind->conf)
 		site_draw(v);
-	world_begin_with(&v->w, files_read(v->kind->conf[0]));
+	v->buffers = seed >= BUFFER_SEEDS;
+	world_begin_with(&v->w, buffers_conf(v, v->kind->conf[0]));
 	for (uint32_t i = 0; i < VNODES; i++) {
 		v->node[i].name = ((const char *[]){ "c1", "c2", "c3", "c4", "q1", "c5" })[i];
 		v->node[i].up = true;
@@ -495,6 +504,7 @@ void vcluster_begin(struct vcluster *v, uint64_t seed)
 	vcluster_collect(v, false);
 	if (v->kind->site)
 		site_accounts(v, true);
+	buffers_report(v);
 }
 
 void vcluster_end(struct vcluster *v)
@@ -616,11 +626,11 @@ static bool was_spoilt(struct vcluster *v, const struct job *j)
 	return true;
 }
 
-/* With bf_max_job_user such jobs use up their users' turns, as in stock.  Of wild.c's jobs any may be spoilt. */
+/* With bf_max_job_user such jobs use up their users' turns, and they keep their burst buffers, as in stock.  Of wild.c's jobs any may be spoilt. */
 static void cancel_spoilt(struct vcluster *v)
 {
 	for (const struct job *j = v->w.c->job_first; j; j = j->next)
-		if (v->kind->wild ? !job_is_finished(j) : was_spoilt(v, j))
+		if (v->kind->wild ? !job_is_finished(j) : was_spoilt(v, j) || (v->buffers && never_starts(j)))
 			user_cancels(v, j, 0);
 }
 
@@ -650,6 +660,7 @@ static bool all_is_back(struct vcluster *v)
 			some_mail(v);
 	}
 	told_check(v);
+	buffers_check_gone(v);
 	for (uint32_t i = 0; i < VNODES && !v->kind->wild; i++)
 		for (uint32_t k = 0; k < v->node[i].tasks && node_find(v->w.c, v->node[i].name); k++)
 			if (!job_find(v->w.c, v->node[i].task[k].job_id))
@@ -674,7 +685,7 @@ bool vcluster_settle(struct vcluster *v)
 			some_mail(v);
 		if (v->kind->site && round == 40)
 			site_opens(v);
-		if (v->kind->wild ? round >= 50 : round == 1000 && strstr(v->kind->conf[0], "bf_max_job_user"))
+		if (v->kind->wild ? round >= 50 : v->buffers ? round % 50 == 49 : round == 1000 && strstr(v->kind->conf[0], "bf_max_job_user"))
 			cancel_spoilt(v);
 		resume_all(v);
 		users_release(v);

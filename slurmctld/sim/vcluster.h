@@ -37,6 +37,7 @@ enum vmail_kind {
 	MAIL_TO_NODE,           /* an effect for one node */
 	MAIL_RESULT,            /* its answer */
 	MAIL_BATCH_DONE, MAIL_PROLOG, MAIL_EPILOG, MAIL_REGISTER,
+	MAIL_BUFFER,            /* a function of burst_buffer.lua returns: sluid is the number of the call */
 	MAIL_PROGRAM            /* one at the controller has ended: type is its run_kind, sluid its number */
 };
 
@@ -66,6 +67,7 @@ struct vwish {
 	int64_t room_at;        /* and when last */
 	uint32_t in_vain;       /* how often it was suspended for a job that did not start */
 	uint32_t throttle;      /* tasks at a time; 0 any */
+	enum { DATA_NONE, DATA_ROOM, DATA_THERE, DATA_IN_USE } data;    /* in its burst buffer */
 };
 
 /* Configurations to live in: with what users can ask for there. */
@@ -99,6 +101,7 @@ struct vcluster {
 	uint64_t trace;         /* hash of everything that happened */
 	char fault[400];        /* first broken invariant */
 	bool calm;              /* no more trouble: let everything end */
+	bool buffers;           /* there are burst buffers: from BUFFER_SEEDS on */
 	bool limited;           /* the accounts have their limits */
 	uint32_t restarts, crashes, reconfigs, reservations;
 	struct vview jobs, nodes;
@@ -174,6 +177,19 @@ void accounts_change(struct vcluster *v, struct accounts_lists *all, struct slur
 /* files.c: that slurm.conf, with topology.yaml if it names a Topology=, and resources.yaml if it has this line. */
 #define WITH_RESOURCES "# resources.yaml\n"
 struct conf *files_read(const char *slurm_conf);
+
+/* buffers.c */
+#define BUFFER_SEEDS 10000000
+/* files_read(), with a BurstBufferType where v has buffers. */
+struct conf *buffers_conf(const struct vcluster *v, const char *slurm_conf);
+/* slurm_bb_pools answers. */
+void buffers_report(struct vcluster *v);
+void buffers_want(struct vcluster *v, struct job_desc_msg *d);
+/* An effect that is carried out. */
+void buffers_note(struct vcluster *v, const struct effect *e);
+void buffers_return(struct vcluster *v, const struct vmail *m);
+/* When all jobs are over. */
+void buffers_check_gone(struct vcluster *v);
 
 /* told.c: an effect that may be for the accounts or the store of scripts; do they agree with the jobs? */
 void told_note(struct vcluster *v, const struct effect *e);

@@ -82,7 +82,7 @@ static void rpc_as(struct world *w, uint32_t uid, uint16_t type, const void *bod
 {
 	struct core_event ev = {
 		.kind = EV_RPC, .conn = 7, .type = type, .body = body,
-		.caller = { .uid = uid, .gid = uid, .root_or_slurm = uid == 0, .super = uid == 0,
+		.caller = { .buffer_vetted = true, .uid = uid, .gid = uid, .root_or_slurm = uid == 0, .super = uid == 0,
 			    .operator_ = uid == 0, .version = V24_11,
 			    .peer = { .family = 2, .ip = { 127, 0, 0, 1 } }, .host = "login" },
 	};
