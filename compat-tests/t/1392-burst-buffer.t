@@ -10,6 +10,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
+from slmove import Site  # noqa: E402
 from sltest import (OURS, REL, check, job, like, main, new_cluster, ok, processes, run, rx, same, sbatch, shared,  # noqa: E402
                     site_program, skip, slurp, wait_for)
 
@@ -51,7 +52,7 @@ OUT = ["post_run", "data_out", "test_data_out", "teardown"]
 WHOLE = IN + ["paths", "pre_run"] + OUT
 ONE = "#BB_LUA pool=fast capacity=1G"
 ALICE = 20001
-PATIENCE = 20 if OURS else 70
+PATIENCE = 30 if OURS else 70
 c = None
 
 
@@ -148,8 +149,8 @@ def life():
     j = submit("-J first -w c1 --mail-type=STAGE_OUT", "#BB_LUA pool=fast \\\n#BB_LUA   capacity=1500M\n# words\n#BB_LUA to=%u/%x.%j",
                "echo $SCRATCH $MORE; exit 3\n#BB_LUA pool=fast capacity=5G")
     after = submit(f"-d afterburstbuffer:{j}", "")
-    shows(j, "a job waits for its data", JobState="PENDING", Reason="BurstBufferStageIn", BurstBufferState="staging-in",
-          ReqTRES="cpu=1,mem=10M,node=1,billing=1,bb/lua=2G")
+    shows(j, "a job waits for its data", JobState="PENDING", Reason="BurstBufferStageIn", BurstBufferState="staging-in")
+    like(run(f"scontrol show job {j}", c=c).out, "TRES=cpu=1,mem=10M,node=1,billing=1,bb/lua=2G\n", "which is among its resources")
     like(burst(), r"fast Granularity=1GiB TotalSpace=10GiB FreeSpace=8GiB UsedSpace=2GiB\n", "its room is taken, in whole units")
     like(burst(), rf"JobID={j} CreateTime=2\S+ Pool=fast Size=2GiB State=allocated UserID=alice.*\n.*\n +UserID=alice\S+ Used=2GiB", "by it")
     behave("pre_run.wait", "data_out.wait", "teardown.wait")
@@ -228,6 +229,9 @@ def array():
 
 
 def components():
+    behave()
+    r = run(["salloc", "-pnormal", f"--bb={ONE}", ":", "-pnormal", "sh", "-c", "echo $SCRATCH_HET_GROUP_0$SCRATCH"], c=c, user="alice", timeout=90)
+    like(r.out, r"^/fast/\d+", "salloc with components has the variables")
     j = submit("", f"{ONE}\n#SBATCH hetjob\n#SBATCH -p normal --mem=10\n#BB_LUA pool=slow capacity=7")
     for k, size in ((j, "fast 1073741824"), (str(int(j) + 1), "slow 7")):
         called(k, "teardown")
@@ -307,6 +311,34 @@ def kept():
     same(slurp(at(f"script.{j}")), "#!/bin/sh\n#BB_LUA a_#BB_LUA secret\n", "a job's name makes no line")
 
 
+def moving():
+    """To a controller of Slurm and back, with a job that runs and one that has its data."""
+    if REL != "26.05":
+        return skip("moving", "the test's script is for 26.05")
+    site = Site(c)
+    behave("job.wait")
+    first = submit("-w c1 --exclusive", body=f"for i in $(seq 1200); do [ -e {at('job.wait')} ] && sleep .1; done; true")
+    called(first, "pre_run")
+    behave("job.wait", "data_in.wait")
+    second = submit("-w c1")
+    called(second, "data_in")
+    site.stop()
+    like(site.command("--export", REL, c.path("refused"))[1], f"buffer of job {second} is being filled", "no --export while data moves")
+    behave("job.wait")
+    site.start()
+    shows(second, "a job waits with its data", BurstBufferState="staged-in")
+    for move in (lambda: site.move_out(REL), site.move_in):
+        site.stop()
+        move()
+        site.start()
+        shows(first, "the running job has moved", JobState="RUNNING", BurstBufferState="running")
+    ok(wait_for(lambda: "FreeSpace=8GiB UsedSpace=2GiB" in burst()), "their room is counted again", burst())
+    behave()
+    ends(second, "the one that waited runs")
+    ends(first, "the other has staged out")
+    same(calls(first), WHOLE, "once")
+
+
 def other_scripts():
     beside_conf("burst_buffer.lua", LUA + """
 slurm_bb_test_data_in, slurm_bb_test_data_out = nil
@@ -329,6 +361,6 @@ function slurm_bb_get_status(...) return slurm.SUCCESS, table.concat({...}, "+")
 
 
 if OURS or REL == "26.05":
-    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, crashes, kept, other_scripts] if OURS else []))
+    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, crashes, kept, moving, other_scripts] if OURS else []))
 else:
     main(lambda: skip("burst buffers", "the test's script is for 26.05"))

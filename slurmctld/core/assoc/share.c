@@ -145,16 +145,6 @@ void rpc_usage_set(struct core *c, const struct core_event *ev, struct effects *
 	effect_reply_rc(out, ev, E_OK);
 }
 
-/* Days since 1970 to months since year 0. */
-static int64_t month_of(int64_t days)
-{
-	int64_t z = days + 719468, era = z / 146097, doe = z % 146097;
-	int64_t yoe = (doe - doe / 1460 + doe / 36524 - doe / 146096) / 365;
-	int64_t doy = doe - (365 * yoe + yoe / 4 - yoe / 100), mp = (5 * doy + 2) / 153;
-
-	return (yoe + era * 400) * 12 + mp + 2;         /* years begin in March there */
-}
-
 /* The number of the period of PriorityUsageResetPeriod that a time is in. */
 static int64_t reset_period(const struct core *c, int64_t t)
 {
@@ -163,9 +153,9 @@ static int64_t reset_period(const struct core *c, int64_t t)
 	switch (c->conf->priorityusageresetperiod) {
 	case 2: return days;                            /* DAILY */
 	case 3: return (days + 4) / 7;                  /* WEEKLY, from Sunday */
-	case 4: return month_of(days);
-	case 5: return month_of(days) / 3;
-	case 6: return month_of(days) / 12;
+	case 4: return date_of(days).months;
+	case 5: return date_of(days).months / 3;
+	case 6: return date_of(days).months / 12;
 	default: return 0;
 	}
 }

@@ -14,7 +14,6 @@
  *
  * A state is in the journal before its first function is called, and a buffer has one call at a time. */
 #include <stdlib.h>
-#include <time.h>
 
 #include "conf/value.h"
 #include "slurmctld/core/burst/buffers.h"
@@ -257,13 +256,14 @@ void burst_settle(struct core *c, bool retry, struct effects *out)
 static void comment_add(struct core *c, struct job *j, const char *name, const char *said, struct effects *out)
 {
 	const char *before = job_str(j, JS_SYSTEM_COMMENT);
-	struct tm t;
+	int64_t local = c->now + c->utc_offset;
+	struct date d = date_of(local / 86400);
 
-	if ((before && strlen(before) >= COMMENT_MAX) || !gmtime_r(&(time_t){ (time_t)(c->now + c->utc_offset) }, &t))
+	if (before && strlen(before) >= COMMENT_MAX)
 		return;
 	job_str_set(j, JS_SYSTEM_COMMENT,
-		    arena_printf(&out->mem, "%s%s%02d/%02d/%02d %02d:%02d:%02d burst_buffer/lua: %s: %s", before ? before : "", before ? "\n" : "",
-				 t.tm_mon + 1, t.tm_mday, t.tm_year % 100, t.tm_hour, t.tm_min, t.tm_sec, name, said));
+		    arena_printf(&out->mem, "%s%s%02d/%02d/%02d %s burst_buffer/lua: %s: %s", before ? before : "", before ? "\n" : "",
+				 (int)(d.months % 12 + 1), d.day, (int)(d.months / 12 % 100), span_text(&out->mem, local % 86400), name, said));
 }
 
 static void pre_run_failed(struct core *c, struct job *j, const char *text, struct effects *out)

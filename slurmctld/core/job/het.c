@@ -105,14 +105,14 @@ void het_environment(const struct core *c, struct effects *out, const struct job
 
 /* ---- allocations ------------------------------------------------------- */
 
-struct job_info_list_msg *het_response(struct core *c, struct effects *out, struct job *l,
+struct job_info_list_msg *het_response(struct core *c, struct effects *out, struct job *l, bool granted,
 				       struct job_info_list_msg *m)
 {
 	m->resp = arena_alloc(&out->mem, het_count(l) * sizeof(*m->resp));
 	m->cnt = 0;
 	for (struct job *k = l; k; k = k->ties->het_next) {
 		wire_init(&resource_allocation_response_msg_desc, &m->resp[m->cnt]);
-		alloc_response_fill(c, out, k, false, &m->resp[m->cnt++]);
+		alloc_response_fill(c, out, k, granted, &m->resp[m->cnt++]);
 	}
 	return m;
 }
@@ -127,7 +127,7 @@ void het_notify_alloc(struct core *c, struct job *j, struct effects *out)
 		if (job_is_pending(k))
 			return;
 	job_tell_srun(c, l, RESPONSE_HET_JOB_ALLOCATION,
-		      het_response(c, out, l, effects_body(out, RESPONSE_HET_JOB_ALLOCATION)),
+		      het_response(c, out, l, true, effects_body(out, RESPONSE_HET_JOB_ALLOCATION)),
 		      out);
 }
 

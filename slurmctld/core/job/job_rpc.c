@@ -86,7 +86,7 @@ void rpc_het_alloc_info(struct core *c, const struct core_event *ev, struct effe
 				waits ? E_JOB_PENDING : E_NOT_HET_JOB_LEADER);
 		return;
 	}
-	r = het_response(c, out, j, effect_reply(out, ev, RESPONSE_HET_JOB_ALLOCATION));
+	r = het_response(c, out, j, false, effect_reply(out, ev, RESPONSE_HET_JOB_ALLOCATION));
 	for (uint32_t i = 0; i < r->cnt; i++, j = j->ties->het_next)
 		r->resp[i].start_protocol_ver = job_common_release(c, j, ev->caller.version);
 }

@@ -307,7 +307,7 @@ bool het_is_whole(const struct core *c);
 void het_launch(struct core *c, struct job *j, struct effects *out);
 void het_notify_alloc(struct core *c, struct job *j, struct effects *out);
 /* The allocations of all components, as a client gets them. */
-struct job_info_list_msg *het_response(struct core *c, struct effects *out, struct job *leader,
+struct job_info_list_msg *het_response(struct core *c, struct effects *out, struct job *leader, bool granted,
 				       struct job_info_list_msg *m);
 /* Add what the script's environment says of every component. */
 void het_environment(const struct core *c, struct effects *out, const struct job *j,

@@ -457,8 +457,8 @@ uint32_t fit_limit_broken(struct core *c, const struct requirements *r, struct a
 		tres_parse(c, tres, 0, v);
 		free(tres);
 	}
-	if (burst_tres_index(c) != NO_VAL)
-		v[burst_tres_index(c)] = burst_size_of(r->job).bytes >> 20;
+	if (tres_of_buffers(c) != NO_VAL)
+		v[tres_of_buffers(c)] = burst_size_of(r->job).bytes >> 20;
 	v[TRES_CPU] = p->total_cpus;
 	v[TRES_NODE] = p->node_count;
 	for (uint32_t i = 0; i < p->node_count; i++)

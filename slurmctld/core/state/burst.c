@@ -146,14 +146,9 @@ bool burst_is_over(const struct core *c, const struct job *j)
 	return s == BURST_NONE || s == BURST_COMPLETE;
 }
 
-uint32_t burst_tres_index(const struct core *c)
-{
-	return c->conf->burst.directive ? tres_find(c, "bb/lua", 6) : NO_VAL;
-}
-
 char *burst_tres(const struct core *c, const struct job *j, char *tres)
 {
-	uint64_t mb = burst_tres_index(c) == NO_VAL ? 0 : burst_size_of(j).bytes >> 20;
+	uint64_t mb = tres_of_buffers(c) == NO_VAL ? 0 : burst_size_of(j).bytes >> 20;
 	struct strbuf b = { 0 };
 	const char *rest;
 

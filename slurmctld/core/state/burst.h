@@ -77,8 +77,6 @@ bool burst_is_awaited(const struct core *c, const struct job *j);
 /* Is nothing left of the buffer of a job that has ended? */
 bool burst_is_over(const struct core *c, const struct job *j);
 
-/* Where buffers are counted among the TRES, in megabytes; NO_VAL: nowhere. */
-uint32_t burst_tres_index(const struct core *c);
 /* tres, a list on the heap which is taken, with the job's buffer. */
 char *burst_tres(const struct core *c, const struct job *j, char *tres);
 

@@ -274,6 +274,20 @@ struct core {
 /* Handles one request of a client or a node; its answer is among the effects. */
 typedef void core_rpc(struct core *c, const struct core_event *ev, struct effects *out);
 
+struct date {
+	int64_t months;         /* since year 0 */
+	int day;                /* of the month, from 1 */
+};
+/* days: since 1970 */
+static inline struct date date_of(int64_t days)
+{
+	int64_t z = days + 719468, era = z / 146097, doe = z % 146097;
+	int64_t yoe = (doe - doe / 1460 + doe / 36524 - doe / 146096) / 365;
+	int64_t doy = doe - (365 * yoe + yoe / 4 - yoe / 100), mp = (5 * doy + 2) / 153;
+
+	return (struct date){ (yoe + era * 400) * 12 + mp + 2, (int)(doy - (153 * mp + 2) / 5 + 1) };   /* years begin in March there */
+}
+
 /* Is a moment that may be unset (0) over? */
 static inline bool time_due(int64_t t, int64_t now) { return t && t <= now; }
 

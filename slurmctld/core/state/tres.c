@@ -134,6 +134,11 @@ uint32_t tres_of_gres(const struct core *c, const char *gres)
 	return tres_find(c, name, strlen(name));
 }
 
+uint32_t tres_of_buffers(const struct core *c)
+{
+	return c->conf->burst.directive ? tres_find(c, "bb/lua", 6) : NO_VAL;
+}
+
 void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v)
 {
 	uint32_t i;
@@ -349,8 +354,8 @@ void tres_of_nodes(const struct core *c, const struct bitset *set, const struct 
 			v[t] = c->license_parts[i].total;
 		free(name);
 	}
-	for (const struct burst_pool *k = c->burst && burst_tres_index(c) != NO_VAL ? c->burst->pools : NULL; k; k = k->next)
-		v[burst_tres_index(c)] += k->total >> 20;
+	for (const struct burst_pool *k = c->burst && tres_of_buffers(c) != NO_VAL ? c->burst->pools : NULL; k; k = k->next)
+		v[tres_of_buffers(c)] += k->total >> 20;
 	count_nodes(c, set, p, v);
 	count_gres(c, set, v);
 	v[TRES_BILLING] = !p && has_prices(c) ? prices_of(c, set) : tres_billing(c, p, v);

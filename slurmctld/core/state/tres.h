@@ -56,6 +56,8 @@ void tres_of_node(const struct core *c, const struct node *n, bool used, uint64_
 void tres_of_nodes(const struct core *c, const struct bitset *set, const struct part *p, uint64_t *v);
 /* Where "gpu" or "gpu:a100" is counted; NO_VAL: nowhere. */
 uint32_t tres_of_gres(const struct core *c, const char *gres);
+/* The same for burst buffers. */
+uint32_t tres_of_buffers(const struct core *c);
 /* Units of a gres type (index in core->gres_type) into v, for it and for its bare name. */
 void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v);
 /* The weight of one unit of a resource: "0.25G" is that of 1024 megabytes. */

@@ -254,7 +254,7 @@ void rpc_alloc_het(struct core *c, const struct core_event *ev, struct effects *
 		/* The answer is always that it waits, though nodes may be free: scripts look for
 		 * those words.  The next pass starts it. */
 		leader = submit_all(c, &t);
-		het_response(c, out, leader, effect_reply(out, ev, RESPONSE_HET_JOB_ALLOCATION));
+		het_response(c, out, leader, false, effect_reply(out, ev, RESPONSE_HET_JOB_ALLOCATION));
 		effect_log(out, 3, "sched: HetJobId=%u components=%u queued", leader->id, t.count);
 		depend_all(c, &t, out);
 	}
