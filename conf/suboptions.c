@@ -13,9 +13,10 @@
 #include <strings.h>
 
 #include "conf/keys.h"
+#include "conf/value.h"
 #include "wire/base/words.h"
 
-enum sub_type { SUB_WORD, SUB_NUM, SUB_SIZE, SUB_REAL, SUB_CHOICE, SUB_TEXT };
+enum sub_type { SUB_WORD, SUB_NUM, SUB_SIZE, SUB_REAL, SUB_CHOICE, SUB_SPAN, SUB_TEXT };
 enum sub_effect { HERE, USER, NONE };
 
 #define COUNT   ""
@@ -25,6 +26,7 @@ enum sub_effect { HERE, USER, NONE };
 #define USEC    "microseconds"
 #define WORD                SUB_WORD, NULL, 0, 0
 #define TEXT                SUB_TEXT, NULL, 0, 0
+#define SPAN                SUB_SPAN, NULL, 0, 0
 #define NUM(unit, lo, hi)   SUB_NUM, unit, lo, hi
 #define SIZE(lo, hi)        SUB_SIZE, "bytes", lo, hi
 #define REAL(lo, hi)        SUB_REAL, "", lo, hi
@@ -174,6 +176,17 @@ static void take_real(const struct reading *r, const struct sub *s, struct conf_
 	say(r, s, v->text, text);
 }
 
+static void take_span(const struct reading *r, const struct sub *s, struct conf_sub_value *v)
+{
+	uint32_t sec;
+
+	v->set = value_seconds(v->text, &sec);
+	if (v->set)
+		v->number = sec;
+	else
+		say(r, s, v->text, "is no time such as 10 (minutes) or 1:30:00, and does not count");
+}
+
 static void take_choice(const struct reading *r, const struct sub *s, struct conf_sub_value *v)
 {
 	char text[100];
@@ -204,6 +217,9 @@ static void take_value(const struct reading *r, const struct sub *s, struct conf
 		break;
 	case SUB_CHOICE:
 		take_choice(r, s, v);
+		break;
+	case SUB_SPAN:
+		take_span(r, s, v);
 		break;
 	case SUB_REAL:
 		take_real(r, s, v);

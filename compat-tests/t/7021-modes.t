@@ -89,6 +89,20 @@ def without_reboot(c):
     clear(c)
 
 
+def delayed(c):
+    c.write_conf(SchedulerParameters="delay_boot=10")
+    run("scontrol reconfigure", c=c)
+    patient, j = submit(c, "-C mig=off -w c1"), submit(c, "-C mig=on -w c1")
+    ok(runs_on(c, j, "c1"), "delay_boot: a node keeps its feature for a job that came later", job(j, c))
+    same((state(patient, c), job(patient, c)["DelayBoot"]), ("PENDING", "00:10:00"), "the first one waits")
+    clear(c)
+    began = time.time()
+    ok(runs_on(c, submit(c, "-C mig=off -w c1 --delay-boot=0:06"), "c1") and time.time() - began > 5, "--delay-boot: for so long")
+    c.write_conf(SchedulerParameters=None)
+    run("scontrol reconfigure", c=c)
+    clear(c)
+
+
 def failures(c):
     check(["sbatch", "-p", "normal", "-C", "&".join(["(nps1|mig=on)"] * 7), "--wrap", "true"], "128 choices", rc=1, err=rx("Invalid feature"), c=c)
     write(shared("deaf", c), "")
@@ -102,7 +116,7 @@ def failures(c):
 
 def all_of_them():
     c = site()
-    for part in (by_reboot, *[without_reboot] * REBOOTLESS, *[failures] * OURS):
+    for part in (by_reboot, *[without_reboot, delayed] * REBOOTLESS, *[failures] * OURS):
         part(c)
 
 

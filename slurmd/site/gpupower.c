@@ -20,7 +20,6 @@
 #include "slurmd/site/gpus.h"
 #include "slurmd/site/sysfile.h"
 
-#define NVIDIA_MAJOR 195
 #define EVERY_MS 1000
 #define STALE_USEC 10000000     /* a power that is older says nothing of now */
 

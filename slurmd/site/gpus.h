@@ -16,6 +16,7 @@
 #include "conf/conf.h"
 
 #define GPUS_MAX 256            /* of one machine */
+#define NVIDIA_MAJOR 195        /* of /dev/nvidia0 */
 
 /* In slurmd: the GPUs of this machine, in mem.  how: a word of AutoDetect=, or NULL.  Each
  * way to look is tried once in the life of slurmd and its answer kept: a driver that hangs

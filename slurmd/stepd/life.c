@@ -472,7 +472,7 @@ static void life_reap(struct step *s)
 	while ((pid = wait4(-1, &status, WNOHANG, &ru)) > 0) {
 		proc_gone(pid);
 		if (mpi_reaped(pid) || container_reaped(pid) || unkillable_reaped(pid) ||
-		    gpu_use_reaped(pid) || profile_reaped(pid, status))
+		    gpu_use_reaped(pid) || step_gpu_speed_reaped(pid) || profile_reaped(pid, status))
 			continue;
 		life_reaped(s, pid, status, &ru);
 	}
@@ -709,6 +709,7 @@ void life_check(struct step *s)
 		if (s->kind != KIND_BATCH)      /* the output of a job has the last words of plugins, too */
 			stderr_close();
 		step_speed_end(s);
+		step_gpu_speed_end();
 		plugins_end(s);
 		stderr_close();
 		if (s->io)
@@ -767,20 +768,6 @@ static void io_idle(void *arg)
 	life_check(arg);
 }
 
-/* Nobody sets frequencies of GPUs here, and the word for that is stock's. */
-static void gpu_freq_tell(const struct step *s)
-{
-	const char *asked = s->launch && s->launch->tres_freq ? s->launch->tres_freq : "";
-	struct gres_have h;
-
-	if (gres_of_job(s) || !(strstr(asked, "gpu:") || (!*asked && s->conf->gpufreqdef)))
-		return;
-	h = gres_have(s, "gpu");
-	if (h.count)
-		(void)dprintf(STDERR_FILENO, "GpuFreq=control_disabled\n");
-	free(h.v);
-}
-
 /* Plugins and PAM come before the user's files: they may bring the ticket for the file server, or make the
  * directory.  What they say so far is for the node's log. */
 static enum err files_open(struct step *s)
@@ -810,7 +797,7 @@ static void life_launch(struct step *s)
 	}
 	if (e == E_OK) {
 		x11_env(s);
-		gpu_freq_tell(s);
+		step_gpu_speed_begin(s);
 		step_speed_begin(s);
 		e = container_ready(s);
 	}

@@ -18,6 +18,7 @@
 #include "daemon/process.h"
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/stepd/mpi/mpi.h"
+#include "slurmd/site/gpuclocks.h"
 #include "slurmd/site/gpupower.h"
 #include "slurmd/site/gpus.h"
 #include "slurmd/stepd/stepmgr_server.h"
@@ -229,6 +230,8 @@ int main(int argc, char **argv)
 		return gpus_look(argv[2]);
 	if (argc == 2 && streq(argv[1], "gpu-use"))
 		return gpu_use_serve(0);
+	if (argc > 3 && streq(argv[1], "gpu-clocks"))
+		return gpu_clocks_serve(argv[2], argv + 3);
 	if (argc == 3 && streq(argv[1], "gpu-power"))
 		return gpu_power_serve(argv[2]);
 	if (argc > 3 && streq(argv[1], "as"))

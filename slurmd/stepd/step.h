@@ -205,6 +205,10 @@ void step_limits(const struct step *s, struct envv *e);
 /* speed.c: --cpu-freq, from before the tasks start until they are gone. */
 void step_speed_begin(const struct step *s);
 void step_speed_end(const struct step *s);
+/* gpuspeed.c: the same for --gpu-freq.  Was this child the process that holds the clocks? */
+void step_gpu_speed_begin(const struct step *s);
+void step_gpu_speed_end(void);
+bool step_gpu_speed_reaped(pid_t pid);
 
 /* multiprog.c: the line of the --multi-prog file for one rank.  argv in mem;
  * NULL and *error on failure. */

@@ -129,11 +129,23 @@ static bool node_is_unused(const struct node *n, uint32_t own)
 	return n->run_jobs + n->comp_jobs == own && !(n->state & NODE_STATE_POWERING_UP);
 }
 
+/* --delay-boot: for so long the job waits for nodes that have its features. */
+static bool reboots_are_delayed(struct core *c, const struct job *j)
+{
+	int64_t until = j->eligible_time + j->rare->delay_boot;
+
+	if (!j->rare->delay_boot || !j->id || until <= c->now)
+		return false;
+	if (until < c->placer->switches_at)
+		c->placer->switches_at = until;
+	return true;
+}
+
 const struct bitset *modes_nodes(struct core *c, const struct requirements *r, uint32_t choice, bool reboots, enum fit_view view)
 {
 	struct bitset *set = feature_set_new(c);
 
-	reboots &= user_may_reboot(&c->conf->modes, r->job->uid);
+	reboots &= user_may_reboot(&c->conf->modes, r->job->uid) && (view == FIT_EMPTY || !reboots_are_delayed(c, r->job));
 	bitset_foreach(i, r->alt[choice]) {
 		bool unused = view == FIT_NOW ? node_is_unused(c->node[i], 0) : view == FIT_EMPTY || !c->placer->load[i].jobs;
 

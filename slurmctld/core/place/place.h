@@ -192,7 +192,7 @@ struct placer {
 	bool devices_stay_away;         /* also where the question is an idle machine */
 	bool devices_back;              /* this question takes those that are away for working */
 	bool topo_never;                /* the network cannot hold such a job */
-	int64_t switches_at;            /* when a job has waited long enough for them */
+	int64_t switches_at;            /* when a job has waited long enough for them, or for --delay-boot */
 	bool keep_apart;                /* sharers and others are not put on one node */
 	bool kept_apart;                /* ... and that has closed one */
 	bool met_other_part;            /* cores were taken by sharers of another partition */

@@ -76,6 +76,8 @@ static uint64_t hash_request(const struct core *c, const struct job *j, bool siz
 	 * its switches since a time of its own */
 	if ((j->array && j->array->max_running) || j->rare->req_switch)
 		h = requirements_mix(h, j->id);
+	if (j->rare->delay_boot && c->conf->modes.names && job_str(j, JS_FEATURES))
+		h = requirements_mix(h, (uint64_t)j->eligible_time + j->rare->delay_boot);
 	if (j->array_job_id && !j->array)
 		h = requirements_mix(h, j->array_job_id);
 	return h;

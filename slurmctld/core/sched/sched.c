@@ -740,11 +740,20 @@ static bool pass_run(struct core *c, const struct sched_ops *ops, struct effects
 	return false;
 }
 
+/* With `replicate` no controller is the backup of another: each may lead for good. */
+static bool starts_nothing(const struct core *c)
+{
+	return c->control_index && conf_sub_set(c->conf, CONF_SUB(schedulerparameters, no_backup_scheduling)) &&
+		!conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, replicate));
+}
+
 bool sched_pass(struct core *c, const struct sched_ops *ops, struct effects *out, bool slice)
 {
 	bool more;
 
 	sched_follow(c);
+	if (starts_nothing(c))
+		return false;
 	stopped_take_back(c);
 	fit_scratch(c);
 	cleaning_keep_nodes(c);
@@ -763,6 +772,8 @@ int64_t sched_next_time(const struct core *c)
 
 	struct tree_node *n = tree_node_first(c->sched->timed);
 
+	if (starts_nothing(c))
+		return INT64_MAX;
 	if (c->placer->switches_at < t)
 		t = c->placer->switches_at;
 	if (c->sched->ready && c->sched->again_at < t)

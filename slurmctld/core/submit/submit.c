@@ -629,7 +629,7 @@ static void copy_scalars(struct core *c, struct job *j, const struct draft *t)
 	rare->cpu_freq_min = d->cpu_freq_min;
 	rare->cpu_freq_max = d->cpu_freq_max;
 	rare->cpu_freq_gov = d->cpu_freq_gov;
-	rare->delay_boot = d->delay_boot == NO_VAL ? 0 : d->delay_boot;
+	rare->delay_boot = d->delay_boot == NO_VAL ? (uint32_t)NUMBER(delay_boot) : d->delay_boot;
 	rare->req_switch = d->req_switch == NO_VAL ? 0 : d->req_switch;
 	if (d->req_switch != NO_VAL)
 		rare->wait4switch = switch_wait(c, d->wait4switch == NO_VAL ? INFINITE :

@@ -252,8 +252,25 @@ static void features_to_come(void)
 	world_end(&W);
 }
 
+static void backup(void)
+{
+	for (uint32_t index = 0; index < 2; index++) {
+		uint32_t id;
+
+		with("SchedulerParameters=no_backup_scheduling");
+		W.c->control_index = index;
+		id = submit(&W, desc(&W, true));
+		tick(&W, 61);
+		sched(&W);
+		ok(base_of(id) == (index ? JOB_PENDING : JOB_RUNNING) && sched_next_time(W.c) > W.now,
+		   "no_backup_scheduling: %s", index ? "a backup takes a job, and rests" : "the primary starts a job");
+		world_end(&W);
+	}
+}
+
 int main(void)
 {
+	backup();
 	overtime();
 	features_to_come();
 	overrun();

@@ -6,6 +6,8 @@
 #include <errno.h>
 #include <event2/event.h>
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pty.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +17,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "conf/suboptions.h"
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
@@ -221,6 +224,29 @@ static void window_readable(evutil_socket_t fd, short what, void *arg)
 	}
 }
 
+static void tcp_set(int fd, int option, const char *name, int64_t value)
+{
+	if (value && setsockopt(fd, IPPROTO_TCP, option, &(int){ (int)value }, sizeof(int)))
+		log_info("CommunicationParameters=%s=%lld is not taken by the kernel: %m", name, (long long)value);
+}
+
+/* With keepalivetime a firewall does not forget the connection of a quiet step, and an srun whose machine is gone is noticed. */
+static int srun_connect(const struct step *s, const struct wire_addr *to)
+{
+	int64_t quiet = conf_sub_number(s->conf, CONF_SUB(communicationparameters, keepalivetime));
+	int fd = rpc_connect(to, CONNECT_TIMEOUT_MS);
+
+	if (!quiet && s->conf->keepalivetime <= INT32_MAX)
+		quiet = s->conf->keepalivetime;
+	if (fd < 0 || !quiet)
+		return fd;
+	(void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &(int){ 1 }, sizeof(int));
+	tcp_set(fd, TCP_KEEPIDLE, "keepalivetime", quiet);
+	tcp_set(fd, TCP_KEEPINTVL, "keepaliveinterval", conf_sub_number(s->conf, CONF_SUB(communicationparameters, keepaliveinterval)));
+	tcp_set(fd, TCP_KEEPCNT, "keepaliveprobes", conf_sub_number(s->conf, CONF_SUB(communicationparameters, keepaliveprobes)));
+	return fd;
+}
+
 static void window_watch(struct step *s, int pty)
 {
 	struct winsize ws = {
@@ -237,7 +263,7 @@ static void window_watch(struct step *s, int pty)
 	a = s->peers->io;
 	a.port = (uint16_t)env_number(s, "SLURM_PTY_PORT");
 	w = mem_zalloc(sizeof *w);
-	w->fd = rpc_connect(&a, CONNECT_TIMEOUT_MS);
+	w->fd = srun_connect(s, &a);
 	if (w->fd < 0) {
 		log_error("cannot connect to srun for the window size: %s", strerror(errno));
 		free(w);
@@ -329,7 +355,7 @@ static enum err client_connect(struct step *s, const struct peer *p, bool attach
 
 	if (!p->io.family || !p->io.port || !p->key)
 		return E_OK;
-	fd = rpc_connect(&p->io, CONNECT_TIMEOUT_MS);
+	fd = srun_connect(s, &p->io);
 	if (fd < 0) {
 		log_error("connect io: %s", strerror(errno));
 		return E_D_IO_ERROR;

@@ -124,36 +124,47 @@ static bool has_gpus(const struct step *s)
 	return h.count || h.shards;
 }
 
-void gpu_use_start(struct step *s)
+int gpu_helper_start(char *const argv[], pid_t *pid)
 {
-	char *argv[] = { "slurmstepd", "gpu-use", NULL };
 	posix_spawn_file_actions_t f;
 	int p[2], rc;
 
-	if (!(acct_wanted(ACCT_GPU_MEM) || acct_wanted(ACCT_GPU_UTIL)) || !has_gpus(s) ||
-	    conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, DisableGPUAcct)) ||
-	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, p))
-		return;
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, p)) {
+		log_error("no socket for slurmstepd %s: %m", argv[1]);
+		return -1;
+	}
 	posix_spawn_file_actions_init(&f);
 	posix_spawn_file_actions_adddup2(&f, p[1], 0);
 	/* ours may be the user's, who waits for their end */
 	posix_spawn_file_actions_addopen(&f, 1, "/dev/null", O_WRONLY, 0);
 	posix_spawn_file_actions_addopen(&f, 2, "/dev/null", O_WRONLY, 0);
 	(void)posix_spawn_file_actions_addclosefrom_np(&f, 3);
-	rc = posix_spawn(&gpu.pid, "/proc/self/exe", &f, NULL, argv, environ);
+	rc = posix_spawn(pid, "/proc/self/exe", &f, NULL, argv, environ);
 	posix_spawn_file_actions_destroy(&f);
 	close(p[1]);
 	if (rc) {
-		log_error("the use of GPUs is not measured: %s", strerror(rc));
-		gpu.pid = 0;
+		log_error("slurmstepd %s does not start: %s", argv[1], strerror(rc));
+		*pid = 0;
 		close(p[0]);
+		return -1;
+	}
+	proc_spare(*pid);
+	return p[0];
+}
+
+void gpu_use_start(struct step *s)
+{
+	if (!(acct_wanted(ACCT_GPU_MEM) || acct_wanted(ACCT_GPU_UTIL)) || !has_gpus(s) ||
+	    conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, DisableGPUAcct)))
+		return;
+	gpu.fd = gpu_helper_start((char *[]){ "slurmstepd", "gpu-use", NULL }, &gpu.pid);
+	if (gpu.fd < 0) {
+		log_error("the use of GPUs is not measured");
 		return;
 	}
-	proc_spare(gpu.pid);
 	gpu.step = s;
-	gpu.fd = p[0];
 	gpu.told_ms = gpu_now_ms();
-	gpu.answer = event_new(s->base, p[0], EV_READ | EV_PERSIST, on_answer, NULL);
+	gpu.answer = event_new(s->base, gpu.fd, EV_READ | EV_PERSIST, on_answer, NULL);
 	event_add(gpu.answer, NULL);
 	gpu_use_ask();
 }

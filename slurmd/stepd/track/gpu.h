@@ -28,4 +28,7 @@ struct gpu_use {
 /* That process; its exit code. */
 int gpu_use_serve(int fd);
 
+/* Start a slurmstepd that speaks with a driver; signals to the step spare it.  Returns the socket to its stdin, or -1. */
+int gpu_helper_start(char *const argv[], pid_t *pid);
+
 #endif

@@ -19,13 +19,13 @@
 #include "slurmd/stepd/track/proc.h"
 #include "slurmd/stepd/step.h"
 
-static pid_t spared[4];         /* 0 none */
+static pid_t spared[5];         /* 0 none */
 
 void proc_spare(pid_t pid)
 {
 	size_t i = 0;
 
-	while (i < 3 && spared[i])
+	while (i + 1 < sizeof spared / sizeof *spared && spared[i])
 		i++;
 	spared[i] = pid;
 }
