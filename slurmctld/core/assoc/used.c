@@ -328,6 +328,13 @@ static bool has_place_to_age(const struct job *j)
 	return j->charge && j->charge->aging && j->charge->assoc_id == j->assoc_id && j->charge->qos_id == j->qos_id;
 }
 
+/* sched/aging.c is to hand out free places. */
+static void aging_ask(struct core *c)
+{
+	if (c->aging_at > c->aging_rested)
+		c->aging_at = c->aging_rested > c->now ? c->aging_rested : c->now;
+}
+
 /* As in stock, a job's age begins anew only where limits are enforced. */
 void assoc_job_age(struct core *c, struct job *j)
 {
@@ -345,6 +352,9 @@ void assoc_job_age(struct core *c, struct job *j)
 		j->accrue_time = 0;
 	else if (!j->accrue_time || j->accrue_time > c->now)
 		j->accrue_time = c->now;
+	if (limited && j->array && !j->accrue_time && j->priority && !kept_back(j) && j->rare->begin_time <= c->now &&
+	    assoc_room_to_age(c, j))
+		aging_ask(c);           /* there is room for some of its tasks */
 }
 
 /* The job stays counted as running, but not as submitted, and uses no more minutes. */
@@ -377,8 +387,8 @@ void assoc_job_follow(struct core *c, struct job *j)
 		counted = j->charge->counted;
 		charge_count(c, j, false);
 		/* its place is for another now */
-		if (c->accounts->limits_aging && j->charge->aging && c->aging_at > c->aging_rested)
-			c->aging_at = c->aging_rested > c->now ? c->aging_rested : c->now;
+		if (c->accounts->limits_aging && j->charge->aging)
+			aging_ask(c);
 		charge_drop(j);
 	}
 	if (job_is_finished(j))

@@ -187,6 +187,8 @@ static void pending_due(struct core *c, struct job *j, struct effects *out)
 		j->eligible_time = 0;
 		job_dirty(c, j);
 	}
+	if (!j->accrue_time && !(j->bitflags & JOB_DEPENDENT) && c->accounts && c->accounts->limits_aging)
+		job_dirty(c, j);        /* the job may get a place among those that age */
 	sched_job_changed(c, j);
 	c->wants_sched = true;
 	job_touch(c, j);

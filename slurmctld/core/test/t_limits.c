@@ -449,6 +449,33 @@ static void test_aging(struct world *w, struct lists *l)
 	ok(!aging(w) && !assoc_find(w->c, 4)->used.aging, "nothing is left in the counters");
 }
 
+/* A place that is free is taken at once, not at the next PriorityCalcPeriod. */
+static void test_aging_at_once(struct world *w, struct lists *l)
+{
+	struct job_desc_msg *d;
+
+	l->a[3].max_jobs_accrue = 3;
+	l->a[3].grp_jobs = 0;
+	lists_load(w, l);
+	tick(w, 1);
+	w->uid = 1000;
+	d = desc(w, true);
+	d->begin_time = w->now + 5;
+	submit(w, d);
+	tick(w, 5);
+	ok(aging(w) == 1, "MaxJobsAccrue: a job ages from its begin time");
+	d = desc(w, true);
+	d->array_inx = "0-4";
+	submit(w, d);
+	tick(w, 0);
+	ok(aging(w) == 3, "and tasks of a new array have the other places before later jobs");
+	l->a[3].grp_jobs = l->a[3].max_jobs_accrue = INFINITE;
+	lists_load(w, l);
+	sched(w);
+	for (uint32_t n = 0; n < 6 && any_running(w, 0); n++)
+		finish(w, any_running(w, 0));
+}
+
 static void test_flags(struct world *w, struct lists *l)
 {
 	struct job_desc_msg *d;
@@ -731,6 +758,7 @@ int main(void)
 	test_whole_nodes(&w, &l);
 	test_lifted(&w, &l);
 	test_aging(&w, &l);
+	test_aging_at_once(&w, &l);
 	test_flags(&w, &l);
 	test_parts(&w, &l);
 	lists_init(&l);
