@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "wire/base/people.h"
+#include "wire/imex.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
@@ -149,6 +150,12 @@ static void sharing_split(struct cred *c, enum wire_version v)
 		c->job_oversubscribe = shared == JOB_SHARED_OK;
 }
 
+/* The core does not know in which release its message leaves. */
+static void channel_adapt(struct wire_mem *bytes, enum wire_version v, struct arena *mem)
+{
+	*bytes = imex_bytes(imex_channel_in(*bytes, NULL), v, mem);
+}
+
 static enum err signing_sign(struct auth *a, struct cred_signed *c, enum wire_version v,
 		     struct identity *u, struct arena *mem, struct err_text *why)
 {
@@ -156,6 +163,7 @@ static enum err signing_sign(struct auth *a, struct cred_signed *c, enum wire_ve
 	if (tell_groups)
 		groups_fill(&c->cred.id, mem);
 	sharing_split(&c->cred, v);
+	channel_adapt(&c->cred.switch_step, v, mem);
 	return cred_sign(a, c, v, mem, why);
 }
 
@@ -200,6 +208,7 @@ enum err signing_prepare(struct auth *a, uint16_t type, void *body, enum wire_ve
 
 		if (!m->user_name)
 			m->user_name = u->pw_name;
+		channel_adapt(&m->stepmgr_records.job.switch_jobinfo, v, mem);
 		return e;
 	}
 	case REQUEST_TERMINATE_JOB:

@@ -54,6 +54,11 @@ static inline bool conf_hints(const struct conf *c)
 	       !conf_sub_set(c, CONF_SUB(slurmctldparameters, no_hints));
 }
 
+static inline bool conf_has_imex(const struct conf *c)
+{
+	return c->switchtype && strstr(c->switchtype, "nvidia_imex");
+}
+
 /* MpiParams=ports=FIRST-LAST; false: not given, or no such range. */
 bool conf_mpi_ports(const struct conf *c, uint32_t *first, uint32_t *last);
 

@@ -421,6 +421,8 @@ class Cluster:
         mount("none", "/", None, MS_REC | MS_PRIVATE)
         root = root_of(release)
         if root != "/":
+            if self.meta["conf"].get("SwitchType"):     # slurmstepd needs / to be a mount then
+                mount(root, root, None, MS_BIND)
             for d in ("/proc", "/sys", "/dev"):
                 mount(d, root + d, None, MS_BIND | MS_REC)
             os.makedirs(root + self.dir, exist_ok=True)

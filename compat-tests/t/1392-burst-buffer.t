@@ -201,6 +201,16 @@ def room():
     same(calls(never), [], "without a call")
 
 
+def reserved():
+    run("scontrol create reservation=kept start=now duration=30 users=alice nodes=c2 BurstBuffer=lua:fast:8G", c=c)
+    outside = submit("", "#BB_LUA pool=fast capacity=3G")
+    shows(outside, "a reservation keeps room", Reason="BurstBufferResources")
+    ends(submit("--reservation=kept", "#BB_LUA pool=fast capacity=8G"), "for its own jobs")
+    same(calls(outside), [], "and no other")
+    run("scontrol delete reservation=kept", c=c)
+    ends(outside, "until it is gone")
+
+
 def waiting():
     run("sacctmgr -i modify user alice set GrpTRES=bb/lua=2G", c=c)
     held, beyond = submit("-H"), submit("", "#BB_LUA pool=fast capacity=3G")
@@ -361,6 +371,6 @@ function slurm_bb_get_status(...) return slurm.SUCCESS, table.concat({...}, "+")
 
 
 if OURS or REL == "26.05":
-    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, crashes, kept, moving, other_scripts] if OURS else []))
+    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, reserved, crashes, kept, moving, other_scripts] if OURS else []))
 else:
     main(lambda: skip("burst buffers", "the test's script is for 26.05"))

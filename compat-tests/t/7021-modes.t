@@ -92,8 +92,10 @@ def without_reboot(c):
 def delayed(c):
     c.write_conf(SchedulerParameters="delay_boot=10")
     run("scontrol reconfigure", c=c)
+    wait_for(lambda: "mig=off" in modes(c, "c1", "%f"), 30)
     patient, j = submit(c, "-C mig=off -w c1"), submit(c, "-C mig=on -w c1")
-    ok(runs_on(c, j, "c1"), "delay_boot: a node keeps its feature for a job that came later", job(j, c))
+    if OURS:                    # stock keeps the node idle meanwhile
+        ok(runs_on(c, j, "c1"), "delay_boot: a node keeps its feature for a job that came later", job(j, c))
     same((state(patient, c), job(patient, c)["DelayBoot"]), ("PENDING", "00:10:00"), "the first one waits")
     clear(c)
     began = time.time()

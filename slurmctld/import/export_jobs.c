@@ -12,6 +12,7 @@
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/import/export_i.h"
 #include "wire/identity.h"
+#include "wire/imex.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
 #include "wire/proto/job.h"
@@ -436,6 +437,7 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 
 	wire_init(&job_record_desc, m);
 	job_to_record(j, m, mem);
+	m->switch_jobinfo = imex_bytes(j->alloc ? job_channel(j) : 0, x->release, mem);
 	m->has_id = job_str(j, JS_IDENTITY) != NULL;
 	m->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), mem);
 	if (job_is_pending(j) && job_str(j, JS_QOS_LIST))

@@ -795,6 +795,8 @@ static void life_launch(struct step *s)
 		log_error("CgroupPlugin=%s: no control groups for the step on %s, whose log says why", s->conf->cgroup.cgroupplugin, s->start.node_name);
 		e = E_D_SETUP_ENVIRONMENT_ERROR;
 	}
+	if (e == E_OK)
+		e = step_channel_open(s);
 	if (e == E_OK) {
 		x11_env(s);
 		step_gpu_speed_begin(s);

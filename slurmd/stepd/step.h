@@ -205,6 +205,8 @@ void step_limits(const struct step *s, struct envv *e);
 /* speed.c: --cpu-freq, from before the tasks start until they are gone. */
 void step_speed_begin(const struct step *s);
 void step_speed_end(const struct step *s);
+/* given/channel.c: processes that start after this see the job's channel of switch/nvidia_imex. */
+enum err step_channel_open(const struct step *s);
 /* gpuspeed.c: the same for --gpu-freq.  Was this child the process that holds the clocks? */
 void step_gpu_speed_begin(const struct step *s);
 void step_gpu_speed_end(void);

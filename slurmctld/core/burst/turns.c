@@ -5,10 +5,12 @@
 #include <stdlib.h>
 
 #include "conf/suboptions.h"
-#include "slurmctld/core/assoc/assoc.h"
+#include "conf/value.h"
 #include "slurmctld/core/burst/buffers.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/sched_i.h"
+#include "slurmctld/core/state/resv.h"
 
 #define AHEAD_MAX 500           /* so far into the queue of a partition jobs get buffers */
 #define LOOK_AT_ONCE 512        /* with more jobs than that looks are a second apart, */
@@ -89,6 +91,44 @@ static bool may_have_turn(const struct core *c, const struct job *leader)
 	return true;
 }
 
+/* What "fast:2T,lua:slow:500G" has of a pool. */
+static uint64_t named_in(const char *list, const struct burst_pool *p)
+{
+	size_t name = strlen(p->name);
+	uint64_t sum = 0, bytes;
+	char amount[32];
+
+	for (const char *s = list; *s && sum < p->total; s += strcspn(s, ","), s += *s == ',') {
+		s += strncmp(s, "lua:", 4) ? 0 : 4;
+		if (strncmp(s, p->name, name) != 0 || s[name] != ':')
+			continue;
+		s += name + 1;
+		(void)snprintf(amount, sizeof amount, "%.*s", (int)strcspn(s, ","), s);
+		if (value_count(amount, &bytes))
+			sum += bytes < p->total ? bytes : p->total;
+	}
+	return sum;
+}
+
+/* What reservations of others keep of a pool while the job would run, beyond what their own jobs have already. */
+static uint64_t reserved_of(const struct core *c, const struct job *j, const struct burst_pool *p)
+{
+	uint64_t sum = 0;
+
+	for (const struct resv *r = c->resv_first; r && sum < p->total; r = r->next) {
+		uint64_t kept = r->burst_buffer ? named_in(r->burst_buffer, p) : 0;
+
+		if (!kept || resv_listed(job_str(j, JS_RESERVATION), r->name) || resv_end(c, r) <= c->now ||
+		    resv_start(c, r) >= c->now + plan_limit_sec(c, j, j->part))
+			continue;
+		for (const struct buffer *b = c->burst->held; b && kept; b = b->next)
+			if (b->pool == p && resv_listed(job_str(b->job, JS_RESERVATION), r->name))
+				kept -= b->taken < kept ? b->taken : kept;
+		sum += kept;
+	}
+	return sum;
+}
+
 /* For all components or none: two jobs that each had a half could wait for each other. */
 static bool room_claim(struct core *c, const struct job *leader)
 {
@@ -97,7 +137,8 @@ static bool room_claim(struct core *c, const struct job *leader)
 	for (struct burst_pool *p = c->burst->pools; p; p = p->next) {
 		uint64_t need = need_of(leader, p);
 
-		p->closed |= need && (p->used > p->unfree ? p->used : p->unfree) > p->total - need;
+		if (need && !p->closed)
+			p->closed = (p->used > p->unfree ? p->used : p->unfree) + reserved_of(c, leader, p) > p->total - need;
 		fits &= !need || !p->closed;
 	}
 	return fits;

@@ -6,6 +6,7 @@
 
 #include "slurmctld/core/job/jobs.h"
 #include "wire/identity.h"
+#include "wire/imex.h"
 #include "wire/proto/cred.h"
 
 uint32_t cpu_groups(struct effects *out, const struct job *j, uint16_t **value, uint32_t **reps)
@@ -328,6 +329,7 @@ void cred_fill_job(struct core *c, struct effects *out, const struct job *j, str
 	cr->job_ntasks = j->num_tasks;
 	cr->job_licenses = text(out, j, JS_LICENSES);
 	cr->job_selinux_context = text(out, j, JS_SELINUX_CONTEXT);
+	cr->switch_step = imex_bytes(job_channel(j), WIRE_VERSION_NEWEST, &out->mem);
 	if (j->alloc)
 		cred_resources(c, out, j, cr);
 	cr->step_hostlist = cr->job_hostlist;

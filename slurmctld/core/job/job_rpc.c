@@ -370,7 +370,7 @@ void rpc_resource_layout(struct core *c, const struct core_event *ev, struct eff
 		l->mem_alloc = s->mem_mb;
 		l->sockets_per_node = n->sockets;
 		l->cores_per_socket = n->cores_per_socket;
-		l->channel = NO_VAL;            /* no switch plugin */
+		l->channel = job_channel(j) ? job_channel(j) : NO_VAL;
 		l->core_bitmap = hex_mask(&out->mem, j->alloc->cores, s->core_off, s->cores);
 		gres_layout(c, s, l, out);
 	}

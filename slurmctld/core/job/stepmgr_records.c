@@ -9,6 +9,7 @@
 #include "slurmctld/core/job/show.h"
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/stock_job.h"
+#include "wire/imex.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
 #include "wire/proto/stepmgr.h"
@@ -63,6 +64,7 @@ static void job_fill(struct core *c, struct effects *out, const struct job *j,
 		     struct job_record *m)
 {
 	job_to_record(j, m, &out->mem);
+	m->switch_jobinfo = imex_bytes(job_channel(j), WIRE_VERSION_NEWEST, &out->mem);
 	m->tres_fmt_req_str = m->tres_fmt_alloc_str;
 	m->billable_tres = job_billing(j);
 	m->job_state = job_base(j);

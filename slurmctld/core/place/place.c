@@ -30,6 +30,7 @@ void placer_free(struct placer *p)
 	free(p->stopped);
 	free(p->link);
 	free(p->link_head);
+	bitset_free(p->channels);
 	bitset_free(p->share_used);
 	bitset_free(p->usable);
 	bitset_free(p->open);

@@ -210,6 +210,8 @@ struct placer {
 
 	struct holder *holders, *holder_last;   /* as they came; the scheduler's queue keeps them */
 	uint32_t holder_count;
+	struct bitset *channels;        /* channels.c: those that were free at channels_gen of the holders; or NULL */
+	uint32_t channels_gen;
 	uint32_t holders_gen;           /* changes when one comes, goes or has less */
 	const struct holder **stopped;  /* holders_stopped(): those that are suspended, or were resumed on cores of others */
 	uint32_t stopped_count, resumed_count;  /* all of them; the second kind */
@@ -280,6 +282,11 @@ enum err feature_prefer_valid(struct core *c, const char *expr);
 enum err feature_batch_valid(struct core *c, const char *batch, const char *constraint);
 /* The first of a job's nodes that --batch (or NULL) names; where none is, the first. */
 uint32_t feature_batch_node(struct core *c, const char *batch, const struct bitset *nodes);
+
+/* channels.c, under switch/nvidia_imex: is a channel free for each component of the job? */
+bool channels_suffice(const struct core *c, const struct job *j);
+/* The job starts, with that plugin or without. */
+void channel_give(struct core *c, struct job *j);
 
 /* Which nodes take work now. */
 void fit_prepare(struct core *c);

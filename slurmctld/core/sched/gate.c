@@ -10,6 +10,7 @@
  *   people        the groups, accounts and QOS that the partition allows
  *   array         tasks at a time
  *   burst buffer  its data is staged in, where what it asks for is within the limits
+ *   channel       of switch/nvidia_imex
  *   licenses      free now, where what it asks for is within the limits
  *   reservation   the job's own has begun, others leave nodes for it
  *   placement     nodes are free, and what they cost is within the limits */
@@ -146,6 +147,8 @@ uint32_t job_may_start(const struct core *c, const struct job *j, const struct p
 		wait = assoc_may_ask(c, j, p);
 		return wait ? wait : burst_wait(c, j);
 	}
+	if (!wait && conf_has_imex(c->conf) && !channels_suffice(c, j))
+		wait = WAIT_CHANNELS;
 	if (!wait && (!licenses_free(c, j) || job_licenses_are_kept(c, j, p))) {
 		wait = assoc_may_ask(c, j, p);  /* what nobody gives back is said first */
 		wait = wait ? wait : WAIT_LICENSES;

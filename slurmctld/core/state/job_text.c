@@ -331,6 +331,22 @@ const char *job_reason_text(uint32_t reason)
 	return reason < sizeof text / sizeof *text && text[reason] ? text[reason] : "?";
 }
 
+uint32_t job_channel(const struct job *j)
+{
+	const char *text = job_str(j, JS_CHANNEL);
+
+	return text ? (uint32_t)strtoul(text, NULL, 10) : 0;
+}
+
+void job_channel_set(struct job *j, uint32_t channel)
+{
+	char text[12] = "";
+
+	if (channel)
+		(void)snprintf(text, sizeof text, "%u", channel);
+	job_str_set(j, JS_CHANNEL, channel ? text : NULL);
+}
+
 const char *job_std_out(const struct job *j)
 {
 	if (job_str(j, JS_STD_OUT) || !j->batch)

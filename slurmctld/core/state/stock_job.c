@@ -8,6 +8,7 @@
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/records.h"
 #include "wire/base/strbuf.h"
+#include "wire/imex.h"
 #include "wire/proto/stepmgr.h"
 
 #define WARN_SENT 0x8000u               /* in warn_flags */
@@ -91,6 +92,7 @@ static void texts_from(struct job *j, const struct job_record *m)
 			job_str_set(j, s, text);
 	}
 	size_set(j, d->job_size_bitmap);
+	job_channel_set(j, imex_channel_in(m->switch_jobinfo, NULL));
 	if (d->argv_count) {
 		job_str_set(j, JS_COMMAND, d->argv[0]);
 		list_set(j, JS_ARGV, d->argv, d->argv_count);
