@@ -43,8 +43,7 @@ def channels(daemons):
     c.kill("slurmctld", 9)
     c.start_ctld()
     third = submit("-w c1")
-    if VER >= (25, 11):
-        ok(wait_for(lambda: job(third, c)["Reason"] == "NvidiaImexChannels"), "imex_channel_count: a third waits, after a crash too")
+    ok(wait_for(lambda: job(third, c)["Reason"] == "NvidiaImexChannels"), "imex_channel_count: a third waits, after a crash too")
     run(f"scancel {first}", c=c)
     sees(third, 1, 1, "it gets the channel that is free again")
     site = Site(c)

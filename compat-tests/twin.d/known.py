@@ -91,6 +91,10 @@ TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 BOOKLESS = "^conf AccountingStorageType=$"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"set (Max|Grp)JobsAccrue\w*=\d", r"^job \S+ Std(Out|Err)$", r"\S+_\d+\.out", r"\S+_4294967294\.out",
+          "where all tasks of an array may age, stock gives each a record; ours keeps them in one", "PENDING"),
+    Known(ANY, r"set (Max|Grp)JobsAccrue\w*=\d", r"^sacct \S+ \S+_(\d+|\[\d+\])$", r"(.*\|PENDING\|.*)?", r"(.*\|PENDING\|.*)?",
+          "a task that waits with a record of its own for that limit: stock tells the accounts of the last of an array, ours of the others"),
     Known(ANY, r"sbatch.* -q \w+,", r"^job \S+ Reason$", r"Priority|Job's_QOS\S+", "Resources|Priority",
           "stock tells why the job waits in its last QOS, where it stands behind itself; ours tells of its best", "PENDING"),
     Known(ANY, BOOKLESS, r"^job \S+ QOS$", r"\S+", r"\(null\)", "without a database there is no QOS: until the start stock shows the name that was typed",
@@ -941,6 +945,8 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun .*--gpus-per-task=1 --exact", "Unspecified error", r"\1", "the job has these GPUs and their CPUs: stock refuses without a reason"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r"-p short .*-t ", "TimeLimit", "00:30:00", r"[\d:-]+", "an administrator's deadline lets a job pass MaxTime: stock cuts its "
+          "time if backfill starts it, and else does not", updated="Deadline="),
     Apart(ANY, " -k ", "JobState", "RUNNING|STOPPED", "FAILED", "the node of its script was set down and has registered again: both kill "
           "the script, and on stock the job keeps its other nodes until its time is over", "reconfigure|^set |^restart |state=resume"),
     Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket"),
@@ -1019,6 +1025,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=(down|future)"),
     Apart(ANY, r"--spread-job(?!.* -N)", "JobState", "PENDING", "RUNNING",
           "with more tasks than MaxNodes of the partition stock waits for ever"),
+    Apart(ANY, r"-p short .*-c[3-9] .*--spread-job -N2 -n4", "JobState", "RUNNING|PENDING", "",
+          "MaxCPUsPerNode has no room for it on two nodes: stock gives it more nodes than it has asked for"),
     Apart(ANY, r"--spread-job", "NodeList", ".+", ".+",
           "stock takes a node of each weight, if need be more than were asked for, and without a CPU"),
     Apart(ANY, r"-p short(?![^:]* -n\d).*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
@@ -1336,9 +1344,14 @@ def spreads(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
 
 
 def ranked_anew(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
-    """The priority of a QOS has changed, and a job runs here with its new one.  Stock has the old one until PriorityCalcPeriod."""
-    return key[1] == "JobState" and found[key] == ("PENDING", "RUNNING") and rank(stock, key[0])[1] < rank(ours, key[0])[1] and \
-        any(re.search(r"modify qos \w+ set Priority=", line) for line in typed)
+    """The priority of a QOS has changed, and a job runs here with its new one, or is not passed by a new job.  Stock has the old
+    one until PriorityCalcPeriod."""
+    if key[1] != "JobState" or not any(re.search(r"modify qos \w+ set Priority=", line) for line in typed):
+        return False
+    if found[key] == ("RUNNING", "PENDING"):
+        return any(field == "Reason" and why == "Resources" and rank(stock, name)[1] < rank(ours, key[0])[1] <= rank(ours, name)[1]
+                   for (name, field), why in ours.items())
+    return found[key] == ("PENDING", "RUNNING") and rank(stock, key[0])[1] < rank(ours, key[0])[1]
 
 
 def shares_socket(typed: list[str], stock: Seen, key: tuple[str, str]) -> bool:

@@ -114,12 +114,15 @@ static bool lines_gather(const char *directive, struct job_desc_msg *d, uint32_t
 
 	for (uint32_t i = 0; i < jobs; i++) {
 		const char *own = has_lines(&d[i]) ? lines_of_script(d[i].burst_buffer, directive, NO_VAL, mem) : NULL;
-		const char *more = d->script ? lines_of_script(d->script, directive, jobs > 1 ? i : NO_VAL, mem) : NULL;
+		const char *more;
 
-		if (own && d->script && jobs == 1)
+		if (own && d->script && jobs == 1) {    /* the lines are those that the site's script will find there */
 			d->script = lines_into_script(d->script, d->burst_buffer, mem);
-		if (own && d->script)
-			d[i].burst_buffer = more ? arena_printf(mem, "%s\n%s", own, more) : own;
+			d->burst_buffer = own = NULL;
+		}
+		more = d->script ? lines_of_script(d->script, directive, jobs > 1 ? i : NO_VAL, mem) : NULL;
+		if (own && more)
+			d[i].burst_buffer = arena_printf(mem, "%s\n%s", own, more);
 		else if (!has_lines(&d[i]))
 			d[i].burst_buffer = more;
 		any |= has_lines(&d[i]);

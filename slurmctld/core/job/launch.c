@@ -539,6 +539,8 @@ static void op_reason(struct core *c, struct job *j, uint32_t reason, const char
 {
 	if (!reason_is_outside_queue(reason))
 		queue_time_begins(c, j);
+	if (reason == WAIT_CHANNELS)    /* older clients have another word for the number */
+		desc = job_reason_text(reason);
 	job_reason(c, j, reason, desc);
 	if (reason == FAIL_BAD_CONSTRAINTS && !j->rare->het_job_id)
 		hold_impossible(c, j);
