@@ -223,7 +223,7 @@ static void test_backlog(struct world *w)
 	ok(rows_left(w) == 0, "a number that was never given is no trouble");
 }
 
-/* What tres_memory() writes, and users type, is read as the same number of megabytes. */
+/* What tres_megabytes() writes, and users type, is read as the same number of megabytes. */
 static void test_units(struct world *w)
 {
 	static const struct {
@@ -243,7 +243,7 @@ static void test_units(struct world *w)
 	for (uint64_t mb = 1; mb < 1ULL << 40; mb = mb * 3 / 2 + 1) {
 		struct strbuf b = { 0 };
 
-		tres_memory(&b, mb);
+		tres_megabytes(&b, "mem", mb);
 		tres_parse(w->c, b.s, 0, v);
 		if (v[TRES_MEM] != mb)
 			ok(false, "%s is %llu MB", b.s, (unsigned long long)mb);
