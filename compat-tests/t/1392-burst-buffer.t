@@ -209,6 +209,19 @@ def reserved():
     same(calls(outside), [], "and no other")
     run("scontrol delete reservation=kept", c=c)
     ends(outside, "until it is gone")
+    run("scontrol create reservation=far start=now+7days duration=30 users=alice nodes=c2", c=c)
+    late = submit("--reservation=far")
+    ends(submit(), "a job for next week")
+    same(calls(late), [], "takes no room today")
+    run(f"scancel {late}", c=c)
+
+
+def second_qos():
+    run("sacctmgr -i add qos high Priority=10", c=c)
+    run("sacctmgr -i modify user alice set qos+=high", c=c)
+    j = submit("-q high,normal -b now+4")
+    run("sacctmgr -i modify qos high set GrpJobs=0", c=c)
+    ends(j, "a job that only its second QOS lets start gets its buffer")
 
 
 def waiting():
@@ -371,6 +384,6 @@ function slurm_bb_get_status(...) return slurm.SUCCESS, table.concat({...}, "+")
 
 
 if OURS or REL == "26.05":
-    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, reserved, crashes, kept, moving, other_scripts] if OURS else []))
+    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, reserved, second_qos, crashes, kept, moving, other_scripts] if OURS else []))
 else:
     main(lambda: skip("burst buffers", "the test's script is for 26.05"))

@@ -13,6 +13,7 @@
 #include "slurmctld/core/state/resv.h"
 
 #define AHEAD_MAX 500           /* so far into the queue of a partition jobs get buffers */
+#define AHEAD_SEC 86400         /* and so long before their reservation begins */
 #define LOOK_AT_ONCE 512        /* with more jobs than that looks are a second apart, */
 #define LOOK_A_SECOND 10000     /* and one more for so many */
 
@@ -50,11 +51,14 @@ static void turns_add(struct core *c, struct turns *t, const struct buffer *b)
 	}
 }
 
-/* Do partitions and limits let the job start? */
+/* Do its reservation, partitions and limits let the job start? */
 static bool is_allowed(const struct core *c, const struct job *j)
 {
+	const struct resv *r = resv_is_to_come(c, j) ? resv_of_job(c, j) : NULL;
 	struct part *part[JOB_PARTS_MAX];
 
+	if (r && resv_start(c, r) > c->now + AHEAD_SEC)
+		return false;
 	for (uint32_t i = job_parts(c, j, part, JOB_PARTS_MAX); i-- > 0;) {
 		uint32_t wait = job_may_start(c, j, part[i]);
 

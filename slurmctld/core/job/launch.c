@@ -555,6 +555,8 @@ static bool op_choose_qos(struct core *c, struct job *j)
 		return false;
 	job_dirty(c, j);
 	sched_job_changed(c, j);
+	if (j->ties->buffer)            /* the limits of this QOS may let the job have it */
+		c->burst->look_at = c->now;
 	return true;
 }
 

@@ -21,7 +21,7 @@ static bool lets_start(struct core *c, const struct job *j, const struct qos *q,
 	job_as_in_qos(c, j, q, &there);
 	wait = job_may_start_in_any(c, &there, part, job_parts(c, j, part, JOB_PARTS_MAX), true);
 	there.priority = 1;     /* the choice does not hang on the priority that follows from it */
-	lets = wait ? job_wait_is_planned(wait) : !in_pass || !sched_limit_refuses(c, &there);
+	lets = wait ? job_wait_is_planned(wait) || wait == burst_wait(c, j) : !in_pass || !sched_limit_refuses(c, &there);
 	job_texts_free(&there);
 	return lets;
 }
