@@ -10,7 +10,7 @@
 
 /* The process has these arguments; those of `scontrol show bbstat` follow them. */
 enum { ARG_FUNCTION = 1, ARG_JOB, ARG_UID, ARG_GID, ARG_POOL, ARG_BYTES, ARG_HURRY, ARG_DIR, ARG_CONF, ARG_CLUSTER, ARG_COUNT };
-/* Its stdin has the job's script, a NUL, and the job's record.  On this socket it writes texts with a NUL behind
+/* The process finds the job's script, a NUL and the job's record in its stdin.  On this socket it writes texts with a NUL behind
  * each: lines for the log, behind the digit of their level, and last what was returned, behind one of these. */
 #define CALL_SOCKET 3
 #define SAID_GOOD '+'
@@ -27,7 +27,7 @@ struct call {
 	uint32_t timeout_sec;           /* from its start; 0: none */
 	struct request *request;        /* that waits for it, or NULL */
 	uint32_t component;             /* of that request */
-	/* It has its place: call_start() or call_end() follow, now or later. */
+	/* Runs when the lane has room for the call, and has to lead to call_start() or call_end(), now or later. */
 	void (*turn)(struct call *k);
 	void (*returned)(struct call *k, bool good, const char *said);
 	/* calls.c: */
@@ -57,7 +57,7 @@ struct call_input {
 /* k is copied.  False: too many calls of users wait already. */
 bool call_queue(struct ctld *c, const struct call *k);
 void call_start(struct call *k, const struct call_input *in);
-/* Without returned(). */
+/* Kills the call's process and frees the call; returned() is not run. */
 void call_end(struct call *k);
 /* Ends the call that runs for the job's buffer. */
 void calls_kill(struct ctld *c, uint32_t job_id);
@@ -65,8 +65,9 @@ void calls_kill(struct ctld *c, uint32_t job_id);
 /* pools.c: tells the core what slurm_bb_pools has returned. */
 void pools_returned(struct ctld *c, bool good, const char *said);
 
-/* lines.c: the lines for buffers in the head of a batch script; component is NO_VAL unless the job has several. */
-const char *lines_of_script(const char *script, const char *directive, uint32_t component, struct arena *mem);
+/* lines.c: the lines for buffers in the head of a batch script.  With rest only those of the first component; *rest is
+ * then where the next one begins. */
+const char *lines_of_script(const char *script, const char *directive, const char **rest, struct arena *mem);
 /* The script with these lines behind its first. */
 const char *lines_into_script(const char *script, const char *lines, struct arena *mem);
 /* A script of nothing but the job's lines; filled: with values for %j and its like. */

@@ -22,19 +22,20 @@ static bool begins_component(const char *line, size_t len)
 	return !strncasecmp(word, "hetjob", 6) || !strncasecmp(word, "packjob", 7);
 }
 
-const char *lines_of_script(const char *script, const char *directive, uint32_t component, struct arena *mem)
+const char *lines_of_script(const char *script, const char *directive, const char **rest, struct arena *mem)
 {
 	size_t head = strlen(directive), len;
 	struct strbuf b = { 0 };
 	bool goes_on = false;           /* the line before has ended in a backslash */
-	uint32_t at = 0;
+	bool over = false;
+	const char *s;
 
-	for (const char *s = script; *(s += strspn(s, "\n")) == '#'; s += len) {
+	for (s = script; !over && *(s += strspn(s, "\n")) == '#'; s += len) {
 		size_t from = goes_on ? head : 0;
 
 		len = strcspn(s, "\n");
-		at += begins_component(s, len);
-		if (strncmp(s, directive, head) != 0 || (component != NO_VAL && at != component)) {
+		over = rest && begins_component(s, len);
+		if (strncmp(s, directive, head) != 0) {
 			goes_on = false;
 			continue;
 		}
@@ -45,6 +46,8 @@ const char *lines_of_script(const char *script, const char *directive, uint32_t 
 		goes_on = len > head && s[len - 1] == '\\';
 		strbuf_addn(&b, s + from, len - from - goes_on);
 	}
+	if (rest)
+		*rest = s;
 	return kept(&b, mem);
 }
 

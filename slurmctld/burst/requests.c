@@ -110,17 +110,18 @@ static void vet_from(struct ctld *c, struct request *r, uint32_t component)
 /* Each job of the request gets all of its lines, those of --bb first.  A --bb that names no buffer stays, and is refused. */
 static bool lines_gather(const char *directive, struct job_desc_msg *d, uint32_t jobs, struct arena *mem)
 {
+	const char *rest = jobs ? d->script : NULL;
 	bool any = false;
 
 	for (uint32_t i = 0; i < jobs; i++) {
-		const char *own = has_lines(&d[i]) ? lines_of_script(d[i].burst_buffer, directive, NO_VAL, mem) : NULL;
+		const char *own = has_lines(&d[i]) ? lines_of_script(d[i].burst_buffer, directive, NULL, mem) : NULL;
 		const char *more;
 
 		if (own && d->script && jobs == 1) {    /* the lines are those that the site's script will find there */
-			d->script = lines_into_script(d->script, d->burst_buffer, mem);
+			rest = d->script = lines_into_script(d->script, d->burst_buffer, mem);
 			d->burst_buffer = own = NULL;
 		}
-		more = d->script ? lines_of_script(d->script, directive, jobs > 1 ? i : NO_VAL, mem) : NULL;
+		more = rest ? lines_of_script(rest, directive, jobs > 1 ? &rest : NULL, mem) : NULL;
 		if (own && more)
 			d[i].burst_buffer = arena_printf(mem, "%s\n%s", own, more);
 		else if (!has_lines(&d[i]))

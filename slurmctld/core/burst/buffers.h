@@ -10,7 +10,7 @@
 /* ---- room.c: pools, and what buffers take of them ---- */
 /* The buffer of a job whose state says that it has one; made when there is none yet. */
 struct buffer *buffer_of(struct core *c, struct job *j);
-/* It has that many bytes of its pool from now on, in place of what it had. */
+/* The buffer has that many bytes of its pool from now on, in place of what it had. */
 void buffer_take(struct core *c, struct buffer *b, uint64_t bytes);
 void buffer_drop(struct core *c, struct buffer *b);
 /* What slurm_bb_pools has reported. */

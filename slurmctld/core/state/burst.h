@@ -39,7 +39,7 @@ struct burst_size {
 	char pool[128];                 /* empty: no room is counted */
 };
 
-/* Of each job in a state from BURST_PENDING to BURST_TEARDOWN. */
+/* A job has this record while its buffer is in a state from BURST_PENDING to BURST_TEARDOWN. */
 struct buffer {
 	struct buffer *next, **back;
 	struct job *job;

@@ -251,7 +251,7 @@ bool job_is_managed(const struct core *c, const struct job *j);
 const char *job_state_text(uint32_t state);
 /* A reason as squeue prints it. */
 const char *job_reason_text(uint32_t reason);
-/* Its channel of switch/nvidia_imex; 0 none. */
+/* The job's channel of switch/nvidia_imex, or 0. */
 uint32_t job_channel(const struct job *j);
 void job_channel_set(struct job *j, uint32_t channel);
 /* Where the job's output goes, as a pattern; NULL: it is no batch job, and names no file. */
