@@ -666,6 +666,9 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		accounts_load(c, ev->accounts, out);
 		possible_forget(c);     /* QOS may lift a partition's limits */
 		defaults_follow(c);
+		for (struct resv *r = c->resv_first; r; r = r->next)
+			if (r->recorded && !r->recorded_assocs)
+				resv_dirty(c, r);
 		(void)share_run(c, out);
 		break;
 	case EV_BURST:

@@ -40,10 +40,10 @@ static const char *assocs_text(struct core *c, const struct resv *r)
 	return text;
 }
 
-/* A change of any of these ends a span. */
-static uint64_t held_hash(const struct slurmdb_reservation_rec *rec)
+/* A change of any of these ends a span.  Associations count only if they were known when it was recorded. */
+static uint64_t held_hash(const struct resv *r, const struct slurmdb_reservation_rec *rec)
 {
-	const char *text[] = { rec->assocs, rec->nodes, rec->tres_str, rec->comment };
+	const char *text[] = { r->recorded_assocs ? rec->assocs : NULL, rec->nodes, rec->tres_str, rec->comment };
 	uint64_t sum = rec->flags;
 
 	for (size_t i = 0; i < sizeof text / sizeof *text; i++)
@@ -53,6 +53,12 @@ static uint64_t held_hash(const struct slurmdb_reservation_rec *rec)
 				break;
 		}
 	return sum;
+}
+
+static void remember(const struct core *c, struct resv *r, const struct slurmdb_reservation_rec *rec)
+{
+	r->recorded_assocs = c->accounts != NULL;
+	r->recorded_hash = held_hash(r, rec);
 }
 
 /* False: the service is told nothing of this one. */
@@ -81,20 +87,18 @@ static bool describe(struct core *c, const struct resv *r, struct dbd_resv *m)
 void resv_record(struct core *c, struct resv *r)
 {
 	struct dbd_resv m;
-	uint64_t held;
 
 	if (!describe(c, r, &m))
 		return;
-	held = held_hash(&m.rec);
 	if (r->recorded > c->now || r->start > m.rec.time_start)
 		m.rec.time_start = r->start;
-	else if (r->recorded && held != r->recorded_hash && c->now < r->end)
+	else if (r->recorded && held_hash(r, &m.rec) != r->recorded_hash && c->now < r->end)
 		m.rec.time_start = c->now;
 	if (!r->recorded && r->flags & RESV_FORCE_START && r->start < c->now)
 		m.rec.time_force = c->now;
 	record_put(c, r->recorded ? DBD_MODIFY_RESV : DBD_ADD_RESV, &m);
 	r->recorded = m.rec.time_start;
-	r->recorded_hash = held;
+	remember(c, r, &m.rec);
 	arena_reset(&c->record_mem);
 }
 
@@ -104,7 +108,7 @@ void resv_records_settle(struct core *c)
 
 	for (struct resv *r = c->resv_first; r; r = r->next)
 		if (r->recorded && !r->recorded_hash && describe(c, r, &m)) {
-			r->recorded_hash = held_hash(&m.rec);
+			remember(c, r, &m.rec);
 			arena_reset(&c->record_mem);
 		}
 }

@@ -91,6 +91,7 @@ struct resv {
 	bool user_not, account_not;     /* the lists are of those who may not */
 	int64_t recorded;               /* the start of the last span that the accounting service was told; 0 none */
 	uint64_t recorded_hash;         /* of what it held in that span; not kept over a restart */
+	bool recorded_assocs;           /* the accounts had arrived, so the hash covers associations */
 	int64_t idle_since;             /* no job of it runs or waits */
 	uint32_t phase;                 /* enum resv_phase, as of its last prolog or epilog; NO_VAL: not known */
 	bool dirty, gone;
