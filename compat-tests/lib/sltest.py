@@ -212,6 +212,8 @@ def wait_for(fn, timeout=15, step=0.05, rarely=0.25):
         v = fn()
         gone = time.monotonic() - start
         if v or gone > timeout * slcluster.patience():
+            if not v:
+                diag(f"waited {gone:.0f} s in vain at {_where()}")
             return v
         time.sleep(max(step, min(gone / 8, rarely)))
 
@@ -365,7 +367,8 @@ def cancel_all(c=None):
         run(["scancel", "-u", user], c=c)
 
     empty = wait_for(lambda: run("squeue -h", c=c).out == "", 30)
-    return empty and wait_nodes(dict.fromkeys(NODES, "idle"), 30, c) is True
+    serving = [n for n in NODES if (c or cluster()).pid(n)]     # a node without a daemon never becomes idle
+    return empty and wait_nodes(dict.fromkeys(serving, "idle"), 30, c) is True
 
 
 # ---------------------------------------------------------------- expected text

@@ -118,8 +118,8 @@ def threads_of_step():
 def flexible():
     check("scontrol create reservationname=f users=root starttime=now duration=60 nodes=c4 flags=flex", c=c)
     same(job(running("--reservation=f -t 5"), c)["NodeList"], "c4", "of nodes of one weight the reserved one comes first")
-    cancel_all(c)
-    check("scontrol delete reservationname=f", c=c)
+    run("scancel --reservation=f", c=c)
+    ok(wait_for(lambda: run("scontrol delete reservationname=f", c=c).rc == 0), "without its job the reservation can be deleted")
 
 
 def licenses_gone():

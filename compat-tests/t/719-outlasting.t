@@ -4,6 +4,7 @@
 # own
 # once
 # takes 150
+# limit 400
 import os
 import signal
 import sys

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """switch/nvidia_imex: each job sees one channel, its own, on all of its nodes.  Also with daemons of Slurm on either side."""
 # own
-# takes 25
 import glob
 import os
 import sys
