@@ -82,6 +82,10 @@ enum err rpc_ctld_call(struct rpc_ctld *c, uint16_t type, const void *body,
  * all processes. */
 unsigned rpc_ctld_pause(unsigned failures);
 
+/* EnableIPv6 and DisableIPv4 of CommunicationParameters (NULL: none) hold for this process from now on. */
+void rpc_family_set(const char *comm_params);
+/* AF_INET by default; AF_UNSPEC with EnableIPv6; AF_INET6 with DisableIPv4. */
+int rpc_family(void);
 /* Resolve "host" or "1.2.3.4" to an address; blocking; E_UNKNOWN_FORWARD_ADDR.  While the name service is
  * away a name has the address that it had last. */
 enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out);

@@ -92,6 +92,21 @@ static bool known_swap(const char *host, bool fresh, struct wire_addr *addr)
 	return k;
 }
 
+static _Atomic int family = AF_INET;
+
+void rpc_family_set(const char *comm_params)
+{
+	if (!comm_params || !strcasestr(comm_params, "EnableIPv6"))
+		family = AF_INET;
+	else
+		family = strcasestr(comm_params, "DisableIPv4") ? AF_INET6 : AF_UNSPEC;
+}
+
+int rpc_family(void)
+{
+	return family;
+}
+
 #define NAMES_AWAY_SEC 30        /* after a question has timed out, known names do not wait for that again */
 
 enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
@@ -99,7 +114,7 @@ enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 	static _Atomic time_t away_at;
 	struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST };
 	struct addrinfo *list = NULL, *best = NULL;
-	int rc = 0;
+	int rc = 0, preferred = family == AF_INET6 ? AF_INET6 : AF_INET;        /* stock daemons listen on IPv4 by default */
 
 	if (!host || !*host)
 		return E_UNKNOWN_FORWARD_ADDR;
@@ -121,8 +136,7 @@ enum err rpc_resolve(const char *host, uint16_t port, struct wire_addr *out)
 	for (struct addrinfo *i = list; i; i = i->ai_next) {
 		if (i->ai_family != AF_INET && i->ai_family != AF_INET6)
 			continue;
-		/* IPv4 if there is one: stock daemons listen there by default */
-		if (!best || (i->ai_family == AF_INET && best->ai_family != AF_INET))
+		if (!best || (i->ai_family == preferred && best->ai_family != preferred))
 			best = i;
 	}
 	if (best)

@@ -10,6 +10,7 @@
 
 #include "auth/id_claim.h"
 #include "auth/signing.h"
+#include "wire/addr.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/sluid.h"
 #include "wire/proto/base.h"
@@ -267,13 +268,10 @@ static const char *ip_text(const struct wire_addr *a, char buf[INET6_ADDRSTRLEN]
 
 static bool ip_parse(const char *s, int64_t port, struct wire_addr *out)
 {
-	bool six = s && strchr(s, ':');
-
 	if (!s || port < 0 || port > UINT16_MAX)
 		return false;
-	out->family = six ? 10 : 2;
 	out->port = (uint16_t)port;
-	return inet_pton(six ? AF_INET6 : AF_INET, s, out->ip) == 1;
+	return wire_addr_parse(s, out);
 }
 
 /* Twice: as releases up to 24.05 read it (the port in network order, one port an

@@ -43,9 +43,9 @@ int listen_open(uint16_t port, bool ipv6)
 	return ipv6 ? listen_at((struct sockaddr *)&any6, sizeof any6) : listen_at((struct sockaddr *)&any4, sizeof any4);
 }
 
-int listen_open_own(uint16_t port, bool ipv6)
+int listen_open_own(uint16_t port, int family)
 {
-	const struct addrinfo hints = { .ai_family = ipv6 ? AF_UNSPEC : AF_INET, .ai_socktype = SOCK_STREAM };
+	const struct addrinfo hints = { .ai_family = family, .ai_socktype = SOCK_STREAM };
 	char host[256] = "", service[8];
 	struct addrinfo *found;
 	int fd, e;

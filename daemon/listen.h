@@ -11,8 +11,8 @@
 /* A socket that listens on all addresses, non-blocking, closed on exec.  ipv6: for IPv6 as well as
  * IPv4.  -1 and errno when the port cannot be had. */
 int listen_open(uint16_t port, bool ipv6);
-/* A listening socket on one address alone, the first that the host's name has. */
-int listen_open_own(uint16_t port, bool ipv6);
+/* A listening socket on one address alone, the first that the host's name has in that family (AF_UNSPEC: any). */
+int listen_open_own(uint16_t port, int family);
 /* The next connection of it and who it is from; -1 and errno.  EAGAIN: none is
  * there; EMFILE or ENFILE: no descriptor is left for it. */
 int listen_accept(int fd, struct wire_addr *peer);

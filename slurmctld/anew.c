@@ -63,6 +63,8 @@ static uint32_t fixed_changes(const struct ctld *c, const char *names[FIXED_MOST
 		names[n++] = "NoCtldInAddrAny";
 	if ((was->conf_flags ^ now->conf_flags) & CONF_FLAG_IPV6)
 		names[n++] = "EnableIPv6";
+	if ((was->conf_flags ^ now->conf_flags) & CONF_FLAG_IPV4)
+		names[n++] = "DisableIPv4";
 	if (!anew_serves_tokens(was) && anew_serves_tokens(now) && streq(was->authtype, now->authtype))
 		names[n++] = "disable_sack";
 	n += conf_restart_keys(was, now, names + n, FIXED_MOST - n);
@@ -75,6 +77,7 @@ static const char *renewable_change(const struct conf *was, const struct conf *n
 	static const char *const keys[] = {
 		"AuthInfo", "AuthAltTypes", "AuthAltParameters", "SlurmdUser", "AccountingStoragePass",
 		"AccountingStorageType", "AccountingStorageHost", "AccountingStorageBackupHost", "AccountingStoragePort",
+		"AccountingStorageExternalHost",
 	};
 
 	for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)

@@ -10,6 +10,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "daemon/background.h"
 #include "daemon/pidfile.h"
 #include "daemon/process.h"
@@ -270,6 +271,7 @@ int main(int argc, char **argv)
 		ctld_signals_hold(false);
 	}
 	conf = slurmctld_load(a.opt.conf_path);
+	rpc_family_set(conf->communicationparameters);
 	if (a.backup)
 		return backup_make(conf, a.backup);
 	if (a.restore)

@@ -13,6 +13,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "daemon/background.h"
 #include "daemon/pidfile.h"
 #include "daemon/process.h"
@@ -153,6 +154,7 @@ static struct auth *auth_start(const struct settings *set)
 	struct arena mem = { 0 };
 	struct auth *a;
 
+	rpc_family_set(set->comm_params);
 	auth_options_parse(&o, set->auth_info, set->comm_params, &mem);
 	a = auth_new(&o, &why);
 	if (!a)

@@ -5,6 +5,8 @@
 
 #include <arpa/inet.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 const char *wire_addr_ip(const struct wire_addr *a, char text[WIRE_ADDR_TEXT])
 {
@@ -12,6 +14,38 @@ const char *wire_addr_ip(const struct wire_addr *a, char text[WIRE_ADDR_TEXT])
 	    !inet_ntop(a->family == 10 ? AF_INET6 : AF_INET, a->ip, text, WIRE_ADDR_TEXT))
 		(void)snprintf(text, WIRE_ADDR_TEXT, "?");
 	return text;
+}
+
+bool wire_addr_parse(const char *text, struct wire_addr *a)
+{
+	bool six = strchr(text, ':');
+	uint8_t ip[sizeof a->ip] = { 0 };
+
+	if (inet_pton(six ? AF_INET6 : AF_INET, text, ip) != 1)
+		return false;
+	a->family = six ? 10 : 2;
+	memcpy(a->ip, ip, sizeof ip);
+	return true;
+}
+
+char *wire_host_port(char *text, uint16_t *port)
+{
+	bool brackets = *text == '[';
+	char *host = text + brackets, *end = strchrnul(host, brackets ? ']' : ':'), *rest;
+
+	if (wire_addr_parse(text, &(struct wire_addr){ 0 }))
+		return text;
+	if (end == host || (brackets && !*end))
+		return NULL;
+	if (end[brackets]) {
+		unsigned long n = strtoul(end + brackets + 1, &rest, 10);
+
+		if (end[brackets] != ':' || *rest || !n || n > UINT16_MAX)
+			return NULL;
+		*port = (uint16_t)n;
+	}
+	*end = '\0';
+	return host;
 }
 
 const char *wire_addr_text(const struct wire_addr *a, char text[WIRE_ADDR_TEXT])

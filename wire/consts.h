@@ -27,6 +27,11 @@
 #define NICE_OFFSET      0x80000000u
 #define SELECT_CONS_TRES 109            /* select plugin id on the wire */
 
+/* A cluster as it registers with an accounting service. */
+#define CLUSTER_FLAG_MULTSD   0x80u
+#define CLUSTER_FLAG_EXTERNAL 0x1000u           /* its accounts are elsewhere */
+#define RC_CLUSTER_ID         0x80000000u       /* in the answer, not an error: the rest is the cluster's id */
+
 /* Header flags. */
 #define WIRE_FLAG_GLOBAL_AUTH_KEY 0x0001
 #define WIRE_FLAG_DBD             0x0002

@@ -38,6 +38,11 @@ NODES = {  # name: (host, port)
 }
 CTLDS = {"slurmctld": "a", "slurmctld2": "b", "slurmctld3": "c"}
 ADDR = {"a": "192.168.4.160", "b": "192.168.4.164", "c": "192.168.4.166"}
+# SLUICE_IPV6=1: the hosts have IPv6 alone.  Their names still have addresses of IPv4, which lead nowhere.
+IPV6 = os.environ.get("SLUICE_IPV6") == "1"
+ADDR4 = ADDR
+if IPV6:
+    ADDR = {host: f"fd51:4::{four.split('.')[3]}" for host, four in ADDR4.items()}
 USERS = (("alice", 20001), ("bob", 20002))
 GROUPS = (("alice", 20001, ""), ("bob", 20002, ""), ("quantum", 20010, "alice"))
 
@@ -313,10 +318,14 @@ class Cluster:
         # hints stand beside what stock says: tests compare that alone (None: hints, as by default)
         if self.meta["conf"].get("SlurmctldParameters", "") is not None:
             conf["SlurmctldParameters"] = ",".join(filter(None, (conf.get("SlurmctldParameters"), "no_hints")))
+        if IPV6:
+            conf["CommunicationParameters"] = ",".join(filter(None, (conf.get("CommunicationParameters"), "EnableIPv6,DisableIPv4")))
         text = "".join(f"{k}={v}\n" for k, v in conf.items())
         text = text.replace("{dir}", self.dir)
         text += (self.meta["node_lines"] or NODE_LINES)
         text += (self.meta["part_lines"] or PART_LINES)
+        for host in ADDR:
+            text = text.replace(ADDR4[host], ADDR[host])
         return text + self.meta["extra"]
 
     def write_key(self, key, *releases):
@@ -361,11 +370,12 @@ class Cluster:
                 group = [l for l in f
                          if l.split(":")[0] not in [g[0] for g in GROUPS]]
             group += [f"{n}:x:{g}:{m}\n" for n, g, m in GROUPS]
-            hosts = ["127.0.0.1 localhost\n"]
+            hosts = ["127.0.0.1 localhost\n"] + ["::1 localhost\n"] * IPV6
             if self.meta["resolve"]:
                 names = {**CTLDS, "login": "a"}
                 names.update({n: h for n, (h, _) in NODES.items()})
                 hosts += [f"{ADDR[h]} {n}\n" for n, h in names.items()]
+                hosts += [f"{ADDR4[h]} {n}\n" for n, h in names.items() if IPV6]
             for name, lines in (("passwd", passwd), ("group", group),
                                 ("hosts", hosts), ("resolv.conf", [])):
                 with open(os.path.join(d, name), "w") as f:
@@ -403,12 +413,12 @@ class Cluster:
             for x, y in ("ab", "ac", "bc"):
                 todo[x].append(f"link add v{y} type veth peer name v{x} netns {self.netns(y)}")
             for x, y in ("ab", "ac", "bc", "ba", "ca", "cb"):
-                todo[x] += [f"addr add {ADDR[x]}/32 dev v{y}", f"link set v{y} up", f"route add {ADDR[y]} dev v{y} src {ADDR[x]}"]
+                todo[x] += [f"addr add {ADDR[x]} dev v{y}" + " nodad" * IPV6, f"link set v{y} up", f"route add {ADDR[y]} dev v{y} src {ADDR[x]}"]
         else:
             va, vb = f"{self.meta['ns'][-8:]}a", f"{self.meta['ns'][-8:]}b"
             todo["a"].append(f"link add {va} type veth peer name {vb} netns {b}")
             for host, v in (("a", va), ("b", vb)):
-                todo[host] += [f"addr add {ADDR[host]}/24 dev {v}", f"link set {v} up"]
+                todo[host] += [f"addr add {ADDR[host]}/24 dev {v}" + " nodad" * IPV6, f"link set {v} up"]
         for h in hosts:
             ip(todo[h], self.netns(h))
 
@@ -564,7 +574,7 @@ class Cluster:
                    ["munged", "--force", "--foreground", "--key-file", m + "/key",
                     "--socket", m + "/sock", "--pid-file", m + "/pid",
                     "--log-file", m + "/log", "--seed-file", m + "/seed",
-                    "--num-threads", "4"])
+                    "--num-threads", "4", *["--origin=127.0.1.1"] * IPV6])
         end = time.monotonic() + 30 * patience()
         while not os.path.exists(m + "/sock") and time.monotonic() < end:
             time.sleep(0.02)

@@ -98,7 +98,8 @@ class Dbd:
                     f"LogFile={c.path('log', 'slurmdbd.log')}\n"
                     f"PidFile={c.path('run', 'slurmdbd.pid')}\n"
                     "StorageType=accounting_storage/mysql\nStorageHost=localhost\n"
-                    "StorageUser=slurm\nStoragePass=pw\nStorageLoc=slurm_acct_db\n" + self.conf)
+                    "StorageUser=slurm\nStoragePass=pw\nStorageLoc=slurm_acct_db\n" + self.conf +
+                    "CommunicationParameters=EnableIPv6,DisableIPv4\n" * slcluster.IPV6)
         os.chmod(path, 0o600)
         os.chown(path, slurm.pw_uid, slurm.pw_gid)
 

@@ -2,12 +2,12 @@
  *
  * Addresses of nodes.  A name is looked up once, in a thread of its own:
  * a name service that hangs delays nobody but those who wait for that name. */
-#include <arpa/inet.h>
 #include <netdb.h>
 #include <stdlib.h>
 
 #include "auth/rpc.h"
 #include "slurmctld/agent/agent_i.h"
+#include "wire/addr.h"
 #include "wire/base/log.h"
 
 #define KEEP_SEC 600
@@ -41,16 +41,6 @@ struct names {
 	struct pool *pool;
 	struct host *bucket[BUCKETS];
 };
-
-static bool agent_names_literal(const char *text, struct wire_addr *a)
-{
-	memset(a, 0, sizeof *a);
-	if (inet_pton(AF_INET, text, a->ip) == 1)
-		a->family = 2;
-	else if (inet_pton(AF_INET6, text, a->ip) == 1)
-		a->family = 10;
-	return a->family;
-}
 
 static void look_up(struct work *w)
 {
@@ -129,7 +119,7 @@ void names_find(struct names *n, const char *host, uint16_t port, const struct w
 	struct waiter *k;
 	bool due;
 
-	if (agent_names_literal(host, addr)) {
+	if (wire_addr_parse(host, addr)) {
 		addr->port = port;
 		done(arg, E_OK);
 		return;

@@ -18,6 +18,7 @@
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/core/state/trigger.h"
 #include "slurmctld/dbd/dbd_i.h"
+#include "slurmctld/dbd/external.h"
 #include "slurmctld/dbd/home.h"
 #include "slurmctld/dbd/ledger.h"
 #include "slurmctld/journal/commit.h"
@@ -39,9 +40,6 @@
 #define ASK_USEC 20000          /* at once, between other things */
 #define REFRESH_SEC 3660        /* accounts are read unasked: word of a change may be lost, and users may have got uids */
 #define LOOK_SEC 5              /* did the nodes change? */
-#define CLUSTER_FLAG_MULTSD 0x80u
-#define SELECT_CONS_TRES 109
-#define RC_CLUSTER_ID 0x80000000u       /* not an error: the rest is the cluster's id */
 #define RC_FIRST_REG 10002
 #define RC_CHANGED 10004        /* and the number after it */
 
@@ -136,12 +134,8 @@ static enum err send_register(struct dbd *d, struct dbd_conn *k, struct err_text
 {
 	struct dbd_register_ctld m;
 
-	wire_init(&dbd_register_ctld_desc, &m);
-	m.dimensions = 1;
-	m.flags = CLUSTER_FLAG_MULTSD;
-	m.plugin_id_select = SELECT_CONS_TRES;
 	pthread_mutex_lock(&d->lock);
-	m.port = d->conf->slurmctldport;
+	dbd_conn_registration(d->conf, &m);
 	d->again = false;
 	pthread_mutex_unlock(&d->lock);
 	log_info("Registering slurmctld at port %u with slurmdbd", m.port);
@@ -903,6 +897,7 @@ struct dbd *dbd_new(struct ctld *c)
 	e = thread_start(&d->thread, "ctld-dbd", dbd_main, d);
 	if (e)
 		log_fatal("cannot start a thread: %s", strerror(e));
+	d->external = external_start(c->conf, c->auth_global);
 	return d;
 }
 
@@ -915,6 +910,7 @@ void dbd_free(struct dbd *d)
 	d->ending = true;
 	pthread_mutex_unlock(&d->lock);
 	dbd_wake(d);
+	external_stop(d->external);
 	pthread_join(d->thread, NULL);
 	mailbox_drain(d->ctld->home);   /* its last words */
 	changes_done(d, 0, true);

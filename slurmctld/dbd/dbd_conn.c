@@ -14,6 +14,7 @@
 
 #include "auth/rpc.h"
 #include "slurmctld/dbd/dbd.h"
+#include "wire/proto/dbd.h"
 #include "wire/proto/misc.h"
 
 #define PERSIST_DBD 1
@@ -143,7 +144,7 @@ enum err dbd_conn_open(struct dbd_conn *k, struct auth *auth, const struct conf 
 
 	k->fd = -1;
 	times_set(k, conf);
-	if (rpc_resolve(host, conf->accountingstorageport, &addr))
+	if (rpc_resolve(host, k->port ? k->port : conf->accountingstorageport, &addr))
 		return err_set(why, E_COMMUNICATIONS_CONNECTION_ERROR, "no address for '%s'", host);
 	do
 		e = try_version(k, auth, conf, &addr, v, host, why);
@@ -185,6 +186,15 @@ enum err dbd_conn_ask(struct dbd_conn *k, uint16_t type, const void *body, struc
 		e = err_set(why, E_COMMUNICATIONS_SEND_ERROR, "message %u cannot be packed", type);
 	wire_out_fini(&o);
 	return e;
+}
+
+void dbd_conn_registration(const struct conf *conf, struct dbd_register_ctld *m)
+{
+	wire_init(&dbd_register_ctld_desc, m);
+	m->dimensions = 1;
+	m->flags = CLUSTER_FLAG_MULTSD;
+	m->plugin_id_select = SELECT_CONS_TRES;
+	m->port = conf->slurmctldport;
 }
 
 void dbd_conn_close(struct dbd_conn *k)

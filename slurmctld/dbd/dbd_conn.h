@@ -11,6 +11,7 @@
 struct dbd_conn {
 	int fd;
 	enum wire_version version;      /* agreed: the newest that the service speaks */
+	uint16_t port;                  /* 0: AccountingStoragePort */
 	int timeout_ms;
 	int answer_ms;                  /* the database may be busy: a minute */
 };
@@ -29,5 +30,8 @@ enum err dbd_conn_ask_packed(struct dbd_conn *k, const struct wire_out *o, struc
 			     const struct wire_type **reply_type, void **reply,
 			     struct err_text *why);
 void dbd_conn_close(struct dbd_conn *k);
+/* The message by which a controller says where it listens. */
+struct dbd_register_ctld;
+void dbd_conn_registration(const struct conf *conf, struct dbd_register_ctld *m);
 
 #endif

@@ -23,6 +23,7 @@ struct dbd_seen {
 
 struct dbd {
 	struct ctld *ctld;
+	struct external *external;
 	struct watch look;
 	int64_t looked;                 /* wall clock */
 	struct dbd_seen seen;

@@ -3,12 +3,12 @@
  * A job of stock's with what it holds and its steps.  Nodes are matched by their names: their
  * order may be another here, and with it that of the bits of cores. */
 #include <arpa/inet.h>
-#include <netdb.h>
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "auth/rpc.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/stock_job.h"
@@ -290,18 +290,7 @@ static void step_gres(const struct core *c, struct step *s, const struct step_re
 
 void import_address(const char *host, struct wire_addr *out)
 {
-	struct addrinfo hints = { .ai_socktype = SOCK_STREAM }, *a = NULL;
-
-	if (!host || !*host || getaddrinfo(host, NULL, &hints, &a) || !a)
-		return;
-	if (a->ai_family == AF_INET) {
-		out->family = AF_INET;
-		memcpy(out->ip, &((struct sockaddr_in *)(void *)a->ai_addr)->sin_addr, 4);
-	} else if (a->ai_family == AF_INET6) {
-		out->family = AF_INET6;
-		memcpy(out->ip, &((struct sockaddr_in6 *)(void *)a->ai_addr)->sin6_addr, 16);
-	}
-	freeaddrinfo(a);
+	(void)rpc_resolve(host, out->port, out);
 }
 
 static void step_texts(struct step *s, const struct step_record *r)

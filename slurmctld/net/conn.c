@@ -14,6 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "conf/names.h"
 #include "conf/suboptions.h"
 #include "daemon/arrival.h"
@@ -700,7 +701,7 @@ int conns_listen(struct conns *s, uint16_t first, uint16_t count)
 	conns_stop_listening(s);
 	s->listener = mem_zalloc(count * sizeof *s->listener);
 	for (unsigned i = 0; i < count; i++) {
-		int fd = (own ? listen_open_own : listen_open)((uint16_t)(first + i), ipv6);
+		int fd = own ? listen_open_own((uint16_t)(first + i), rpc_family()) : listen_open((uint16_t)(first + i), ipv6);
 
 		if (fd < 0)
 			return errno;

@@ -145,6 +145,7 @@ static uint32_t request_owner(const struct request *r, const struct job_desc_msg
 static void request_host(struct request *r)
 {
 	const struct wire_addr *peer = &r->caller.peer;
+	struct wire_addr noted = { .family = AF_INET };
 
 	switch (r->frame.header.type) {
 	case REQUEST_SUBMIT_BATCH_JOB:
@@ -159,10 +160,11 @@ static void request_host(struct request *r)
 	default:
 		return;
 	}
+	memcpy(noted.ip, r->id.addr, sizeof r->id.addr);
 	if (r->id.host[0])
 		(void)snprintf(r->caller.host, sizeof r->caller.host, "%.*s", (int)strcspn(r->id.host, "."), r->id.host);
 	else    /* munge notes 127.0.1.1 on every host whose /etc/hosts is Debian's, and a token has no address */
-		origin_name((r->id.addr[0] == 127 || !r->id.addr[0]) && peer->family == AF_INET ? peer->ip : r->id.addr,
+		origin_name((r->id.addr[0] == 127 || !r->id.addr[0]) && peer->family ? peer : &noted,
 			    r->caller.host, sizeof r->caller.host);
 }
 

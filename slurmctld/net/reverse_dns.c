@@ -24,7 +24,7 @@
 #define WAIT_DEAD_MSEC 30       /* after a look-up that took longer than that */
 
 struct origin {
-	uint8_t addr[4];
+	char addr[WIRE_ADDR_TEXT];
 	bool used, asked;
 	time_t until;
 	char name[256];
@@ -37,13 +37,16 @@ static struct origin *table;
 static bool running, dead;
 
 /* The short name of an address, or "".  False: the name service does not answer. */
-static bool look_up(const uint8_t addr[4], char *name, size_t size)
+static bool look_up(const char *addr, char *name, size_t size)
 {
-	struct sockaddr_in in = { .sin_family = AF_INET };
-	int rc;
+	const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST };
+	struct addrinfo *a;
+	int rc = getaddrinfo(addr, NULL, &hints, &a);
 
-	memcpy(&in.sin_addr, addr, 4);
-	rc = getnameinfo((struct sockaddr *)&in, sizeof in, name, (socklen_t)size, NULL, 0, NI_NAMEREQD);
+	if (!rc) {
+		rc = getnameinfo(a->ai_addr, a->ai_addrlen, name, (socklen_t)size, NULL, 0, NI_NAMEREQD);
+		freeaddrinfo(a);
+	}
 	name[rc ? 0 : strcspn(name, ".")] = '\0';
 	return rc != EAI_AGAIN;
 }
@@ -55,7 +58,7 @@ static void *reverse_dns_asker(void *arg)
 	for (;;) {
 		struct origin *o = NULL;
 		char name[256];
-		uint8_t addr[4];
+		char addr[WIRE_ADDR_TEXT];
 		time_t began = time(NULL);
 		bool told;
 
@@ -66,12 +69,12 @@ static void *reverse_dns_asker(void *arg)
 			pthread_cond_wait(&wanted, &lock);
 			continue;
 		}
-		memcpy(addr, o->addr, 4);
+		memcpy(addr, o->addr, sizeof addr);
 		pthread_mutex_unlock(&lock);
 		told = look_up(addr, name, sizeof name);
 		pthread_mutex_lock(&lock);
 		dead = time(NULL) - began > WAIT_MSEC / 1000;
-		if (memcmp(o->addr, addr, 4) == 0) {
+		if (streq(o->addr, addr)) {
 			o->asked = false;
 			o->until = time(NULL) + (name[0] ? KEEP_SEC : KEEP_BAD_SEC);
 			if (told)
@@ -94,7 +97,7 @@ static void reverse_dns_ask(struct origin *o)
 	pthread_cond_signal(&wanted);
 }
 
-static void wait_for_answer(struct origin *o, const uint8_t addr[4])
+static void wait_for_answer(struct origin *o, const char *addr)
 {
 	struct timespec t;
 
@@ -102,40 +105,43 @@ static void wait_for_answer(struct origin *o, const uint8_t addr[4])
 	t.tv_nsec += (dead ? WAIT_DEAD_MSEC : WAIT_MSEC) * 1000000L;
 	t.tv_sec += t.tv_nsec / 1000000000;
 	t.tv_nsec %= 1000000000;
-	while (o->asked && memcmp(o->addr, addr, 4) == 0)
+	while (o->asked && streq(o->addr, addr))
 		if (pthread_cond_timedwait(&answered, &lock, &t)) {
 			dead = true;
 			return;
 		}
 }
 
-void origin_name(const uint8_t addr[4], char *out, size_t size)
+void origin_name(const struct wire_addr *from, char *out, size_t size)
 {
+	char addr[WIRE_ADDR_TEXT] = "";
+	const uint8_t *end = from->ip + (from->family == AF_INET6 ? 16 : 4);
 	struct origin *o;
 
-	if (addr[0] == 127) {
+	wire_addr_ip(from, addr);
+	if (!strncmp(addr, "127.", 4) || streq(addr, "::1")) {
 		if (gethostname(out, size))
 			snprintf(out, size, "localhost");
 		out[strcspn(out, ".")] = '\0';
 		return;
 	}
-	snprintf(out, size, "%u.%u.%u.%u", addr[0], addr[1], addr[2], addr[3]);
-	if (!(addr[0] | addr[1] | addr[2] | addr[3]))
+	(void)snprintf(out, size, "%s", addr);
+	if (streq(addr, "0.0.0.0"))
 		return;
 	pthread_mutex_lock(&lock);
 	if (!table)
 		table = mem_zalloc(SLOTS * sizeof *table);
-	o = &table[(addr[3] + addr[2] * 257u + addr[1] * 31u) & (SLOTS - 1)];
-	if (!o->used || memcmp(o->addr, addr, 4) != 0) {
+	o = &table[(end[-1] + end[-2] * 257u + end[-3] * 31u) & (SLOTS - 1)];
+	if (!o->used || !streq(o->addr, addr)) {
 		memset(o, 0, sizeof *o);
 		o->used = true;
-		memcpy(o->addr, addr, 4);
+		memcpy(o->addr, addr, sizeof addr);
 		reverse_dns_ask(o);
 		wait_for_answer(o, addr);
 	} else if (!o->asked && time(NULL) >= o->until) {
 		reverse_dns_ask(o);         /* the old answer will do meanwhile */
 	}
-	if (memcmp(o->addr, addr, 4) == 0 && o->name[0])
+	if (streq(o->addr, addr) && o->name[0])
 		snprintf(out, size, "%s", o->name);
 	pthread_mutex_unlock(&lock);
 }

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "conf/suboptions.h"
 #include "daemon/arrival.h"
 #include "daemon/clock.h"
@@ -175,7 +176,7 @@ enum err conn_listen(struct daemon *d)
 {
 	bool ipv6 = conf_sub_set(d->site->conf, CONF_SUB(communicationparameters, EnableIPv6));
 	bool own = conf_sub_set(d->site->conf, CONF_SUB(communicationparameters, NoInAddrAny));
-	int fd = (own ? listen_open_own : listen_open)(d->site->port, ipv6);
+	int fd = own ? listen_open_own(d->site->port, rpc_family()) : listen_open(d->site->port, ipv6);
 
 	if (fd < 0) {
 		log_error("Unable to bind listen port (%u): %m", d->site->port);

@@ -18,6 +18,7 @@
 
 #include "slurmd/net/split.h"
 #include "slurmd/net/req.h"
+#include "wire/addr.h"
 #include "wire/base/log.h"
 #include "wire/proto/misc.h"
 
@@ -366,7 +367,6 @@ static void resolve_done(struct work *w)
 static bool resolve_now(struct branch *b)
 {
 	const struct conf_node *n = conf_node_find(b->q->site->conf, b->names[0]);
-	struct in_addr ip;
 
 	for (uint32_t k = 0; k < b->q->alias_count; k++)
 		if (streq(b->q->alias_names[k], b->names[0])) {
@@ -374,11 +374,9 @@ static bool resolve_now(struct branch *b)
 			return b->addr.family != 0;
 		}
 	if (!n || !n->addr || b->q->frame.header.flags & WIRE_FLAG_BCAST_NETWORK ||
-	    inet_pton(AF_INET, n->addr, &ip) != 1)
+	    !wire_addr_parse(n->addr, &b->addr))
 		return false;
-	b->addr.family = 2;
 	b->addr.port = n->port ? n->port : b->q->site->conf->slurmdport;
-	memcpy(b->addr.ip, &ip, 4);
 	return true;
 }
 

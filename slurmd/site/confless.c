@@ -17,6 +17,7 @@
 #include "daemon/process.h"
 #include "slurmd/site/site.h"
 #include "slurmd/site/spool.h"
+#include "wire/addr.h"
 #include "wire/base/log.h"
 #include "wire/proto/node.h"
 
@@ -88,18 +89,12 @@ static uint32_t servers_split(const char *text, struct arena *mem, char **hosts,
 
 	for (char *w = strtok_r(copy, ", ", &save); w && n < max;
 	     w = strtok_r(NULL, ", ", &save)) {
-		char *colon = strrchr(w, ':'), *close_bracket = strchr(w, ']');
-
 		ports[n] = CTLD_PORT;
-		if (colon && (!close_bracket || colon > close_bracket)) {
-			*colon = 0;
-			ports[n] = (uint16_t)atoi(colon + 1);
-		}
-		if (*w == '[') {
-			w++;
-			w[strcspn(w, "]")] = 0;
-		}
-		hosts[n++] = w;
+		hosts[n] = wire_host_port(w, &ports[n]);
+		if (hosts[n])
+			n++;
+		else
+			log_error("--conf-server: '%s' is neither host nor host:port", w);
 	}
 	return n;
 }
@@ -199,6 +194,7 @@ enum err confless_fetch(const struct options *o, bool once, struct arena *mem,
 		if (once || !n)
 			break;
 		sleep(rpc_ctld_pause(tries));
+		rpc_family_set(tries % 2 ? "EnableIPv6,DisableIPv4" : NULL);    /* only the answer will say which is right */
 	}
 	auth_free(auth);
 	return e;

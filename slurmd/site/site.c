@@ -11,6 +11,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "conf/auth.h"
 #include "conf/spec_cores.h"
 #include "conf/keys.h"
@@ -314,6 +315,7 @@ enum err site_auth_make(struct site *s)
 		log_error("TLSType=%s is not supported, only tls/none is", s->conf->tlstype);
 		return E_FAIL;
 	}
+	rpc_family_set(s->conf->communicationparameters);
 	conf_auth_options(s->conf, &a, &s->mem);
 	a.allow_replay = true;          /* several nodes may share one munged */
 	s->sack = !a.disable_sack;

@@ -14,6 +14,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "conf/suboptions.h"
 #include "daemon/process.h"
 #include "slurmd/stepd/io/io.h"
@@ -113,6 +114,7 @@ static enum err tools_load(struct step *s, struct err_text *why)
 	conf_problems_fini(&problems);
 	log_set_time_format((enum log_time)s->conf->logtimeformat);
 	log_use_syslog(s->conf->slurmdsyslogdebug, s->start.log_file ? LVL_QUIET : (enum log_level)s->conf->slurmddebug);
+	rpc_family_set(s->conf->communicationparameters);
 	s->auth = step_auth_new(s, false, why); /* keys stay with slurmd, which makes tokens */
 	if (!s->auth)
 		return E_D_SETUP_ENVIRONMENT_ERROR;

@@ -166,6 +166,7 @@ static uint32_t targets_find(struct service *s, struct target **out, struct aren
 	query_begin(&q, db,
 		    "SELECT name, control_host, control_port, rpc_version FROM cluster WHERE"
 		    " deleted=0 AND control_port<>0");
+	query_int(&q, " AND NOT flags & ", CLUSTER_FLAG_EXTERNAL);      /* it would take our accounts for its own */
 	while (query_next(&q)) {
 		struct target *t;
 

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "auth/rpc.h"
 #include "daemon/listen.h"
 #include "slurmdbd/net/session.h"
 #include "slurmdbd/store/changes.h"
@@ -338,8 +339,7 @@ static void *accept_main(void *arg)
 static int port_open(const struct settings *set, struct err_text *why)
 {
 	bool own = !set->controller && set->comm_params && strcasestr(set->comm_params, "NoInAddrAny");
-	int fd = own ? listen_open_own((uint16_t)set->dbd_port, strcasestr(set->comm_params, "EnableIPv6") != NULL) :
-		listen_open((uint16_t)set->dbd_port, true);
+	int fd = own ? listen_open_own((uint16_t)set->dbd_port, rpc_family()) : listen_open((uint16_t)set->dbd_port, true);
 
 	if (fd < 0 && errno == EAFNOSUPPORT && !own)
 		fd = listen_open((uint16_t)set->dbd_port, false);

@@ -46,7 +46,7 @@ static enum err row_make(struct request *r, struct slurmdb_cluster_rec *rec)
 	    &q, r->db,
 	    "INSERT INTO cluster (id, name, classification, creation_time, mod_time) VALUES"
 	    " (:id, :name, :classification, ?1, ?1) ON CONFLICT (name) DO UPDATE SET deleted=0,"
-	    " mod_time=excluded.mod_time, classification=excluded.classification");
+	    " flags=iif(deleted, 0, flags), mod_time=excluded.mod_time, classification=excluded.classification");
 	query_from(&q, &slurmdb_cluster_rec_desc, rec);
 	query_int(&q, NULL, r->now);
 	return query_run(&q);
@@ -61,6 +61,8 @@ enum err cluster_make(struct request *r, struct slurmdb_cluster_rec *rec, bool r
 		return e;
 	txn_note(r, DBD_ADD_CLUSTERS, NULL, rec->name,
 		 arena_printf(r->mem, "classification=%u", rec->classification));
+	if (registers && rec->flags == CLUSTER_FLAG_EXTERNAL)
+		return E_OK;
 	if (registers)
 		limits_unset(assoc_limits, &root);
 	root.cluster = rec->name;

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "slurmdbd/rpc/assoc.h"
 #include "slurmdbd/rpc/record.h"
 #include "wire/base/log.h"
 #include "wire/proto/assoc.h"
@@ -13,7 +14,6 @@
 #include "wire/proto/misc.h"
 #include "wire/states.h"
 
-#define RC_CLUSTER_ID 0x80000000u /* not an error: the rest is the cluster's id */
 #define RC_FIRST_REG 10002
 #define RC_TRES_CHANGE 10004
 #define RC_NODES_CHANGE 10005
@@ -32,10 +32,21 @@ static void session_told(struct session *k, uint16_t port)
 	pthread_mutex_unlock(&k->svc->lock);
 }
 
+static bool is_external(struct request *r, int64_t id)
+{
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT flags FROM cluster");
+	query_int(&q, " WHERE id=", id);
+	return query_value(&q, 0) & CLUSTER_FLAG_EXTERNAL;
+}
+
 enum err ctld_register(struct request *r)
 {
 	const struct dbd_register_ctld *m = r->body;
+	bool external = m->flags != NO_VAL && m->flags & CLUSTER_FLAG_EXTERNAL;
 	struct slurm_persist_rc_msg answer;
+	struct slurmdb_assoc_rec root;
 	struct session *k = r->s;
 	struct query q;
 	int64_t id;
@@ -46,12 +57,18 @@ enum err ctld_register(struct request *r)
 		return E_BAD_NAME;
 	}
 	id = cluster_number(r, k->cluster);
-	if (!id) {
+	if (id && external && !is_external(r, id)) {
+		r->comment = "Can't register to non-external cluster";
+		return E_ACCESS_DENIED;
+	}
+	/* one that was external may bring its accounts here */
+	if (!id || (!external && is_external(r, id) && !assoc_row(r, k->cluster, "root", NULL, NULL, &root))) {
 		struct slurmdb_cluster_rec rec;
 
 		wire_init(&slurmdb_cluster_rec_desc, &rec);
 		rec.name = k->cluster;
 		rec.id = (uint16_t)m->cluster_id;
+		rec.flags = external ? CLUSTER_FLAG_EXTERNAL : 0;
 		e = cluster_make(r, &rec, true);
 		id = rec.id;
 		if (e)

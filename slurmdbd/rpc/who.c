@@ -79,7 +79,9 @@ uint32_t clusters_asked(struct request *r, const char *const *list, uint32_t cou
 {
 	struct query q;
 
-	query_begin(&q, r->db, "SELECT name FROM cluster WHERE deleted=0");
+	query_begin(&q, r->db, "SELECT name FROM cluster c WHERE deleted=0");
+	query_int(&q, " AND (NOT flags & ", CLUSTER_FLAG_EXTERNAL);     /* an external one is just an address */
+	query_add(&q, " OR EXISTS (SELECT 1 FROM assoc WHERE cluster=c.name AND deleted=0))");
 	query_in(&q, "name", list, count);
 	query_add(&q, " ORDER BY name");
 	return query_names(&q, r->mem, names);

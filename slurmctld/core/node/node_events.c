@@ -435,9 +435,11 @@ static bool health_wanted(const struct core *c, const struct node *n)
 /* HealthCheckProgram is told what we think of the node, where its daemon can say so. */
 enum { HEALTH_PLAIN, HEALTH_BAD, HEALTH_GOOD, HEALTH_KINDS };
 
-static uint32_t health_kind(const struct node *n)
+static uint32_t health_kind(const struct core *c, const struct node *n)
 {
-	if (!n->version_known || !wire_version_in(n->version, SINCE(26_11)))
+	bool asked = conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, health_check_report));
+
+	if (!n->version_known || !wire_version_in(n->version, asked ? SINCE(26_05) : SINCE(26_11)))
 		return HEALTH_PLAIN;
 	if (base(n) == NODE_STATE_DOWN ||
 	    n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_MAINT))
@@ -472,7 +474,7 @@ void health_after_reboot(struct core *c, const struct node *n, struct effects *o
 		return;
 	one = effects_bitset(out, c->node_count);
 	bitset_set(one, n->index);
-	health_ask(c, one, health_kind(n), out);
+	health_ask(c, one, health_kind(c, n), out);
 }
 
 /* Nodes run HealthCheckProgram when told to: all at once, or (CYCLE) in ten parts
@@ -499,7 +501,7 @@ void health_run(struct core *c, struct effects *out)
 		ask[k] = effects_bitset(out, c->node_count);
 	for (uint32_t i = c->health_part; i < c->node_count; i += parts)
 		if (health_wanted(c, c->node[i]))
-			bitset_set(ask[health_kind(c->node[i])], i);
+			bitset_set(ask[health_kind(c, c->node[i])], i);
 	for (uint32_t k = 0; k < HEALTH_KINDS; k++)
 		health_ask(c, ask[k], k, out);
 }

@@ -499,7 +499,7 @@ static uint32_t future_fit(const struct node *n, const registration *m)
 static struct node *future_take(struct core *c, const struct core_event *ev, const registration *m,
 				struct effects *out)
 {
-	const uint8_t *ip = ev->caller.peer.ip;
+	char ip[WIRE_ADDR_TEXT];
 	struct node *n = NULL;
 
 	for (uint32_t i = 0; i < c->node_count; i++) {
@@ -514,9 +514,7 @@ static struct node *future_take(struct core *c, const struct core_event *ev, con
 	if (!n)
 		return NULL;
 	node_set_str(&n->hostname, m->hostname);
-	node_set_str(&n->addr, ev->caller.peer.family == 2 ?
-		     arena_printf(&out->mem, "%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]) :
-		     m->hostname);
+	node_set_str(&n->addr, ev->caller.peer.family ? wire_addr_ip(&ev->caller.peer, ip) : m->hostname);
 	node_move(c, n, NODE_STATE_UNKNOWN | NODE_STATE_DYNAMIC_FUTURE);
 	node_dirty(c, n);
 	effect_log(out, 3, "dynamic future node %s is host %s", n->name, n->hostname);

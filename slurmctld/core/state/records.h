@@ -441,7 +441,5 @@ const char *remote_aliases(const struct core *c, struct effects *out, const stru
 /* Put that list, of any length, into a credential, with the addresses and ports of all the job's nodes. */
 struct cred;
 void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr);
-/* "10.0.0.1" in network order. */
-bool remote_parse_ipv4(const char *text, uint8_t ip[4]);
 
 #endif

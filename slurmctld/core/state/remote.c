@@ -7,44 +7,25 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/state/records.h"
+#include "wire/addr.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/cred.h"
 
 #define ALIASES_MAX 100000      /* Linux starts no program that has a variable of 128 kB */
-#define FAMILY_IPV4 2
-#define CLUSTER_FLAG_MULTSD 0x80u
-#define SELECT_CONS_TRES 109
 
 bool remote_cluster(const struct core *c, const char *name)
 {
 	return name && *name && c->conf->clustername && !streq(name, c->conf->clustername);
 }
 
-bool remote_parse_ipv4(const char *text, uint8_t ip[4])
-{
-	for (int i = 0; i < 4; i++) {
-		char *end;
-		unsigned long v;
-
-		if (*text < '0' || *text > '9')
-			return false;
-		v = strtoul(text, &end, 10);
-		if (v > 255 || end - text > 3 || *end != (i < 3 ? '.' : '\0'))
-			return false;
-		ip[i] = (uint8_t)v;
-		text = end + 1;
-	}
-	return true;
-}
-
 /* NodeAddr if it is one, else where the node registered from. */
 static void node_addr(const struct core *c, const struct node *n, struct wire_addr *a)
 {
 	*a = n->peer;
-	if (n->addr && remote_parse_ipv4(n->addr, a->ip))
-		a->family = FAMILY_IPV4;
+	if (n->addr)
+		(void)wire_addr_parse(n->addr, a);
 	a->port = n->port ? n->port : c->conf->slurmdport;
 }
 
