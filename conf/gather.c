@@ -34,6 +34,55 @@ uint32_t gather_profile_bits(const char *text)
 	return bits;
 }
 
+struct bmc_source gather_bmc_source(const struct conf *c)
+{
+	const char *p = c->gather.energyipmipowersensors;
+	struct bmc_source s = { .kind = BMC_NONE };
+	size_t len;
+
+	if (words_have(c->acctgatherenergytype, "acct_gather_energy/xcc"))
+		return (struct bmc_source){ .kind = BMC_XCC };
+	if (!words_have(c->acctgatherenergytype, "acct_gather_energy/ipmi"))
+		return s;
+	if (!p || !*p)
+		return (struct bmc_source){ .kind = BMC_FIRST_SENSOR };
+	while (*p && strncasecmp(p, "Node=", 5) != 0) {
+		p += strcspn(p, ";");
+		p += *p == ';';
+	}
+	p += *p ? 5 : 0;
+	len = strcspn(p, ";");
+	if (!len || len >= sizeof s.ids)
+		return s;
+	memcpy(s.ids, p, len);
+	if (streq(s.ids, "DCMI"))
+		s.kind = BMC_DCMI;
+	else if (streq(s.ids, "DCMI_ENHANCED"))
+		s.kind = BMC_DCMI_ENHANCED;
+	else if (strspn(s.ids, "0123456789,") == len && words_count(s.ids) <= BMC_SENSORS_MOST)
+		s.kind = BMC_SENSORS;
+	return s;
+}
+
+static void bmc_check(const struct check *p)
+{
+	static const char served[] = "EnergyIPMIFrequency,EnergyIPMIPowerSensors,EnergyIPMICalcAdjustment";
+	const struct conf_origin *sensors = WRITTEN(p, energyipmipowersensors), *adjust = WRITTEN(p, energyipmicalcadjustment);
+
+	if (gather_bmc_source(p->c).kind == BMC_NONE)
+		WARN(p, sensors, "no energy is measured: EnergyIPMIPowerSensors needs Node= with DCMI, DCMI_ENHANCED or up to %d numbers", BMC_SENSORS_MOST);
+	else if (sensors->text && strchr(sensors->text, '=') != strrchr(sensors->text, '='))
+		WARN(p, sensors, "EnergyIPMIPowerSensors: labels other than Node have no effect");
+	if (adjust->text && !p->c->gather.energyipmicalcadjustment)
+		WARN(p, adjust, "EnergyIPMICalcAdjustment=no has no effect: the time between two readings always counts");
+	for (uint32_t i = 0; i < conf_gather_table.count; i++) {
+		const char *name = conf_gather_table.keys[i].name;
+
+		if (p->c->gather_origin[i].text && !strncmp(name, "Energy", 6) && !words_have(served, name))
+			WARN(p, &p->c->gather_origin[i], "%s has no effect: freeipmi.conf says how the BMC is reached", name);
+	}
+}
+
 static void words_check(const struct check *p, const struct conf_origin *at, const char *known)
 {
 	for (const char *w = at->text; w && *w; w += strcspn(w, ","), w += *w == ',')
@@ -60,6 +109,8 @@ void gather_check(struct conf *c, gather_tell *tell, void *arg)
 		     "acct_gather_interconnect/sysfs has no effect without SysfsInterfaces in acct_gather.conf");
 	if (g->profileinfluxdbextratags && !words_have_nocase(g->profileinfluxdbflags, "grouped_fields"))
 		WARN(p, WRITTEN(p, profileinfluxdbextratags), "ProfileInfluxDBExtraTags has no effect without ProfileInfluxDBFlags=grouped_fields");
+	if (words_among(c->acctgatherenergytype, BMC_PLUGINS))
+		bmc_check(p);
 	words_check(p, WRITTEN(p, profilehdf5default), series);
 	words_check(p, WRITTEN(p, profileinfluxdbdefault), series);
 	words_check(p, WRITTEN(p, profileinfluxdbflags), "grouped_fields");

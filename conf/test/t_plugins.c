@@ -57,7 +57,6 @@ int main(void)
 		{ "JobSubmitPlugins=own", "there is no such plugin", ENDS, SAID },
 		{ "JobCompType=jobcomp/mysql", "is not served: ended jobs", SAID, FINE },
 		{ "JobCompType=jobcomp/x", "there is no such plugin", SAID, SAID },
-		{ "AcctGatherEnergyType=acct_gather_energy/ipmi", "it measures no energy", SAID, FINE },
 		{ "AcctGatherProfileType=acct_gather_profile/hdf5", "without ProfileHDF5Dir", SAID, SAID },
 		{ "AcctGatherProfileType=acct_gather_profile/influxdb", "without ProfileInfluxDBHost", SAID, SAID },
 		{ "AcctGatherInterconnectType=acct_gather_interconnect/sysfs", "without SysfsInterfaces", SAID, SAID },

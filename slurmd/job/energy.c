@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "daemon/clock.h"
+#include "slurmd/job/bmc.h"
 #include "slurmd/job/children.h"
 #include "slurmd/site/gpupower.h"
 #include "slurmd/site/meter.h"
@@ -21,6 +22,7 @@ struct node_energy {
 	char *kinds;
 	struct meter *meter;            /* NULL: there are no such counters */
 	struct event *timer;
+	struct bmc *bmc;
 	struct gpu_choice gpus;
 	pid_t asker;                    /* of the GPUs' drivers; 0: none runs */
 	int asker_fd;                   /* its stdin */
@@ -92,7 +94,9 @@ void energy_follow(struct daemon *d)
 		e = d->energy = mem_zalloc(sizeof *e);
 		e->timer = event_new(d->base, -1, EV_PERSIST, on_energy_due, d);
 		e->gpus = (struct gpu_choice){ .spool_dir = mem_strdup(d->site->spool_dir), .all = true };
+		e->bmc = bmc_new(d);
 	}
+	bmc_follow(e->bmc);
 	asker_follow(d);
 	if (e->meter && streq(kinds, e->kinds))
 		return;

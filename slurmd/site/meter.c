@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "conf/gather.h"
+#include "slurmd/site/bmcpower.h"
 #include "slurmd/site/gpupower.h"
 #include "slurmd/site/sysfile.h"
 #include "wire/base/mem.h"
@@ -28,7 +30,8 @@ static const struct meter_kind {
 };
 
 struct counter {
-	const struct gpu_choice *gpus;  /* or else: */
+	const struct gpu_choice *gpus;  /* for a counter that slurmd keeps ... */
+	bool bmc;                       /* ... of the whole board, not of GPUs.  Or else: */
 	const struct meter_kind *kind;
 	char *dir;
 	uint64_t last, range;           /* range: where it begins again; 0 not known */
@@ -95,6 +98,12 @@ struct meter *meter_open(const char *root, const char *kinds, const struct gpu_c
 		(void)gpu_power_read(gpus, &k.last, &k.microwatts);     /* a file that comes later begins at 0 */
 		counter_keep(&m, &k);
 	}
+	if (gpus && words_among(kinds, BMC_PLUGINS)) {
+		struct counter k = { .gpus = gpus, .bmc = true };
+
+		(void)bmc_power_read(gpus->spool_dir, &k.last, &k.microwatts);
+		counter_keep(&m, &k);
+	}
 	return m.count ? memcpy(mem_alloc(sizeof m), &m, sizeof m) : NULL;
 }
 
@@ -116,11 +125,11 @@ static void counter_read(struct counter *k, int64_t since_ms)
 		k->marked_uj = k->used_uj;
 }
 
-static void gpus_read(struct counter *k)
+static void kept_read(struct counter *k)
 {
 	uint64_t v;
 
-	if (!gpu_power_read(k->gpus, &v, &k->microwatts))
+	if (k->bmc ? !bmc_power_read(k->gpus->spool_dir, &v, &k->microwatts) : !gpu_power_read(k->gpus, &v, &k->microwatts))
 		return;
 	k->used_uj += v >= k->last ? v - k->last : 0;   /* somebody has removed the file */
 	k->last = v;
@@ -139,7 +148,7 @@ struct meter_reading meter_read(struct meter *m, int64_t now_ms)
 
 	for (uint32_t i = 0; i < m->count; i++) {
 		if (m->v[i].gpus)
-			gpus_read(&m->v[i]);
+			kept_read(&m->v[i]);
 		else
 			counter_read(&m->v[i], since_ms);
 		uj += m->v[i].used_uj;

@@ -22,7 +22,8 @@ struct meter_reading {
 };
 
 /* root is "" but in tests; times are in milliseconds of a clock that is never set.  NULL: nothing is measured.
- * why tells of a kind that is named and has no counter here.  gpus has to outlive the meter; NULL: none count. */
+ * why tells of a kind that is named and has no counter here.  gpus has to outlive the meter; with NULL neither GPUs
+ * nor the BMC count, whose files are in its spool_dir. */
 struct meter *meter_open(const char *root, const char *kinds, const struct gpu_choice *gpus, int64_t now_ms, struct err_text *why);
 struct meter_reading meter_read(struct meter *m, int64_t now_ms);
 void meter_close(struct meter *m);

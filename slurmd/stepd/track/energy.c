@@ -27,10 +27,12 @@ void acct_energy_start(const struct step *s)
 	long named = acct_node_sec(s, "energy"), every_sec = named ? named : acct_task_sec(s);
 	struct timeval every = { .tv_sec = every_sec > 0 && every_sec < METER_READ_SEC ? every_sec : METER_READ_SEC };
 
+	step_gpus.spool_dir = s->start.spool_dir;
 	if (words_have(s->conf->acctgatherenergytype, GPU_POWER_PLUGIN)) {
 		struct gres_files files = gres_files(s, NULL);
 
-		step_gpus = (struct gpu_choice){ .spool_dir = s->start.spool_dir, .v = files.own, .count = files.own_count };
+		step_gpus.v = files.own;
+		step_gpus.count = files.own_count;
 		free(files.denied);
 	}
 	/* slurmd has said what is missing */
