@@ -67,13 +67,13 @@ class Dbd:
         if run:
             subprocess.run(["cp", "-a", "--sparse=always", empty, f"{self.dir}/data"], check=True)
 
-    def start_db(self):
+    def start_db(self, network=("--skip-networking",)):
         c = self.c
         c.spawn("mariadbd", "22.05", "a", "slurmctld",
                 ["/usr/sbin/mariadbd", "--no-defaults", "--user=root",
                  f"--datadir={self.dir}/data", f"--socket={self.sock}",
                  f"--tmpdir={self.dir}",        # a server that starts deletes the temporary tables that it finds there
-                 "--skip-networking", *AIO, f"--innodb-buffer-pool-size={self.buffer}",
+                 *network, *AIO, f"--innodb-buffer-pool-size={self.buffer}",
                  "--innodb-flush-log-at-trx-commit=0", "--innodb-lock-wait-timeout=900",
                  f"--pid-file={self.dir}/pid"])
         sql = ("create user if not exists slurm@localhost identified by 'pw';"

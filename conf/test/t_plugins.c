@@ -55,7 +55,7 @@ int main(void)
 		{ "JobSubmitPlugins=lua", "JobSubmitPlugins", FINE, FINE },
 		{ "JobSubmitPlugins=job_submit/pbs", "is not served", ENDS, FINE },
 		{ "JobSubmitPlugins=own", "there is no such plugin", ENDS, SAID },
-		{ "JobCompType=jobcomp/mysql", "is not served: ended jobs", SAID, FINE },
+		{ "BurstBufferType=burst_buffer/datawarp", "is not served: jobs get no", SAID, FINE },
 		{ "JobCompType=jobcomp/x", "there is no such plugin", SAID, SAID },
 		{ "AcctGatherProfileType=acct_gather_profile/hdf5", "without ProfileHDF5Dir", SAID, SAID },
 		{ "AcctGatherProfileType=acct_gather_profile/influxdb", "without ProfileInfluxDBHost", SAID, SAID },

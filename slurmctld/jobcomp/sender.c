@@ -50,6 +50,8 @@ const struct server_kind *sender_kind(const struct conf *conf)
 {
 	if (streq(conf->jobcomptype, server_elasticsearch.name))
 		return &server_elasticsearch;
+	if (streq(conf->jobcomptype, server_mysql.name))
+		return &server_mysql;
 	return streq(conf->jobcomptype, server_kafka.name) ? &server_kafka : NULL;
 }
 
