@@ -13,6 +13,7 @@
 #include "slurmctld/site/programs.h"
 #include "slurmctld/site/run.h"
 #include "slurmctld/net/rpc.h"
+#include "slurmctld/site/sched_log.h"
 #include "wire/base/log.h"
 #include "wire/proto/node.h"
 
@@ -61,6 +62,7 @@ static void carry_out_one(struct ctld *c, struct effect *e, struct commit *o)
 		break;
 	case EFF_LOG:
 		log_line((enum log_level)e->level, "%s", e->text);
+		sched_log_offer(c, e->text);
 		break;
 	case EFF_COMPLETED:
 		run_jobcomp(c, e->text);

@@ -39,6 +39,7 @@
 #include "slurmctld/site/run.h"
 #include "slurmctld/site/sackds.h"
 #include "slurmctld/journal/scripts.h"
+#include "slurmctld/site/sched_log.h"
 #include "slurmctld/standby/lead.h"
 #include "slurmctld/standby/standby.h"
 #include "slurmctld/stats/stats.h"
@@ -146,6 +147,7 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	if (!quiet) {           /* a node that comes or goes takes nothing back that scontrol has set */
 		c->log_level = -1;
 		c->debug_flags = conf->debugflags;
+		sched_log_set(c, conf->slurmschedloglevel);
 	}
 	conf_runtime_probe(conf, &c->runtime);
 	labels_setup(conf);
@@ -200,9 +202,11 @@ static void on_hup(void *arg, short what)
 
 static void on_usr2(void *arg, short what)
 {
-	(void)arg;
+	struct ctld *c = arg;
+
 	(void)what;
 	log_reopen();
+	sched_log_set(c, c->sched_log_level);
 	log_info("Logrotate signal (SIGUSR2) received");
 }
 
@@ -487,6 +491,7 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 	c->debug_flags = conf->debugflags;
 	c->started = clock_wall_usec() / 1000000;
 	ctld_log_setup(c);
+	sched_log_set(c, conf->slurmschedloglevel);
 	refuse_unserved(conf);
 	c->files = config_files_read(conf);
 	conf_runtime_probe(conf, &c->runtime);
@@ -582,6 +587,7 @@ void ctld_free(struct ctld *c)
 	for (int i = 0; i < 6; i++)
 		watch_stop(&c->signals[i]);
 	watch_stop(&c->end_timer);
+	sched_log_set(c, 0);
 	jobcomp_stop(c->jobcomp);
 	http_free(c);
 	ledger_hurry(c->ledger);

@@ -134,6 +134,8 @@ struct ctld {
 	int64_t started;                /* when we took control */
 	int log_level;                  /* setdebug; -1: as configured */
 	uint64_t debug_flags;
+	uint16_t sched_log_level;       /* site/sched_log.h */
+	int sched_log_fd;               /* while that is not 0; -1: the file cannot be opened */
 	bool log_is_open;
 	bool up;
 	bool ending;

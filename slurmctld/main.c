@@ -309,6 +309,7 @@ int main(int argc, char **argv)
 	if (pidfile_take(&pid, conf->slurmctldpidfile, conf->slurm_uid, PIDFILE_WAIT, &why))
 		log_error("%s", why.text);
 	process_own_log(a.opt.log_file ? a.opt.log_file : conf->slurmctldlogfile, conf->slurm_uid);
+	process_own_log(conf->slurmschedlogfile, conf->slurm_uid);
 	process_become(conf->slurmuser, conf->slurm_uid);
 	if (!stock_may_start(conf, a.opt.clean, &why))
 		log_fatal("%s", why.text);

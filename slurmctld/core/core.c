@@ -14,6 +14,7 @@
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/remark.h"
+#include "slurmctld/core/state/story.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/trigger.h"
@@ -465,6 +466,8 @@ void core_flush(struct core *c, struct effects *out)
 
 		c->dirty_nodes = n->dirty_next;
 		n->dirty = false;
+		if (n->reason_untold)
+			story_node(n, out);
 		record_node(c, n);
 		node_changed(c, n);
 	}
@@ -504,11 +507,13 @@ void core_flush(struct core *c, struct effects *out)
 static void core_do_rpc(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	core_rpc *handler = rpc_find(ev->type);
+	uint32_t first = out->count;
 
 	if (handler)
 		handler(c, ev, out);
 	else
 		effect_reply_rc(out, ev, E_NOT_SUPPORTED);
+	request_log(ev, first, out);
 }
 
 static void core_schedule(struct core *c, bool slice, struct effects *out)

@@ -110,4 +110,9 @@ core_rpc rpc_trigger_set, rpc_trigger_clear, rpc_trigger_pull;
 core_rpc rpc_shutdown, rpc_reconfigure, rpc_debug_level, rpc_debug_flags, rpc_stats,
 	rpc_takeover, rpc_control;
 
+/* ---- request_log.c ----------------------------------------------------- */
+
+/* The request has been served, with the effects from first on. */
+void request_log(const struct core_event *ev, uint32_t first, struct effects *out);
+
 #endif

@@ -6,6 +6,7 @@
 #include "slurmctld/journal/commit.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/net/rpc.h"
+#include "slurmctld/site/sched_log.h"
 #include "slurmctld/standby/standby.h"
 #include "wire/base/log.h"
 #include "wire/proto/misc.h"
@@ -73,10 +74,13 @@ void rpc_do_dampening(struct ctld *c, struct request *r)
 	rpc_answer_rc(c, r, E_OK);
 }
 
-/* There is no separate log of the scheduler. */
 void rpc_do_schedlog(struct ctld *c, struct request *r)
 {
-	rpc_answer_rc(c, r, E_DISABLED);
+	const struct set_debug_level_msg *q = r->body;
+
+	sched_log_set(c, q->debug_level > 0);
+	c->core->last_conf_update = clock_wall_usec() / 1000000;
+	rpc_answer_rc(c, r, c->conf->slurmschedlogfile ? E_OK : E_DISABLED);
 }
 
 /* ---- what this controller is not --------------------------------------- */

@@ -38,6 +38,8 @@ void rpc_do_create_node(struct ctld *c, struct request *r)
 	struct err_text why = { "" };
 	enum err e = dynamic_add(c, m->extra, true, NULL, &why);
 
+	if (!e)
+		log_info("uid=%u creates %s", (unsigned)r->caller.uid, m->extra);
 	/* Clients of 22.05 and 23.02 have no words for these. */
 	if ((e == E_NODE_TABLE_FULL || e == E_NODE_ALREADY_EXISTS) &&
 	    wire_version_in(r->version, UNTIL(23_11)))
@@ -51,6 +53,8 @@ void rpc_do_delete_node(struct ctld *c, struct request *r)
 	struct err_text why = { "" };
 	enum err e = dynamic_delete(c, m->node_names, &why);
 
+	if (!e)
+		log_info("uid=%u deletes NodeName=%s", (unsigned)r->caller.uid, m->node_names);
 	answer(c, r, e, &why);
 }
 

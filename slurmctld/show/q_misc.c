@@ -47,6 +47,7 @@ void rpc_q_build(struct ctld *c, struct request *r)
 	conf_to_wire(c->conf, &rt, &m, &r->mem);
 	if (c->log_level >= 0)
 		m.slurmctld_debug = (uint16_t)c->log_level;
+	m.sched_log_level = c->sched_log_level;
 	m.debug_flags = c->debug_flags;
 	m.suspend_exc_nodes = c->core->power.exc_nodes;
 	m.suspend_exc_parts = c->core->power.exc_parts;

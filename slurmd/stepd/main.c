@@ -268,7 +268,7 @@ int main(int argc, char **argv)
 	step_prepare(s);
 	life_start(s);
 	event_base_dispatch(s->base);
-	log_verbose("done with step");
+	log_info("done with step");
 	step_session_close();
 	ctl_close(s);
 	mpi_fini(s);

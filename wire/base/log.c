@@ -220,6 +220,26 @@ static void syslog_line(enum log_level level, const char *text, size_t len)
 	pthread_mutex_unlock(&file_lock);
 }
 
+/* What others wrote from n on, a job's name for example, stays on its line.  Returns the length with the newline. */
+static size_t line_finish(char *line, size_t n)
+{
+	for (; line[n]; n++)
+		if (((unsigned char)line[n] < ' ' && line[n] != '\t') || line[n] == 0x7f)
+			line[n] = '?';
+	line[n] = '\n';
+	return n + 1;
+}
+
+void log_aside(int fd, const char *text)
+{
+	char line[2048];
+	size_t n = log_stamp(line, 64);
+
+	(void)snprintf(line + n, sizeof line - n, "%s", text);
+	if (write(fd, line, line_finish(line, n)) < 0)
+		errno = 0;      /* a full disk must not stop us */
+}
+
 static void log_vline(enum log_level level, const char *fmt, va_list ap)
 {
 	char line[8192];
@@ -231,11 +251,7 @@ static void log_vline(enum log_level level, const char *fmt, va_list ap)
 	n = body + (size_t)snprintf(line + body, 32, "%s", prefix[level]);
 	errno = saved;
 	(void)vsnprintf(line + n, sizeof line - n - 1, fmt, ap);
-	/* What others wrote, a job's name for example, stays on its line. */
-	for (; line[n]; n++)
-		if (((unsigned char)line[n] < ' ' && line[n] != '\t') || line[n] == 0x7f)
-			line[n] = '?';
-	line[n++] = '\n';
+	n = line_finish(line, n);
 
 	if ((int)level <= level_file) {
 		pthread_mutex_lock(&file_lock);

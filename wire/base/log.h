@@ -51,6 +51,9 @@ bool log_wanted(enum log_level level);
 void log_line(enum log_level level, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 
+/* One line to another file, in the form of the log's. */
+void log_aside(int fd, const char *text);
+
 /* What a user should read as it is: on stderr where errors and nothing else are shown, and
  * as information in the log. */
 void log_user(const char *fmt, ...)

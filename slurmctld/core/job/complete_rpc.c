@@ -7,6 +7,7 @@
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
+#include "slurmctld/core/state/story.h"
 #include "wire/proto/job.h"
 
 /* Stock's clients end a cancelled allocation with this status. */
@@ -26,7 +27,7 @@ static enum err alloc_done(struct core *c, const struct core_event *ev, struct j
 		return E_OK;
 	/* Its own srun or salloc is the one that tells us. */
 	j->other_port = 0;
-	effect_log(out, 3, "_job_complete: JobId=%u done", j->id);
+	story_job_status(j, rc, out);
 	if (job_is_pending(j) || rc == RC_CANCELLED) {
 		job_run(j)->req_uid = ev->caller.uid;
 		job_end(c, j, JOB_CANCELLED, out);
@@ -87,7 +88,7 @@ static void batch_done(struct core *c, struct job *j, const struct complete_batc
 {
 	uint32_t slurm_rc = complete_rpc_harmless(m->slurm_rc) ? 0 : m->slurm_rc;
 
-	effect_log(out, 3, "_job_complete: JobId=%u WEXITSTATUS %u", j->id, m->job_rc >> 8);
+	story_job_status(j, m->job_rc, out);
 	if (slurm_rc) {
 		effect_log(out, 2, "slurmd error running JobId=%u on nodes=%s: %s", j->id,
 			   m->node_name ? m->node_name : "?", err_str((int)slurm_rc));

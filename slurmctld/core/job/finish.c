@@ -12,6 +12,7 @@
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/record.h"
+#include "slurmctld/core/state/story.h"
 #include "wire/frame.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
@@ -244,6 +245,7 @@ static void end_with(struct core *c, struct job *j, uint32_t state, uint16_t mes
 	bool ran = job_is_running(j) || job_base(j) == JOB_SUSPENDED;
 
 	assert(!job_is_finished(j));
+	story_job_ended(j, state, out);
 	count_end(c, state & JOB_STATE_BASE);
 	if (ran) {
 		bool unheard = j->state & JOB_CONFIGURING;
@@ -529,6 +531,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		job_dirty(c, j);
 		return;
 	}
+	story_job_requeued(j, out);
 	if (ran) {
 		run_over(c, j, JOB_PENDING | keep, out);
 		mail_requeued(c, j, record_state_back(j), out);

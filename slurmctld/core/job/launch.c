@@ -14,6 +14,7 @@
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/record.h"
+#include "slurmctld/core/state/story.h"
 #include "slurmctld/core/state/tres.h"
 #include "wire/addr.h"
 #include "wire/frame.h"
@@ -493,6 +494,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 		job_ties(head)->tasks_running++;
 	c->stats.started++;
 	histogram_add(&c->stats.wait, c->now_usec - j->eligible_time * 1000000);
+	story_job_started(j, backfill, out);
 	mail_started(c, j, out);
 	jobcomp_started(c, j, out);
 	if (modes_switch(c, j) || j->rare->reboot)

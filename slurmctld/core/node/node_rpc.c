@@ -10,6 +10,7 @@
 #include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/record.h"
+#include "slurmctld/core/state/story.h"
 #include "wire/base/words.h"
 #include "wire/proto/node.h"
 
@@ -263,6 +264,7 @@ static enum err change_node(struct core *c, const struct core_event *ev, struct 
 	}
 	change_resume(c, n, m);
 	change_state(c, n, m->node_state, ev->caller.uid, ask, out);
+	story_node(n, out);
 	effect_log(out, 3, "update_node: node %s state set by uid=%u", n->name, ev->caller.uid);
 	return rc;
 }

@@ -213,6 +213,7 @@ void node_settle(struct core *c, struct node *n)
 
 void node_reason(struct core *c, struct node *n, const char *reason, uint32_t uid, int64_t when)
 {
+	n->reason_untold |= c->started && !streq(n->reason, reason);
 	node_set_str(&n->reason, reason);
 	n->reason_uid = n->reason ? uid : NO_VAL;
 	n->reason_time = n->reason ? when : 0;

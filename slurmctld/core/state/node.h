@@ -116,6 +116,7 @@ struct node {
 	int64_t cancelled_until;        /* and until when: sched/cleaning.c */
 	bool dirty;
 	struct node *dirty_next;
+	bool reason_untold;             /* the reason has changed since story_node() */
 	bool unsaved;                   /* in core->unsaved_nodes */
 	struct node *unsaved_next;
 };
