@@ -37,6 +37,21 @@ void process_become(const char *name, uid_t uid)
 	log_debug("running as %s uid=%u", pw->pw_name, (unsigned)uid);
 }
 
+void process_begin(void)
+{
+	sigset_t none;
+	int fd;
+
+	do
+		fd = open("/dev/null", O_RDWR);
+	while (fd >= 0 && fd <= STDERR_FILENO);
+	if (fd >= 0)
+		close(fd);
+	(void)signal(SIGCHLD, SIG_DFL);
+	sigemptyset(&none);
+	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+}
+
 static void end_early(int sig)
 {
 	(void)sig;

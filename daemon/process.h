@@ -11,6 +11,9 @@
 
 #include "wire/base/err.h"
 
+/* First of all: undoes what a careless parent has left behind.  Closed standard streams would give their numbers to
+ * our files, and with SIGCHLD ignored or signals blocked no child's end, nor an order to stop, would be noticed. */
+void process_begin(void);
 /* As many files and as large a core file as allowed; harmless signals are ignored, and
  * those that the loop will serve until it does; umask 022. */
 void process_limits_raise(void);

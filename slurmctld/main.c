@@ -255,6 +255,7 @@ int main(int argc, char **argv)
 
 	if (streq(argv[0], BURST_PROGRAM))
 		return burst_main(argc, argv);
+	process_begin();
 	/* One heap for all threads: the idle daemon is a few megabytes. */
 	mallopt(M_ARENA_MAX, 1);
 	mallopt(M_TRIM_THRESHOLD, 1 << 20);

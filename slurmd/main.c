@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemon/process.h"
 #include "slurmd/daemon.h"
 #include "slurmd/site/gpus.h"
 #include "slurmd/site/gres.h"
@@ -73,6 +74,7 @@ int main(int argc, char **argv)
 {
 	struct options o;
 
+	process_begin();
 	switch (options_parse(&o, argc, argv)) {
 	case OPT_PRINT_HARDWARE:
 		return hardware_print(&o);

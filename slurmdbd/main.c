@@ -224,6 +224,7 @@ int main(int argc, char **argv)
 	sigset_t signals;
 	int fd;
 
+	process_begin();
 	log_init("slurmdbd");
 	/* what a long request took is given back after it, whichever thread had it */
 	mallopt(M_ARENA_MAX, 4);
