@@ -53,7 +53,7 @@ int main(void)
 		{ "PrologFlags=foo", "unknown word 'foo'", ENDS, ENDS },
 		{ "TaskPlugin=affinity", "TaskPlugin", FINE, FINE },
 		{ "JobSubmitPlugins=lua", "JobSubmitPlugins", FINE, FINE },
-		{ "JobSubmitPlugins=job_submit/pbs", "is not served", ENDS, FINE },
+		{ "JobSubmitPlugins=job_submit/cray_aries", "is not served", ENDS, FINE },
 		{ "JobSubmitPlugins=own", "there is no such plugin", ENDS, SAID },
 		{ "BurstBufferType=burst_buffer/datawarp", "is not served: jobs get no", SAID, FINE },
 		{ "JobCompType=jobcomp/x", "there is no such plugin", SAID, SAID },

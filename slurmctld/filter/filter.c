@@ -25,11 +25,11 @@
 #define PLUGINS_MAX 8
 
 enum plugin { PLUGIN_LUA, PLUGIN_ALL_PARTITIONS, PLUGIN_REQUIRE_TIMELIMIT, PLUGIN_DEFAULTS, PLUGIN_PARTITION,
-	      PLUGIN_THROTTLE };
+	      PLUGIN_THROTTLE, PLUGIN_LOGGING, PLUGIN_PBS };
 static const char *const plugin_names[] = {
 	[PLUGIN_LUA] = "lua", [PLUGIN_ALL_PARTITIONS] = "all_partitions",
 	[PLUGIN_REQUIRE_TIMELIMIT] = "require_timelimit", [PLUGIN_PARTITION] = "partition",
-	[PLUGIN_THROTTLE] = "throttle",
+	[PLUGIN_THROTTLE] = "throttle", [PLUGIN_LOGGING] = "logging", [PLUGIN_PBS] = "pbs",
 	[PLUGIN_DEFAULTS] = "defaults", /* does nothing under Slurm either */
 };
 
@@ -54,7 +54,7 @@ static enum err plugin_add(struct filter *f, const char *name, struct err_text *
 			return E_OK;
 		}
 	return err_set(why, E_FAIL, "JobSubmitPlugins=%s: there is no such plugin here (lua, "
-		       "all_partitions, partition, require_timelimit, throttle and defaults are)", name);
+		       "all_partitions, partition, require_timelimit, throttle, logging, pbs and defaults are)", name);
 }
 
 static bool filter_has(const struct filter *f, enum plugin plugin)
@@ -200,6 +200,39 @@ static enum err time_limit_required(const struct passage *p, const struct job_de
 	return j->time_limit == NO_VAL && !p->call->record ? E_MISSING_TIME_LIMIT : E_OK;
 }
 
+static const char *or_null(const char *text)
+{
+	return text ? text : "(null)";
+}
+
+static void request_note(const struct passage *p, const struct job_desc_msg *j)
+{
+	const struct script_call *k = p->call;
+
+	log_info("Job %s request: account:%.200s begin_time:%lld dependency:%.1000s%s name:%.1000s partition:%.1000s qos:%.200s submit_uid:%u time_limit:%u%s",
+		 k->record ? "modify" : "submit", or_null(j->account), (long long)j->begin_time, or_null(j->dependency),
+		 k->record ? arena_printf(k->mem, " job_id:%u", k->record->step_id.job_id) : "", or_null(j->name), or_null(j->partition),
+		 or_null(j->qos), k->uid, j->time_limit, k->record ? "" : arena_printf(k->mem, " user_id:%u", owner_of(p, j)));
+}
+
+/* For batch scripts, which alone bring an environment.  One that was inherited from another job gives way. */
+static void variable_add(const struct passage *p, struct job_desc_msg *j, const char *name, const char *value)
+{
+	const char **all, *text;
+	uint32_t n = 0;
+
+	if (!value || !j->environment_count)
+		return;
+	text = arena_printf(p->call->mem, "%s=%s", name, value);
+	all = arena_zalloc(p->call->mem, (j->environment_count + (size_t)2) * sizeof *all);
+	for (uint32_t i = 0; i < j->environment_count; i++)
+		if (j->environment[i] && strncmp(j->environment[i], text, strlen(name) + 1) != 0)
+			all[n++] = j->environment[i];
+	all[n++] = text;
+	j->environment = all;
+	j->environment_count = n;
+}
+
 /* i: which of the request's jobs. */
 static enum err script_ask(struct passage *p, struct job_desc_msg *j, uint32_t i)
 {
@@ -245,6 +278,13 @@ static enum err plugin_run(struct passage *p, enum plugin plugin, uint32_t i)
 		break;
 	case PLUGIN_THROTTLE:
 		return throttle_ask(p, j);
+	case PLUGIN_LOGGING:
+		request_note(p, j);
+		break;
+	case PLUGIN_PBS:        /* core/submit/pbs.h has the rest */
+		variable_add(p, j, "PBS_ACCOUNT", j->account);
+		variable_add(p, j, "PBS_QUEUE", j->partition);
+		break;
 	case PLUGIN_DEFAULTS:
 		break;
 	}

@@ -8,6 +8,7 @@
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/core/submit/advice.h"
+#include "slurmctld/core/submit/pbs.h"
 #include "slurmctld/core/submit/submit.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/job.h"
@@ -187,7 +188,7 @@ static char *id_set(const struct het_submit *t)
 	return strbuf_take(&b);
 }
 
-static struct job *submit_all(struct core *c, struct het_submit *t)
+static struct job *submit_all(struct core *c, struct het_submit *t, struct effects *out)
 {
 	struct job *leader = t->job[0];
 	char *ids;
@@ -195,6 +196,7 @@ static struct job *submit_all(struct core *c, struct het_submit *t)
 	for (uint32_t i = 0; i < t->count; i++) {
 		job_rare(t->job[i])->het_job_offset = i;
 		submit_enter(c, &t->desc[i], t->job[i], leader);
+		pbs_entered(c, &t->desc[i], t->job[i], out);
 	}
 	ids = id_set(t);
 	for (uint32_t i = 0; i < t->count; i++)
@@ -224,7 +226,7 @@ void rpc_submit_het(struct core *c, const struct core_event *ev, struct effects 
 	if (rc != E_OK) {
 		effect_reply_rc_msg(out, ev, rc, t.why.text);
 	} else {
-		leader = submit_all(c, &t);
+		leader = submit_all(c, &t, out);
 		if (t.desc[0].script)
 			submit_keep_script(&t.desc[0], leader, out);
 		m = effect_reply(out, ev, RESPONSE_SUBMIT_BATCH_JOB);
@@ -253,7 +255,7 @@ void rpc_alloc_het(struct core *c, const struct core_event *ev, struct effects *
 	} else {
 		/* The answer is always that it waits, though nodes may be free: scripts look for
 		 * those words.  The next pass starts it. */
-		leader = submit_all(c, &t);
+		leader = submit_all(c, &t, out);
 		het_response(c, out, leader, false, effect_reply(out, ev, RESPONSE_HET_JOB_ALLOCATION));
 		effect_log(out, 3, "sched: HetJobId=%u components=%u queued", leader->id, t.count);
 		depend_all(c, &t, out);

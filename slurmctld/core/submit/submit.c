@@ -17,6 +17,7 @@
 #include "slurmctld/core/state/node_functions.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/tres.h"
+#include "slurmctld/core/submit/pbs.h"
 #include "slurmctld/core/submit/submit_i.h"
 #include "wire/base/hostlist.h"
 #include "wire/proto/assoc.h"
@@ -713,6 +714,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 		.cpus_per_task = d->cpus_per_task, .why = why,
 	};
 	enum err rc = submit_valid_id(ev, d, &t.uid, &t.gid);
+	struct arena mem = { 0 };
 	struct job *j = NULL;
 
 	/* The credential's host, whatever the request says: AllocNodes= of a
@@ -720,6 +722,8 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	t.alloc_node = ev->caller.host;
 	if (rc == E_OK && !*t.alloc_node)
 		rc = E_INVALID_NODE_NAME;
+	if (rc == E_OK)
+		rc = pbs_request(c, &own, t.uid, &mem);
 	if (rc == E_OK)
 		rc = check_all(c, &t);
 	if (rc != E_OK)
@@ -767,5 +771,6 @@ out:
 	free(t.licenses);
 	free(t.array_text);
 	free(t.wishes);
+	arena_fini(&mem);
 	return rc;
 }

@@ -9,6 +9,7 @@
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/state/past.h"
 #include "slurmctld/core/submit/advice.h"
+#include "slurmctld/core/submit/pbs.h"
 #include "slurmctld/core/submit/submit_i.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/job.h"
@@ -251,6 +252,7 @@ void submit_batch_enter(struct core *c, const struct job_desc_msg *d, struct job
 			struct effects *out)
 {
 	submit_enter(c, d, j, NULL);
+	pbs_entered(c, d, j, out);
 	if (d->script)
 		submit_keep_script(d, j, out);
 }
@@ -378,6 +380,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 		return;
 	}
 	submit_enter(c, d, j, NULL);
+	pbs_entered(c, d, j, out);
 	c->alloc_reply_job = j->id;
 	sched_pass(c, &core_sched_ops, out, false);
 	c->alloc_reply_job = 0;

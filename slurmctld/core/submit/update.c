@@ -440,7 +440,7 @@ static void change_scalars(const struct core *c, struct job *j, const struct job
 		job_rare(j)->wait4switch = switch_wait(c, d->wait4switch);
 }
 
-static enum err change_depend(struct core *c, struct job *j, const struct change *k)
+enum err update_depend(struct core *c, struct job *j, const struct change *k)
 {
 	enum err rc;
 
@@ -652,7 +652,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		update_licenses(c, j, k.licenses);
 	free(k.licenses);
 	if (rc == E_OK)
-		rc = change_depend(c, j, &k);
+		rc = update_depend(c, j, &k);
 	if (rc == E_OK)
 		change_begin(c, j, d.begin_time);
 	job_memory_follow(c, j);

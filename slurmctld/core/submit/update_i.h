@@ -23,6 +23,8 @@ bool update_nodes_are_fixed(const struct job *j);
 /* Limits do not hold a job to less than an administrator gave it (JOB_LIFT_*); its owner's next
  * choice counts like any other again. */
 void update_note_who(struct job *j, const struct change *k, uint64_t what);
+/* The job waits for what the update's dependency names, if it has one. */
+enum err update_depend(struct core *c, struct job *j, const struct change *k);
 
 /* ---- update_size.c ----------------------------------------------------- */
 
