@@ -11,6 +11,7 @@
 #include "slurmctld/net/rpc.h"
 #include "slurmctld/show/view.h"
 #include "wire/proto/base.h"
+#include "wire/proto/container.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
 
@@ -393,9 +394,13 @@ static void fill_own_step(const struct core *c, const struct job *j, uint32_t id
 	};
 
 	for (uint32_t i = 0; i < nodes; i++)
-		index[i] = j->alloc->share[i].node;
+		index[i] = id == STEP_BATCH ? job_batch_node(c, j) : j->alloc->share[i].node;
 	show_step(c, j, &s, m, mem);
 	m->name = id == STEP_BATCH ? "batch" : "extern";
+	if (id == STEP_BATCH) {
+		m->container = job_str(j, JS_CONTAINER);
+		m->container_id = job_str(j, JS_CONTAINER_ID);
+	}
 }
 
 static bool job_matches(const struct job *j, const struct step_id_members *id)
@@ -509,4 +514,48 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 	if (!m.stepmgr_jobs_count)
 		m.stepmgr_jobs_count = NO_VAL;
 	rpc_answer(c, r, RESPONSE_JOB_STEP_INFO, &m);
+}
+
+/* Counts the step, and lists it once there is room. */
+static void container_step_add(struct container_id_response_msg *m, const struct job *j, uint32_t id, uint32_t het_comp)
+{
+	if (m->steps) {
+		step_id_fill(j, id, &m->steps[m->steps_count].step);
+		m->steps[m->steps_count].step.step_het_comp = het_comp;
+	}
+	m->steps_count++;
+}
+
+static void container_steps_find(struct ctld *c, struct request *r, struct container_id_response_msg *m)
+{
+	const struct container_id_request_msg *q = r->body;
+	struct wanted w;
+
+	wanted_init(c, r, SHOW_ALL, &w);
+	m->steps_count = 0;
+	for (const struct job *j = c->core->job_first; j; j = j->next) {
+		if (!j->alloc || (q->uid != AUTH_NOBODY && q->uid != NO_VAL && q->uid != j->uid) || choose(c->core, j, &w) != VIEW_SHOW)
+			continue;
+		if (own_step(c->core, j, STEP_BATCH) && streq(job_str(j, JS_CONTAINER_ID), q->container_id))
+			container_step_add(m, j, STEP_BATCH, NO_VAL);
+		for (const struct step *s = j->steps; s; s = s->next)
+			if (streq(s->container_id, q->container_id))
+				container_step_add(m, j, s->id, s->het_comp);
+	}
+}
+
+void rpc_q_container(struct ctld *c, struct request *r)
+{
+	const struct container_id_request_msg *q = r->body;
+	struct container_id_response_msg m;
+
+	if (!q->container_id || !q->container_id[0]) {
+		rpc_answer_rc(c, r, E_INVALID_CONTAINER_ID);
+		return;
+	}
+	wire_init(&container_id_response_msg_desc, &m);
+	container_steps_find(c, r, &m);
+	m.steps = arena_zalloc(&r->mem, (m.steps_count + 1) * sizeof *m.steps);
+	container_steps_find(c, r, &m);
+	rpc_answer(c, r, RESPONSE_STEP_BY_CONTAINER_ID, &m);
 }

@@ -16,7 +16,6 @@
 #include "wire/base/log.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/conf.h"
-#include "wire/proto/container.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
 #include "wire/proto/resv.h"
@@ -199,36 +198,6 @@ void rpc_q_front_end(struct ctld *c, struct request *r)
 	wire_init(&front_end_info_msg_desc, &m);
 	m.last_update = clock_wall_usec() / 1000000;
 	rpc_answer(c, r, RESPONSE_FRONT_END_INFO, &m);
-}
-
-void rpc_q_container(struct ctld *c, struct request *r)
-{
-	const struct container_id_request_msg *q = r->body;
-	struct container_id_response_msg m;
-	uint32_t n = 0;
-
-	if (!q->container_id || !q->container_id[0]) {
-		rpc_answer_rc(c, r, E_INVALID_CONTAINER_ID);
-		return;
-	}
-	wire_init(&container_id_response_msg_desc, &m);
-	for (const struct job *j = c->core->job_first; j; j = j->next)
-		for (const struct step *s = j->steps; s; s = s->next)
-			n += s->container_id && streq(s->container_id, q->container_id);
-	m.steps = arena_zalloc(&r->mem, (n + 1) * sizeof *m.steps);
-	for (const struct job *j = c->core->job_first; j; j = j->next)
-		for (const struct step *s = j->steps; s; s = s->next) {
-			if (!s->container_id || !streq(s->container_id, q->container_id))
-				continue;
-			if (q->uid != NO_VAL && s->uid != q->uid)
-				continue;
-			if (!r->caller.operator_ && s->uid != r->caller.uid)
-				continue;
-			m.steps[m.steps_count].step.job_id = j->id;
-			m.steps[m.steps_count].step.step_id = s->id;
-			m.steps[m.steps_count++].step.step_het_comp = s->het_comp;
-		}
-	rpc_answer(c, r, RESPONSE_STEP_BY_CONTAINER_ID, &m);
 }
 
 #define CONFIG_FOR_NODE  1

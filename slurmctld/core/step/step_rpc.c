@@ -182,6 +182,7 @@ static void interactive_copy(struct step *s, const struct core_event *ev, const 
 	copy_text(&s->host, m->host);
 	copy_text(&s->submit_line, m->submit_line);
 	copy_text(&s->container, job_str(j, JS_CONTAINER));
+	copy_text(&s->container_id, job_str(j, JS_CONTAINER_ID));
 }
 
 static void tres_note(struct core *c, struct step *s)
