@@ -55,6 +55,11 @@ static int seen(spank_t sp, int ac, char **av, const char *hook)
 	spank_get_item(sp, S_JOB_UID, &uid);
 	if (spank_get_item(sp, S_TASK_GLOBAL_ID, &gtid) == ESPANK_SUCCESS)
 		snprintf(task, sizeof task, "%u", gtid);
+	if (ac > 1 && step == SLURM_EXTERN_CONT && !strcmp(hook, "task_post_fork")) {
+		if (!strcmp(av[1], "extern"))
+			return -1;
+		sleep(strcmp(av[1], "slow_extern") ? 0 : 2);
+	}
 	note(av[0], "%s %d job=%u step=%d uid=%d euid=%d task=%s word=%s\n", hook, spank_context(),
 	     job, (int)step, (int)uid, (int)geteuid(), task, word);
 	return ac > 1 && spank_context() == S_CTX_REMOTE && !strcmp(av[1], hook) ? -1 : 0;

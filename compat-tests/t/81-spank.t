@@ -210,7 +210,21 @@ def elsewhere():
     like(slurp(shared("words.log", c)), "task_init 2 ", "PlugStackConfig names the file that a node reads")
 
 
+def in_extern_step():
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain"})
+    line = f"required {shared('words.so', C)} {shared('words.log', c)}"
+    c.write_beside_conf("plugstack.conf", f"{line} slow_extern\n")
+    c.start(nodes=["c1"])
+    like(run("srun -p normal -w c1 cat words.log", c=c).out, r"^task_post_fork 2 job=\d+ step=-4 ", "a job waits for the plugins of its extern step")
+    if STOCK:
+        return skip("a plugin that fails in the extern step", "22.05 runs the job all the same")
+    c.write_beside_conf("plugstack.conf", f"{line} extern\n")
+    j = sbatch("-p normal -w c1 --requeue -o ran", wrap="echo ran", c=c)
+    ok(wait_for(lambda: job(j, c)["Restarts"] == "1" and state(j, c) == "PENDING", 40), "and goes back to the queue when one fails there", job(j, c))
+    same(slurp(shared("ran", c)), "", "without having run")
+
+
 if REL != "22.05":
     print("1..0 # SKIP the headers here are those of 22.05")
     sys.exit(0)
-main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere)
+main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere, in_extern_step)

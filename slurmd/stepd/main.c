@@ -25,6 +25,7 @@
 #include "slurmd/stepd/stepmgr_server.h"
 #include "slurmd/stepd/report/report.h"
 #include "slurmd/stepd/step.h"
+#include "slurmd/stepd/task/plugins.h"
 #include "slurmd/stepd/task/session.h"
 #include "slurmd/stepd/track/acct.h"
 #include "slurmd/stepd/track/cgroup.h"
@@ -187,10 +188,38 @@ static enum err groups_ready(struct step *s, struct err_text *why)
 	return cgroup_open(s) ? E_OK : err_set(why, E_D_SETUP_ENVIRONMENT_ERROR, "a group cannot be made, or a limit not set");
 }
 
-/* Read the order, get ready, answer. */
-static enum err stepd_begin(struct step *s, enum err (*get_ready)(struct step *s, struct err_text *why))
+static void start_answer(int fd, enum err e, const char *why)
 {
 	struct stepd_started answer;
+
+	wire_init(&stepd_started_desc, &answer);
+	answer.rc = (uint32_t)e;
+	answer.why = why;
+	answer.pid = (uint32_t)getpid();
+	if (e != E_OK)
+		log_error("%s", why);
+	(void)stepd_send(fd, &stepd_started_desc, &answer);
+}
+
+/* A job waits for the SPANK plugins of its extern step, which prepare the node for it, and does not start without them.
+ * slurmd kills a step that has said so: it cleans up first. */
+static bool start_answer_late(struct step *s, int fd)
+{
+	if (s->setup_rc) {
+		plugins_end(s);
+		x11_stop();
+		step_namespace_end(s);
+		cgroup_close();
+		ctl_close(s);
+	}
+	start_answer(fd, (enum err)s->setup_rc, s->setup_rc ? "a required SPANK plugin has failed" : "");
+	close(fd);
+	return !s->setup_rc;
+}
+
+/* Read the order, get ready, answer.  Or leave that to start_answer_late(), with the descriptor in *late (NULL: never). */
+static enum err stepd_begin(struct step *s, enum err (*get_ready)(struct step *s, struct err_text *why), int *late)
+{
 	struct err_text why = {""};
 	enum wire_version layout;
 	enum err e = stepd_order_recv(0, &s->start, &s->mem, START_TIMEOUT_MS, &layout);
@@ -205,13 +234,13 @@ static enum err stepd_begin(struct step *s, enum err (*get_ready)(struct step *s
 		e = step_load(s, &why);
 	if (e == E_OK)
 		e = get_ready(s, &why);
-	wire_init(&stepd_started_desc, &answer);
-	answer.rc = (uint32_t)e;
-	answer.why = why.text;
-	answer.pid = (uint32_t)getpid();
-	if (e != E_OK)
-		log_error("%s", why.text);
-	(void)stepd_send(0, &stepd_started_desc, &answer);
+	if (e == E_OK && late && s->kind == KIND_EXTERN && plugins_file(s)) {
+		*late = fcntl(0, F_DUPFD_CLOEXEC, 3);
+		if (*late >= 0)
+			return E_OK;
+		e = err_set(&why, E_FAIL, "no descriptor is left: %m");
+	}
+	start_answer(0, e, why.text);
 	return e;
 }
 
@@ -219,6 +248,7 @@ int main(int argc, char **argv)
 {
 	struct step *s = &step;
 	struct event_config *cfg;
+	int late = -1;
 
 	/* slurmd starts us by a descriptor, which would be our name for ps and pgrep */
 	(void)prctl(PR_SET_NAME, "slurmstepd");
@@ -241,7 +271,7 @@ int main(int argc, char **argv)
 	if (argc > 3 && streq(argv[1], "within"))
 		return within_mode(argv + 2);
 	if (argc == 2 && streq(argv[1], "groups"))
-		return stepd_begin(s, groups_ready) != E_OK;
+		return stepd_begin(s, groups_ready, NULL) != E_OK;
 	/* it keeps a scope of systemd alive (slurmd/cgroup/node.c) */
 	while (argc == 2 && streq(argv[1], "infinity"))
 		(void)pause();
@@ -256,7 +286,7 @@ int main(int argc, char **argv)
 	event_config_set_flag(cfg, EVENT_BASE_FLAG_NOLOCK);
 	s->base = event_base_new_with_config(cfg);
 	event_config_free(cfg);
-	if (stepd_begin(s, step_ready) != E_OK) {
+	if (stepd_begin(s, step_ready, &late) != E_OK) {
 		ctl_close(s);
 		return 1;
 	}
@@ -267,6 +297,8 @@ int main(int argc, char **argv)
 	acct_kinds(s->start.tres);
 	step_prepare(s);
 	life_start(s);
+	if (late >= 0 && !start_answer_late(s, late))
+		return 1;
 	event_base_dispatch(s->base);
 	log_info("done with step");
 	step_session_close();

@@ -148,21 +148,17 @@ static void options_give(const struct step *s)
 	plugstack_options_env(&view.job);
 }
 
-static enum err plugins_load(struct step *s)
+const char *plugins_file(struct step *s)
 {
-	const char *own = s->conf->plugstackconfig;
-	char *path = own ? mem_strdup(own) : mem_printf("%s/plugstack.conf", s->conf->dir);
-	enum err e = E_OK;
+	const char *own = s->conf->plugstackconfig, *path = own ? own : arena_printf(&s->mem, "%s/plugstack.conf", s->conf->dir);
 
-	if (access(path, F_OK) == 0)
-		e = plugstack_load(path, s->conf->plugindir, PLUGSTACK_STEP);
-	free(path);
-	return e;
+	return access(path, F_OK) == 0 ? path : NULL;
 }
 
 enum err plugins_begin(struct step *s)
 {
-	enum err e = plugins_load(s);
+	const char *path = plugins_file(s);
+	enum err e = path ? plugstack_load(path, s->conf->plugindir, PLUGSTACK_STEP) : E_OK;
 
 	if (!e && !plugstack_has(HOOK_COUNT))
 		return E_OK;

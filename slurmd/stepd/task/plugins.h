@@ -10,6 +10,8 @@
 /* Load them, hand them their options and let them begin, as root.
  * E_PLUGIN_NAME_INVALID: a required one failed. */
 enum err plugins_begin(struct step *s);
+/* The site's plugstack.conf; NULL: there is none. */
+const char *plugins_file(struct step *s);
 /* Before the tasks are forked, as the user in the working directory. */
 enum err plugins_user(struct step *s);
 bool plugins_any(void);
