@@ -41,7 +41,7 @@ def clocks():
         return os.listdir(shared("clocks", c))
 
     def step(options, want, err=""):
-        check(["srun", *options.split(), "sh", "-c", "cd clocks && echo $(grep -sH . *)"], options, out=want + "\n", err=err, c=c, user="alice")
+        check(["srun", "-Q", *options.split(), "sh", "-c", "cd clocks && echo $(grep -sH . *)"], options, out=want + "\n", err=err, c=c, user="alice")
     for word, mhz in (("low", 300), ("medium", 900), ("highm1", 1200), ("high", 1500), (600, 600), (601, 900), (9999, 1500), (1, 300)):
         step(f"--gres=gpu:second:1 --gpu-freq={word}", f"graphics.1:{mhz}")
     step("--gres=gpu:first:1 --gpu-freq=high,memory=low,verbose", "graphics.0:600 memory.0:400", "GpuFreq=memory_freq:400,graphics_freq:600\n")
