@@ -24,6 +24,7 @@
 #include "slurmdbd/start.h"
 #include "slurmdbd/store/db.h"
 #include "wire/base/log.h"
+#include "wire/base/words.h"
 
 #define DEFAULT_CONF "/etc/slurm/slurmdbd.conf"
 
@@ -143,6 +144,23 @@ static int command_run(const struct args *a, const struct settings *set)
 	return e ? 1 : 0;
 }
 
+static void log_time_follow(const char *format)
+{
+	static const char *const names[] = {
+		[LOG_TIME_ISO8601_MS] = "iso8601_ms", [LOG_TIME_ISO8601] = "iso8601", [LOG_TIME_RFC5424_MS] = "rfc5424_ms",
+		[LOG_TIME_RFC5424] = "rfc5424", [LOG_TIME_CLOCK] = "clock", [LOG_TIME_SHORT] = "short",
+		[LOG_TIME_THREAD_ID] = "thread_id", [LOG_TIME_RFC3339] = "rfc3339", [LOG_TIME_OMIT] = "omit",
+	};
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (words_have_nocase(format, names[i])) {
+			log_set_time_format((enum log_time)i);
+			return;
+		}
+	if (format)
+		log_error("slurmdbd.conf: LogTimeFormat=%s names no format, and has no effect", format);
+}
+
 static struct auth *auth_start(const struct settings *set)
 {
 	struct auth_options o = { .auth_type = set->auth_type,
@@ -258,6 +276,7 @@ int main(int argc, char **argv)
 	process_become(set.slurm_user, set.slurm_uid);
 	if (set.log_file && log_open_file(set.log_file))
 		log_error("cannot open log file %s: %m", set.log_file);
+	log_time_follow(set.log_time);
 	log_set_levels(a.foreground ? (enum log_level)set.debug_level : LVL_ERROR,
 		       set.log_file ? (enum log_level)set.debug_level : LVL_QUIET);
 	log_use_syslog(set.syslog_level, set.log_file || a.foreground ? LVL_QUIET : (enum log_level)set.debug_level);

@@ -38,7 +38,7 @@ struct settings {
 	     archive_txn, archive_usage, disable_coord, disable_archive_commands,
 	     disable_rollups, track_wckey, track_ctld;
 	const char *archive_dir, *archive_script, *auth_alt_types, *auth_alt_params, *auth_info,
-	     *auth_type, *comm_params, *dbd_addr, *dbd_backup, *dbd_host, *default_qos, *log_file,
+	     *auth_type, *comm_params, *dbd_addr, *dbd_backup, *dbd_host, *default_qos, *log_file, *log_time,
 	     *parameters, *pid_file, *private_data, *slurm_user, *storage_loc, *storage_type;
 	uint32_t dbd_port, debug_level, syslog_level, max_purge_limit, max_time_range,
 	     message_timeout, purge_event, purge_job, purge_resv, purge_step, purge_suspend,

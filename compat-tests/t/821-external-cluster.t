@@ -10,7 +10,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
-from sltest import ADDR, DAEMONS, OURS, REL, check, main, new_cluster, ok, run, rx, same, slurp, wait_for  # noqa: E402
+from sltest import ADDR, DAEMONS, OURS, REL, check, like, main, new_cluster, ok, run, rx, same, slurp, wait_for  # noqa: E402
 
 OWN_PORT = "7829"
 
@@ -35,8 +35,9 @@ def visit(service, guest):
     other = sldbd.second(home, "other", guest, **sldbd.ACCT, AccountingStoragePort=OWN_PORT, AccountingStorageExternalHost=f"{ADDR['a']}:6819")
     atexit.register(shutil.rmtree, other.dir, ignore_errors=True)
     own = sldbd.Dbd(other, "ours")
-    own.conf = f"DbdPort={OWN_PORT}\n"
+    own.conf = f"DbdPort={OWN_PORT}\nLogTimeFormat=rfc5424\n"
     own.start()
+    like(slurp(other.path("log", "slurmdbd.log")), r"^\[[-\dT:]+[-+]\d\d:\d\d\] ", "LogTimeFormat of slurmdbd.conf")
     if OURS:            # stock does not notice a refusal by stock
         namesake(home, other)
     other.start_ctld()
