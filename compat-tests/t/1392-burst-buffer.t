@@ -216,6 +216,16 @@ def reserved():
     run(f"scancel {late}", c=c)
 
 
+def cancelled_together():
+    behave("data_in.wait")
+    first, second = (submit("", "#BB_LUA pool=fast capacity=10G") for _ in range(2))
+    called(first, "data_in")
+    run(["sh", "-c", f"scancel {first}; sleep .4; scancel {second}"], c=c)
+    behave()
+    ends(second, "of two jobs that are cancelled in a row", "CANCELLED")
+    same(calls(second), [], "the second does not get the room of the first")
+
+
 def second_qos():
     run("sacctmgr -i add qos high Priority=10", c=c)
     run("sacctmgr -i modify user alice set qos+=high", c=c)
@@ -384,6 +394,7 @@ function slurm_bb_get_status(...) return slurm.SUCCESS, table.concat({...}, "+")
 
 
 if OURS or REL == "26.05":
-    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures, *([array, reserved, second_qos, crashes, kept, moving, other_scripts] if OURS else []))
+    main(begin, refusals, life, interactive, room, waiting, components, requeue, failures,
+         *([array, reserved, cancelled_together, second_qos, crashes, kept, moving, other_scripts] if OURS else []))
 else:
     main(lambda: skip("burst buffers", "the test's script is for 26.05"))

@@ -21,6 +21,8 @@
 
 #define TEARDOWN_TRIES 3
 #define TEARDOWN_PAUSE_SEC 10
+#define CANCEL_PAUSE_SEC 2
+#define CANCEL_PAUSES_SEC 20    /* all of them together */
 #define COMMENT_MAX 1024        /* a SystemComment of that length gets no further failure */
 #define STAGE_OUT_TEXT "burst_buffer/lua: Stage-out in progress"
 
@@ -157,11 +159,24 @@ static bool is_staging_out(enum burst_state state)
 	return state == BURST_POST_RUN || state == BURST_STAGING_OUT;
 }
 
+/* scancel takes jobs one by one.  Without a pause each would hand its place to the next, whose data would come just to go again. */
+static void looks_put_off(struct core *c)
+{
+	struct burst *all = c->burst;
+
+	if (!all->cancels_since || all->cancels_since > c->now)
+		all->cancels_since = c->now;
+	if (c->now < all->cancels_since + CANCEL_PAUSES_SEC && all->rested_at < c->now + CANCEL_PAUSE_SEC)
+		all->rested_at = c->now + CANCEL_PAUSE_SEC;
+}
+
 static void before_run(struct core *c, struct buffer *b, enum burst_state state, struct effects *out)
 {
 	struct job *j = b->job;
 	bool waits = job_is_pending(j);
 
+	if (job_base(j) == JOB_CANCELLED)
+		looks_put_off(c);
 	if (state == BURST_PENDING) {
 		if (!waits)
 			complete(c, b, out);

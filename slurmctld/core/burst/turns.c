@@ -180,6 +180,7 @@ void burst_look(struct core *c, struct effects *out)
 		all->look_at = all->rested_at;
 		return;
 	}
+	all->cancels_since = 0;
 	sched_follow(c);
 	queue_wake(c);
 	c->looks++;

@@ -60,6 +60,7 @@ struct burst {
 	struct buffer *waiting, *held;  /* in BURST_PENDING, and beyond */
 	int64_t call_at;                /* the earliest buffer.due, or before */
 	int64_t look_at, rested_at;     /* the next look at the queue is due; none comes sooner than this */
+	int64_t cancels_since;          /* the first cancel of a waiting job since the last look; 0: none */
 };
 
 enum burst_state burst_state_of(const struct job *j);
