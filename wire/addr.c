@@ -30,22 +30,21 @@ bool wire_addr_parse(const char *text, struct wire_addr *a)
 
 char *wire_host_port(char *text, uint16_t *port)
 {
-	bool brackets = *text == '[';
-	char *host = text + brackets, *end = strchrnul(host, brackets ? ']' : ':'), *rest;
+	char *colon = strrchr(text, ':'), *bracket = strchr(text, ']');
 
-	if (wire_addr_parse(text, &(struct wire_addr){ 0 }))
-		return text;
-	if (end == host || (brackets && !*end))
-		return NULL;
-	if (end[brackets]) {
-		unsigned long n = strtoul(end + brackets + 1, &rest, 10);
+	if (colon && (!bracket || colon > bracket)) {
+		unsigned long n = strtoul(colon + 1, NULL, 10);
 
-		if (end[brackets] != ':' || *rest || !n || n > UINT16_MAX)
+		if (!n || n > UINT16_MAX)
 			return NULL;
 		*port = (uint16_t)n;
+		*colon = 0;
 	}
-	*end = '\0';
-	return host;
+	if (*text != '[')
+		return text;
+	if (bracket)
+		*bracket = 0;
+	return text + 1;
 }
 
 const char *wire_addr_text(const struct wire_addr *a, char text[WIRE_ADDR_TEXT])

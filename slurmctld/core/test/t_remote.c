@@ -20,6 +20,9 @@ int main(void)
 	   "an address is read");
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
 		ok(!wire_addr_parse(bad[i], &a), "'%s' is none", bad[i]);
+	ok(streq(wire_host_port((char[]){ "[::1]" }, &a.port), "::1") && !a.port, "a host without a port");
+	ok(streq(wire_host_port((char[]){ "fd51::7:6817" }, &a.port), "fd51::7") && a.port == 6817, "the last colon begins the port");
+	ok(!wire_host_port((char[]){ "a:70000" }, &a.port) && !wire_host_port((char[]){ "a:x" }, &a.port), "what is no port is refused");
 	ok(remote_cluster(&c, "other") && !remote_cluster(&c, "linux") &&
 	   !remote_cluster(&c, NULL) && !remote_cluster(&c, ""), "another cluster is one with another name");
 	return tap_done();
