@@ -52,6 +52,9 @@ def refusals():
     for user, text in (("bob", f"before:{waiting}"), ("alice", "before:99"), ("alice", f"beforex:{waiting}"), ("alice", "before"), ("alice", "on:x")):
         check(f"sbatch -p normal -d {text} --wrap true", f"{user}: {text} is refused", rc=1, err=rx("dependency problem"), c=c, user=user)
     check(f"sbatch --test-only -p normal -d before:{waiting} --wrap true", err=None, c=c, user="alice")
+    check(f"sbatch -p normal -d before{f':{waiting}' * 101} --wrap true", "too many followers", rc=1, err=rx("dependency problem"), c=c, user="alice")
+    submit(f"-d afterok:{waiting},before:{waiting}")
+    ok(wait_for(lambda: "Circular" in slurp(c.path("log", "slurmctld.log"))), "a circle is in the log")
     like(job(waiting, c)["Comment"], "^on:1,", "none of those has counted")
     run(f"scontrol hold {waiting}", c=c)
     submit(f"-d before:{waiting}")

@@ -12,11 +12,13 @@
 
 #define BEFORE "before"
 #define FOLLOWERS_MOST 100      /* of one job */
+#define BYTES_MOST 131072       /* of their dependencies together, which are read again: as many as one request may bring */
 #define COMMENT_MOST 1024
 
 /* Jobs that are to wait for the new one. */
 struct followers {
 	uint32_t count;
+	size_t bytes;
 	struct { struct job *job; const char *how; } v[FOLLOWERS_MOST];         /* how: "ok" for beforeok */
 };
 
@@ -40,6 +42,7 @@ static bool followers_add(const struct core *c, char *word, uint32_t uid, struct
 
 		if (!k || !job_is_pending(k) || (uid && uid != k->uid) || f->count == FOLLOWERS_MOST)
 			return false;
+		f->bytes += job_str(k, JS_DEPENDENCY) ? strlen(job_str(k, JS_DEPENDENCY)) : 0;
 		f->v[f->count].job = k;
 		f->v[f->count].how = how;
 	}
@@ -53,7 +56,7 @@ static bool request_read(const struct core *c, struct job_desc_msg *d, uint32_t 
 	char *rest = NULL;
 	bool good = true;
 
-	f->count = 0;
+	f->bytes = f->count = 0;
 	if (!d->dependency)
 		return true;
 	for (char *w = strtok_r(arena_strdup(mem, d->dependency), ",", &rest); good && w; w = strtok_r(NULL, ",", &rest)) {
@@ -80,7 +83,7 @@ enum err pbs_request(const struct core *c, struct job_desc_msg *d, uint32_t uid,
 {
 	struct followers f;
 
-	return !pbs_is_on(c) || request_read(c, d, uid, &f, mem) ? E_OK : E_DEPENDENCY;
+	return !pbs_is_on(c) || (request_read(c, d, uid, &f, mem) && f.bytes <= BYTES_MOST) ? E_OK : E_DEPENDENCY;
 }
 
 /* True: that was the last job that k was held for. */
