@@ -559,7 +559,8 @@ class Cluster:
         os.kill(pid, sig)
         start = time.monotonic()
         while time.monotonic() < start + wait * patience():
-            if self.pid(name) is None:
+            # the first thread may be gone while others still have the daemon's sockets
+            if self.pid(name) is None and len(glob.glob(f"/proc/{pid}/task/*")) < 2:
                 return True
             time.sleep(0.02)
         return False

@@ -30,6 +30,8 @@ def channels(daemons):
     def sees(j, n, nodes, name):
         wait_state(j, "RUNNING", 40, c)
         check(["srun", "--jobid", j, "--overlap", "sh", "-c", LOOK], f"{daemons}: {name}", out=device(n) * nodes, c=c, user="alice")
+        # a slurmstepd of Slurm whose report finds no controller tries again after a minute
+        wait_for(lambda: "sh" not in run(f"squeue -hs -j {j} -o %j", c=c).out.split())
     first = submit("-N2")
     sees(first, 1, 2, "a job has a channel")
     second = submit("-N2" if "c3" in daemons else "-N2 --stepmgr")
