@@ -112,7 +112,7 @@ enum err conf_load_step(const char *path, const struct conf_texts *kept, struct 
 			struct conf_problems *problems)
 {
 	struct conf_texts texts = *kept;
-	const struct conf_reader reader = {kept_read, kept_uid, &texts, NULL};
+	const struct conf_reader reader = {kept_read, kept_uid, &texts, NULL, 0};
 
 	return conf_parse_reader(&reader, path, out, problems);
 }
@@ -139,7 +139,7 @@ enum err conf_parse(const char *slurm_conf, const char *gres_conf,
 		    struct conf_problems *problems)
 {
 	struct strings s = {slurm_conf, gres_conf, cgroup_conf};
-	const struct conf_reader reader = {string_read, user_find, &s, NULL};
+	const struct conf_reader reader = {string_read, user_find, &s, NULL, 0};
 
 	return conf_parse_reader(&reader, "slurm.conf", out, problems);
 }

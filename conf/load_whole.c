@@ -36,7 +36,7 @@ enum err conf_load_with(const char *path, const char *more, struct conf **out,
 			struct conf_problems *problems)
 {
 	struct with w = {path, more, false};
-	const struct conf_reader reader = {with_read, conf_files.uid, &w, conf_topo_read};
+	const struct conf_reader reader = {with_read, conf_files.uid, &w, conf_topo_read, 1 + strlen(more)};
 
 	return conf_parse_reader(&reader, path, out, problems);
 }
@@ -45,7 +45,7 @@ enum err conf_load_instead(const char *path, const char *text, struct conf **out
 			   struct conf_problems *problems)
 {
 	struct with w = {path, text, true};
-	const struct conf_reader reader = {with_read, conf_files.uid, &w, NULL};
+	const struct conf_reader reader = {with_read, conf_files.uid, &w, NULL, 0};
 
 	return conf_parse_reader(&reader, path, out, problems);
 }
@@ -53,7 +53,7 @@ enum err conf_load_instead(const char *path, const char *text, struct conf **out
 enum err conf_load(const char *path, struct conf **out,
 		   struct conf_problems *problems)
 {
-	const struct conf_reader reader = {conf_files.read, conf_files.uid, NULL, conf_topo_read};
+	const struct conf_reader reader = {conf_files.read, conf_files.uid, NULL, conf_topo_read, 0};
 
 	return conf_parse_reader(&reader, path, out, problems);
 }
@@ -108,7 +108,7 @@ enum err conf_load_keeping(const char *path, struct arena *mem, struct conf_text
 			   struct conf_problems *problems)
 {
 	struct keeper k = {mem, kept, 0};
-	const struct conf_reader reader = {keeping_read, keeping_uid, &k, keeping_topo};
+	const struct conf_reader reader = {keeping_read, keeping_uid, &k, keeping_topo, 0};
 
 	*kept = (struct conf_texts){0};
 	return conf_parse_reader(&reader, path, out, problems);

@@ -686,6 +686,8 @@ static void file_parse(struct parse *p, const char *path, const char *text)
 	struct lines l = {.p = typed_begin(text), .next_line = 1, .hash = p->hash,
 			  .mark = p->gres ? OWN_WORDS : NULL};
 
+	if (p->reader->added && path == p->c->path)
+		l.hash_end = text + strlen(text) - p->reader->added;
 	p->file = arena_strdup(&p->c->mem, path);
 	text_look(p, text);
 	while (lines_next(&l)) {

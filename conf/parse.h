@@ -22,6 +22,7 @@ struct conf_reader {
 	bool (*uid)(void *ctx, const char *name, uid_t *uid);
 	void *ctx;
 	void (*topo)(struct parse *p);  /* conf_topo_read; NULL: the network is not read */
+	size_t added;                   /* bytes that read() has put behind slurm.conf: other daemons lack them, so the hash does */
 };
 
 /* load.c: the files and users of this machine, without the network. */

@@ -93,7 +93,7 @@ bool lines_next(struct lines *l)
 
 		raw += l->p[raw] == '\n';
 		if (l->hash)
-			for (size_t i = 0; i < raw; i++)
+			for (size_t i = 0; i < raw && (!l->hash_end || l->p + i < l->hash_end); i++)
 				*l->hash = hash_step(*l->hash, l->p[i]);
 		n = cut_comment(l->p, raw);
 		more = cut_continuation(l->p, &n);

@@ -15,6 +15,7 @@ struct lines {
 	const char *p;          /* rest of the text */
 	unsigned next_line;     /* number of the line at p, from 1 */
 	uint32_t *hash;         /* of everything read, or NULL */
+	const char *hash_end;           /* but of nothing from here on, or NULL */
 	const char *mark;       /* a comment that begins with it goes on with the line before, or NULL */
 	/* The line found: comments cut, continuations joined, escapes
 	 * resolved.  Valid until the next call. */

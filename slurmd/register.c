@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "conf/names.h"
 #include "slurmd/job/energy.h"
 #include "slurmd/job/helpers.h"
 #include "slurmd/net/ctld.h"
@@ -106,7 +107,7 @@ static void message_fill(struct registration *r, struct arena *mem,
 	os_fill(mem, m);
 	processors_fill(s, m);
 	m->up_time = up_time(d);
-	m->hash_val = NO_VAL;           /* do not compare configuration texts */
+	m->hash_val = s->conf->debugflags & CONF_DEBUG_NO_CONF_HASH ? NO_VAL : s->conf->hash_val;
 	m->cpu_load = hw_cpu_load();
 	m->free_mem = hw_free_mem_mb();
 	m->mem_spec_limit = s->node ? s->node->mem_spec_limit_mb : 0;

@@ -11,7 +11,8 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from sltest import OURS, REL, check, main, new_cluster, ok, run, rx, sbatch, site_program, slurp, wait_end, wait_for, wait_state  # noqa: E402
 
-c = new_cluster(start=False, conf={"SlurmSchedLogFile": "{dir}/log/sched.log", "SlurmSchedLogLevel": "1", "SchedulerType": "sched/builtin", "DebugFlags": None})
+c = new_cluster(start=False, conf={"SlurmSchedLogFile": "{dir}/log/sched.log", "SlurmSchedLogLevel": "1", "SchedulerType": "sched/builtin",
+                                   "DebugFlags": None, "MaxNodeCount": "9", "MpiDefault": "none"})
 c.write_conf(Epilog=site_program("epilog", "[ $SLURMD_NODENAME != c2 ]", c))
 c.start(nodes=["c1", "c2"], clients=[REL])
 
@@ -88,4 +89,21 @@ def of_scheduler():
     logs(f"Allocate JobId={submit('true')} ", "sched.log")
 
 
-main(ends, orders, cluster_changes, of_scheduler)
+def other_conf():
+    check("scontrol create nodename=added cpus=1 state=future", c=c)
+    c.start_node("q1")
+    c.wait_idle(nodes=["q1"])
+    ok("different slurm.conf" not in slurp(c.path("log", "slurmctld.log")), "nodes with the same slurm.conf are not complained of")
+    for node, flags in (("c3", None), ("c4", "NO_CONF_HASH")):
+        c.kill("slurmctld")
+        c.write_conf(DebugFlags=flags)
+        c.start_ctld()
+        c.wait_idle(nodes=["c1"])
+        c.write_conf(DebugFlags=None, KillWait=node[1])
+        c.start_node(node)
+        c.wait_idle(nodes=[node])
+    logs("Node c3 appears to have a different slurm.conf")
+    ok("Node c4 appears" not in slurp(c.path("log", "slurmctld.log")), "but not with DebugFlags=NO_CONF_HASH")
+
+
+main(ends, orders, cluster_changes, of_scheduler, other_conf)

@@ -51,7 +51,7 @@ static enum err file_read(void *ctx, const char *path, char **text, struct err_t
 
 struct conf *files_read(const char *slurm_conf)
 {
-	const struct conf_reader reader = { file_read, conf_files.uid, (void *)(uintptr_t)slurm_conf, conf_topo_read };
+	const struct conf_reader reader = { file_read, conf_files.uid, (void *)(uintptr_t)slurm_conf, conf_topo_read, 0 };
 	struct conf_problems problems = { 0 };
 	struct conf *conf;
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "conf/names.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/place/extra.h"
@@ -593,7 +594,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 		return;
 	}
 	n->peer = ev->caller.peer;
-	if (m->hash_val != NO_VAL && m->hash_val != c->conf->hash_val)
+	if (m->hash_val != NO_VAL && m->hash_val != c->conf->hash_val && !(c->conf->debugflags & CONF_DEBUG_NO_CONF_HASH))
 		effect_log(out, 2, "Node %s appears to have a different slurm.conf than the "
 			   "slurmctld.  This could cause issues with communication and "
 			   "functionality.  Please review both files and make sure they are "
