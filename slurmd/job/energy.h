@@ -10,6 +10,7 @@ struct acct_gather_energy;
 
 /* At the start, and with every new configuration. */
 void energy_follow(struct daemon *d);
+/* In the loop alone: a reconfigure closes the meter. */
 void energy_fill(const struct daemon *d, struct acct_gather_energy *out);
 
 #endif

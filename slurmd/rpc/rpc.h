@@ -24,7 +24,6 @@ void node_rpc_node_health_check(struct req *q);
 void node_rpc_health_check(struct req *q);
 void node_rpc_reboot(struct req *q);
 void node_rpc_power_action(struct req *q);
-void node_rpc_energy_update(struct req *q);
 void node_rpc_energy(struct req *q);
 void node_rpc_daemon_status(struct req *q);
 /* node_rpc_launch.c */

@@ -270,7 +270,7 @@ void node_rpc_power_action(struct req *q)
 	power_program_run(q->d, &q->mem, conf_power_argv(program, q->site->name, NULL, &q->mem), power_action_done);
 }
 
-static void energy_answer(struct req *q)
+void node_rpc_energy(struct req *q)
 {
 	struct acct_gather_node_resp_msg m;
 	struct acct_gather_energy e;
@@ -283,16 +283,6 @@ static void energy_answer(struct req *q)
 	m.e = &e;
 	req_answer(q, q->frame.header.type == REQUEST_ACCT_GATHER_UPDATE ?
 		   RESPONSE_ACCT_GATHER_UPDATE : RESPONSE_ACCT_GATHER_ENERGY, &m);
-}
-
-void node_rpc_energy_update(struct req *q)
-{
-	energy_answer(q);
-}
-
-void node_rpc_energy(struct req *q)
-{
-	energy_answer(q);
 }
 
 /* "StepId=7.0,StepId=7.batch", as slurmd of old wrote it. */
