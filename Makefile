@@ -3,7 +3,7 @@
 #   make                 build/sbin/slurmctld, slurmd, slurmstepd, slurmdbd
 #   make check           every test, stock clients included (see README)
 #   make check-unit      unit tests only
-#   make SAN=1 ...       address and undefined behaviour sanitizers
+#   make SAN=1 ...       address and undefined behaviour sanitizers; SAN=thread: the one for races
 #   make install PREFIX= DESTDIR=
 
 PREFIX  ?= /usr/local
@@ -15,6 +15,10 @@ PKG_CONFIG ?= pkg-config
 SAN     ?=
 B       := build$(if $(SAN),-san)
 SANFLAGS := -fsanitize=address -fsanitize=undefined -fno-omit-frame-pointer
+ifeq ($(SAN),thread)
+B       := build-san/thread
+SANFLAGS := -fsanitize=thread
+endif
 
 # Debian names a release of Lua, others do not
 LUA     := $(shell $(PKG_CONFIG) --exists lua5.4 2>/dev/null && echo lua5.4 || echo lua)

@@ -26,7 +26,7 @@ setup:
 # A make of its own builds: only that one finds what was installed now.
 check: setup
 	@$(MAKE) -s -j"$$(nproc)" all $(if $(T),$(foreach t,$(T),$(filter %/$(t),$(TESTS))),man unit-programs $(FUZZ))
-	@compat-tests/check $(T:%=--only=%) --unit $(TESTS)
+	@$(if $(SAN),SLUICE_BUILD=$(CURDIR)/$(B)) compat-tests/check $(T:%=--only=%) --unit $(TESTS)
 
 check-long: all man check-laws
 	@compat-tests/setup-stock --long

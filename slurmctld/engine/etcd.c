@@ -108,7 +108,7 @@ static enum engine_result ask(struct etcd *e, const char *method, const Protobuf
 static enum engine_result version_judge(const struct etcd *e, const char *version,
 					struct err_text *why)
 {
-	static bool said;
+	static _Atomic bool said;
 	unsigned major = 0, minor = 0, patch = 0;
 
 	if (sscanf(version, "%u.%u.%u", &major, &minor, &patch) != 3 || major != 3 || minor < 4) {

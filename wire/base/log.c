@@ -31,7 +31,7 @@ static _Atomic int level_stderr = LVL_INFO;
 static _Atomic int level_file = LVL_QUIET;
 static _Atomic int level_syslog = LVL_QUIET;
 static _Atomic bool stderr_stamped;
-static enum log_time time_format;
+static _Atomic(enum log_time) time_format;
 
 static const char *const prefix[] = {
 	[LVL_FATAL] = "fatal: ", [LVL_ERROR] = "error: ", [LVL_INFO] = "",

@@ -32,16 +32,18 @@
 /* A child starts with the signals of a fresh process. */
 static void signals_reset(void)
 {
-	static const struct {
-		unsigned long handler, flags, restorer, mask;
-	} fresh;                        /* the kernel's structure: default action */
+	struct {
+		unsigned long handler, flags, restorer, mask[2];
+	} fresh = { 0 }, now;           /* the kernel's structure; 0 is the default action */
 	sigset_t none;
 
 	for (int sig = 1; sig < NSIG; sig++)
 		(void)signal(sig, SIG_DFL);
-	/* The C library keeps two for its threads and will not reset them. */
+	/* The C library keeps two for its threads and will not reset them.  Its handlers stay until exec:
+	 * setuid() signals every thread that a plugin has started in this child. */
 	for (int sig = 32; sig <= 33; sig++)
-		(void)syscall(SYS_rt_sigaction, sig, &fresh, NULL, 8);
+		if (!syscall(SYS_rt_sigaction, sig, NULL, &now, 8) && now.handler == (unsigned long)SIG_IGN)
+			(void)syscall(SYS_rt_sigaction, sig, &fresh, NULL, 8);
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
 }
