@@ -263,7 +263,8 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 			  struct effects *out)
 {
 	bool batch_here = j->batch && !het_is_part(j) && job_batch_node(c, j) == n->index;
-	bool rebooted = anew && n->boot_time > j->start_time + 2 && !node_reg_reported(m, j->id, NO_VAL);
+	int64_t since = job_is_pending(j) ? j->submit_time : j->start_time;     /* a requeued job has forgotten its start */
+	bool rebooted = anew && n->boot_time > since + 2 && !node_reg_reported(m, j->id, NO_VAL);
 
 	if (job_is_completing(j)) {
 		if (!bitset_test(j->alloc->completing, n->index) ||
