@@ -391,6 +391,16 @@ void nodes_reconfigure(struct core *c, uint32_t count, struct effects *out)
 			effect_node_add(e, c->node[i]);
 }
 
+/* A new scheduler would not take back the marks that the old one has put on nodes. */
+static void plan_marks_clear(struct core *c)
+{
+	const uint32_t marks = NODE_STATE_PLANNED | NODE_STATE_BLOCKED;
+
+	for (uint32_t i = 0; i < c->node_count; i++)
+		if (c->node[i]->state & marks)
+			node_move(c, c->node[i], c->node[i]->state & ~marks);
+}
+
 void reconfig_apply(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	struct bitset *fresh;
@@ -403,6 +413,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 		j->listed = false;
 		j->queued = NULL;
 	}
+	plan_marks_clear(c);
 	past = sched_past_take(c);
 	sched_free(c);
 	c->sched = NULL;
@@ -425,7 +436,8 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 		node_idle_again(c->node[i]);
 	nodes_follow(c, old, ev->quiet, fresh);
 	for (uint32_t i = first_new; i < c->node_count; i++)
-		bitset_set(fresh, i);
+		if (node_has_daemon(c->node[i]))
+			bitset_set(fresh, i);
 	parts_follow(c, ev->quiet);
 	topo_build_all(c);
 	layers_build(c);
