@@ -4,6 +4,7 @@
 #include "daemon/listen.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -15,6 +16,9 @@
 #include "wire/base/log.h"
 
 #define BACKLOG 4096
+#ifndef SO_BINDTOIFINDEX
+#define SO_BINDTOIFINDEX 62
+#endif
 
 static int listen_at(const struct sockaddr *address, socklen_t size)
 {
@@ -83,6 +87,41 @@ static void addr_from(struct wire_addr *a, const struct sockaddr_storage *from)
 		a->port = ntohs(in->sin_port);
 		memcpy(a->ip, &in->sin_addr, 4);
 	}
+}
+
+/* A socket that is tied to an interface which no host has gets no new connections.  Those that have begun are found
+ * by their own addresses. */
+void listen_take_no_more(int fd)
+{
+	const int nowhere = INT_MAX;
+
+	if (setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &nowhere, sizeof nowhere))
+		log_verbose("new connections cannot be refused before the port is closed: %m");
+}
+
+bool listen_has_half_open(int fd)
+{
+	struct sockaddr_storage own;
+	socklen_t len = sizeof own;
+	struct wire_addr at;
+	unsigned port, state;
+	bool found = false;
+	char line[256];
+	FILE *f;
+
+	if (getsockname(fd, (struct sockaddr *)&own, &len))
+		return false;
+	addr_from(&at, &own);
+	/* A socket of both kinds has clients in both files. */
+	for (int six = 0; six <= (own.ss_family == AF_INET6) && !found; six++) {
+		f = fopen(six ? "/proc/self/net/tcp6" : "/proc/self/net/tcp", "re");
+		if (!f)
+			continue;
+		while (!found && fgets(line, sizeof line, f))
+			found = sscanf(line, "%*s %*[^:]:%x %*s %x", &port, &state) == 2 && port == at.port && state == TCP_SYN_RECV;
+		fclose(f);
+	}
+	return found;
 }
 
 int listen_accept(int listening, struct wire_addr *peer)

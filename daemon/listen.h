@@ -16,5 +16,9 @@ int listen_open_own(uint16_t port, int family);
 /* The next connection of it and who it is from; -1 and errno.  EAGAIN: none is
  * there; EMFILE or ENFILE: no descriptor is left for it. */
 int listen_accept(int fd, struct wire_addr *peer);
+/* Refuse new connections; those that have begun can still be accepted.  Needs Linux 5.7, or 5.0 for root. */
+void listen_take_no_more(int fd);
+/* Does somebody hold a connection that listen_accept cannot give yet?  False where /proc does not tell. */
+bool listen_has_half_open(int fd);
 
 #endif

@@ -4,6 +4,7 @@
 #include "daemon/listener.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include "wire/base/log.h"
@@ -81,4 +82,18 @@ void listener_stop(struct listener *l)
 	watch_stop(&l->watch);
 	watch_stop(&l->resume);
 	close(l->watch.fd);
+}
+
+bool listener_wind_up(struct listener *l)
+{
+	struct pollfd queue = { .fd = l->watch.fd, .events = POLLIN };
+
+	if (!l->open)
+		return true;
+	if (!l->closing)
+		listen_take_no_more(queue.fd);
+	l->closing = true;
+	if (!listen_has_half_open(queue.fd) && poll(&queue, 1, 0) <= 0)
+		listener_stop(l);
+	return !l->open;
 }

@@ -12,7 +12,7 @@ struct listener {
 	void (*accepted)(void *arg, int fd, const struct wire_addr *peer);
 	void *arg;
 	struct watch watch, resume;
-	bool open, paused;
+	bool open, paused, closing;
 	unsigned calm;          /* so many more times one connection is accepted without asking for a second */
 };
 
@@ -24,5 +24,8 @@ void listener_pause(struct listener *l);
 void listener_go_on(struct listener *l);
 /* Close the socket.  Harmless on a listener that was never started. */
 void listener_stop(struct listener *l);
+/* Close it as soon as all who have connected are accepted: clients try again when they are refused, but fail when
+ * a connection breaks.  Call it until it returns true. */
+bool listener_wind_up(struct listener *l);
 
 #endif

@@ -233,11 +233,13 @@ static void on_end(void *arg, short what)
 
 	(void)what;
 	ctld_flush(c);
-	if (c->lost || (commit_idle(c) && !agent_active(c->agent) && !conns_open(c->conns) && jobcomp_idle(c->jobcomp)) ||
-	    clock_mono_usec() > c->end_by)
+	if (c->lost || clock_mono_usec() > c->end_by ||
+	    (conns_wind_up(c->conns) && commit_idle(c) && !agent_active(c->agent) && !conns_open(c->conns) && jobcomp_idle(c->jobcomp))) {
+		conns_stop_listening(c->conns);
 		loop_break(c->loop);
-	else
+	} else {
 		watch_wait(&c->end_timer, 0, 20000);
+	}
 }
 
 void ctld_end(struct ctld *c)
@@ -245,7 +247,10 @@ void ctld_end(struct ctld *c)
 	if (c->ending)
 		return;
 	c->ending = true;
-	conns_stop_listening(c->conns);
+	if (c->lost)
+		conns_stop_listening(c->conns);
+	else
+		(void)conns_wind_up(c->conns);
 	c->end_by = clock_mono_usec() + END_WAIT_SEC * INT64_C(1000000) / 4;
 	watch_wait(&c->end_timer, 0, 20000);
 }

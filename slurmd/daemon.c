@@ -53,6 +53,7 @@
 #include "wire/base/log.h"
 
 #define LEAVE_SEC 60            /* less than systemd gives a service to stop */
+#define LAST_REQUESTS_SEC 2
 #define WORKERS 3
 
 void daemon_log_setup(struct daemon *d)
@@ -84,16 +85,27 @@ static uint32_t under_way(const struct daemon *d)
 	return n;
 }
 
-/* After the last of these has ended, one more look leaves time for what follows from its result. */
+/* Close the port.  True when all who had connected have their answers, or have had their time. */
+static bool last_requests_over(struct daemon *d, int64_t now)
+{
+	if (!d->answer_by)
+		d->answer_by = now + LAST_REQUESTS_SEC * INT64_C(1000000);
+	return (listener_wind_up(&d->listener) && !d->conn_count) || now > d->answer_by;
+}
+
+/* When nothing is under way any more, one more look leaves time for what follows from the last result. */
 static void on_leaving(void *arg, short what)
 {
 	struct daemon *d = arg;
-	bool busy = under_way(d) || d->was_busy;
+	bool busy = under_way(d) || d->was_busy, answered = false;
+	int64_t now = clock_mono_usec();
 
 	(void)what;
 	d->was_busy = under_way(d);
-	if (busy && clock_mono_usec() < d->leave_by) {
-		watch_wait(&d->leave_timer, 0, 500000);
+	if (!busy || d->answer_by)
+		answered = last_requests_over(d, now);
+	if ((busy || !answered) && now < d->leave_by) {
+		watch_wait(&d->leave_timer, 0, busy ? 500000 : 20000);
 		return;
 	}
 	if (d->preps)
@@ -105,14 +117,13 @@ static void on_leaving(void *arg, short what)
  * served meanwhile: slurmctld goes on giving the node to jobs. */
 void daemon_stop(struct daemon *d)
 {
-	bool waits = under_way(d) && !d->stopping;
-
-	d->stopping = true;
-	if (!waits) {
+	if (d->stopping) {
 		loop_break(d->loop);
 		return;
 	}
-	log_info("waiting up to %d seconds for %u prologs, epilogs and launches; another signal ends that", LEAVE_SEC, under_way(d));
+	d->stopping = true;
+	if (under_way(d))
+		log_info("waiting up to %d seconds for %u prologs, epilogs and launches; another signal ends that", LEAVE_SEC, under_way(d));
 	d->leave_by = clock_mono_usec() + LEAVE_SEC * INT64_C(1000000);
 	watch_init(&d->leave_timer, d->loop, -1, on_leaving, d);
 	on_leaving(d, 0);

@@ -9,9 +9,11 @@ import signal
 import socket
 import sys
 import threading
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slctlds  # noqa: E402
+import slframe  # noqa: E402
 from sltest import (OURS, REL, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
                     wait_nodes)
 
@@ -145,4 +147,28 @@ def early_signals():
     ok(not wait_for(lambda: not c.pid("c1"), 1), "a slurmd that waits for its configuration lives through logrotate", c.said("c1"))
 
 
-main(token_directory, prologs, in_a_hurry, primary_off, mail, records, resume_file, back_to_standby, early_signals)
+def last_requests():
+    if not OURS:
+        return
+    c = new_cluster(nodes=["c1"])
+    for name, port, log, word in (("c1", slframe.NODE, "slurmd-c1.log", "Caught"), ("slurmctld", slframe.CTLD, "slurmctld.log", "Terminate")):
+        ping = slframe.frame(c, 42 << 8, 1008)
+        with slframe.connect(c, "a", port, 20) as s:
+            os.kill(c.pid(name), signal.SIGTERM)
+            wait_for(lambda: word in slurp(c.path("log", log)))
+            s.sendall(ping)
+            ok(s.recv(4), f"{name} answers a client that had connected before SIGTERM")
+
+
+def launch_in_a_restart():
+    if not OURS:
+        return
+    c = new_cluster(nodes=["c1"])
+    c.kill("c1")
+    j = sbatch("-p normal -w c1 -o out", wrap="echo ${SLURM_RESTART_COUNT:-0}", c=c)
+    time.sleep(1.5)
+    c.start_node("c1")
+    same(slurp(shared("out", c), 8), "0\n", f"job {j} is not requeued for a slurmd that is away for a moment")
+
+
+main(last_requests, launch_in_a_restart, token_directory, prologs, in_a_hurry, primary_off, mail, records, resume_file, back_to_standby, early_signals)

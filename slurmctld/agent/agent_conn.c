@@ -17,6 +17,7 @@
 
 #define ANSWER_MAX (64u << 20)
 #define RETRIES 2
+#define LAUNCH_RETRIES 12
 #define RETRY_USEC 400000
 #define FENCE_USEC 5000                 /* until an entry is accepted */
 
@@ -42,15 +43,22 @@ static int64_t reply_time(const struct send *s)
 
 static void on_event(void *arg, short what);
 
-/* A daemon that restarts is back in a moment. */
+/* A daemon that restarts is back in a moment.  A job that cannot be launched loses its nodes, so a host that
+ * refuses gets longer for that, unless other messages wait for the slot. */
+static bool is_worth_another_try(const struct send *s, int e)
+{
+	uint16_t type = s->e->type;
+
+	if (type == REQUEST_BATCH_JOB_LAUNCH || type == REQUEST_LAUNCH_PROLOG)
+		return s->attempts < (e == ECONNREFUSED && !s->agent->waiting[RANK_MAJOR] ? LAUNCH_RETRIES : RETRIES);
+	return s->e->kind == EFF_NODES && type != REQUEST_PING && type != REQUEST_NODE_REGISTRATION_STATUS &&
+	       s->attempts < RETRIES && !s->agent->ctld->ending;
+}
+
 static void connect_failed(struct send *s, int e)
 {
-	bool again = s->e->kind == EFF_NODES && s->e->type != REQUEST_PING &&
-		     s->e->type != REQUEST_NODE_REGISTRATION_STATUS && s->attempts < RETRIES &&
-		     !s->agent->ctld->ending;
-
 	send_hang_up(s);
-	if (!again) {
+	if (!is_worth_another_try(s, e)) {
 		log_debug2("%s: connect to %s: %s", wire_type_name(s->e->type),
 			   request_addr_text(&s->addr), strerror(e));
 		send_finish(s, E_COMMUNICATIONS_CONNECTION_ERROR);

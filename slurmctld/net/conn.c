@@ -720,6 +720,15 @@ void conns_stop_listening(struct conns *s)
 	s->listener = NULL;
 }
 
+bool conns_wind_up(struct conns *s)
+{
+	bool closed = true;
+
+	for (unsigned i = 0; i < s->listeners; i++)
+		closed &= listener_wind_up(&s->listener[i]);
+	return closed;
+}
+
 void conns_hand_over(struct conns *s, bool (*take)(void *, uint64_t, const struct wire_addr *,
 						   uint8_t *, size_t), void *arg)
 {

@@ -16,6 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "slurmd/net/split.h"
 #include "slurmd/net/req.h"
 #include "wire/addr.h"
@@ -23,6 +24,8 @@
 #include "wire/proto/misc.h"
 
 #define PATIENCE_MAX_MS 3600000u
+#define RETRY_USEC 400000
+#define RETRY_MAX_SEC 5
 #define DIRECT_MAX 64           /* of an orphaned branch, contacted at once */
 
 struct branch {
@@ -45,6 +48,7 @@ struct branch {
 struct fwd {
 	uint32_t pending;               /* branches under way */
 	uint32_t unknown;               /* nodes without an address */
+	int64_t retry_until;            /* by clock_mono_usec(): a node that refuses the connection is tried again */
 };
 
 static void fwd_end(struct req *q)
@@ -54,6 +58,8 @@ static void fwd_end(struct req *q)
 			  q->frame.header.fwd_nodes);
 	free(q->fwd);
 	q->fwd = NULL;
+	if (q->working)
+		return;
 	if (q->silent)
 		req_finish_silent(q);
 	else
@@ -252,6 +258,32 @@ static struct timeval fwd_patience(const struct branch *b)
 	return (struct timeval){ .tv_sec = (time_t)(ms / 1000), .tv_usec = 0 };
 }
 
+static void branch_connect(struct branch *b);
+
+static void on_retry(evutil_socket_t fd, short what, void *arg)
+{
+	struct branch *b = arg;
+
+	(void)fd, (void)what;
+	event_free(b->ev);
+	b->ev = NULL;
+	branch_connect(b);
+}
+
+static void connect_failed(struct branch *b, int e)
+{
+	if (e != ECONNREFUSED || clock_mono_usec() >= b->q->fwd->retry_until) {
+		branch_fail(b, E_COMMUNICATIONS_CONNECTION_ERROR);
+		return;
+	}
+	if (b->ev)
+		event_free(b->ev);
+	close(b->fd);
+	b->fd = -1;
+	b->ev = evtimer_new(b->q->d->base, on_retry, b);
+	event_add(b->ev, &(struct timeval){ .tv_usec = RETRY_USEC });
+}
+
 static void on_sendable(evutil_socket_t fd, short what, void *arg)
 {
 	struct branch *b = arg;
@@ -265,7 +297,7 @@ static void on_sendable(evutil_socket_t fd, short what, void *arg)
 		return;
 	}
 	if (!b->out_off && (getsockopt(fd, SOL_SOCKET, SO_ERROR, &e, &n) || e)) {
-		branch_fail(b, E_COMMUNICATIONS_CONNECTION_ERROR);
+		connect_failed(b, e);
 		return;
 	}
 	k = send(fd, b->out.base + b->out_off, b->out.len - b->out_off, MSG_NOSIGNAL);
@@ -322,8 +354,10 @@ static void branch_connect(struct branch *b)
 
 	memcpy(&a4.sin_addr, b->addr.ip, 4);
 	memcpy(&a6.sin6_addr, b->addr.ip, 16);
-	header_make(b, &h);
-	wire_frame_forward(&b->out, &b->q->frame, &h);
+	if (!b->out.len) {
+		header_make(b, &h);
+		wire_frame_forward(&b->out, &b->q->frame, &h);
+	}
 	b->fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (b->fd < 0 || b->out.failed) {
 		branch_fail(b, E_COMMUNICATIONS_CONNECTION_ERROR);
@@ -332,7 +366,7 @@ static void branch_connect(struct branch *b)
 	rc = v6 ? connect(b->fd, (struct sockaddr *)&a6, sizeof a6)
 		: connect(b->fd, (struct sockaddr *)&a4, sizeof a4);
 	if (rc && errno != EINPROGRESS) {
-		branch_fail(b, E_COMMUNICATIONS_CONNECTION_ERROR);
+		connect_failed(b, errno);
 		return;
 	}
 	b->ev = event_new(b->q->d->base, b->fd, EV_WRITE | EV_PERSIST, on_sendable, b);
@@ -443,6 +477,16 @@ static uint32_t names_sift(struct req *q, char **names, uint32_t count)
 	return left;
 }
 
+/* What fails as a whole without one of its nodes waits for a slurmd that restarts, for less than its sender waits. */
+static int64_t retry_sec(const struct req *q)
+{
+	uint16_t type = q->frame.header.type, half = q->site->conf->messagetimeout / 2;
+
+	if (type != REQUEST_LAUNCH_TASKS && type != REQUEST_LAUNCH_PROLOG && type != REQUEST_FILE_BCAST)
+		return 0;
+	return half < RETRY_MAX_SEC ? half : RETRY_MAX_SEC;
+}
+
 void fwd_start(struct req *q)
 {
 	uint16_t width = q->frame.header.fwd_tree_width;
@@ -461,6 +505,7 @@ void fwd_start(struct req *q)
 	if (!count)
 		return;
 	q->fwd = mem_zalloc(sizeof *q->fwd);
+	q->fwd->retry_until = clock_mono_usec() + retry_sec(q) * 1000000;
 	q->fwd->pending = 1;            /* until all branches are started */
 	branches_start(q, names, count, width);
 	if (--q->fwd->pending == 0)

@@ -269,6 +269,7 @@ static void work_done(struct work *w)
 {
 	struct req *q = work_of(w, struct req, work);
 
+	q->working = false;
 	req_serve(q);
 	req_unref(q);
 }
@@ -297,6 +298,7 @@ static void check_done(struct work *w)
 	else if (q->verified && q->frame.header.fwd_cnt)
 		fwd_start(q);
 	if (q->rpc && q->rpc->work && !q->worked && !q->answered && !q->silent) {
+		q->working = true;
 		q->work = (struct work){ .run = work_run, .done = work_done };
 		pool_submit(q->d->pool, &q->work);
 		return;
