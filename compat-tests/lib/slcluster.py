@@ -378,8 +378,10 @@ class Cluster:
                 hosts += [f"{ADDR4[h]} {n}\n" for n, h in names.items() if IPV6]
             for name, lines in (("passwd", passwd), ("group", group),
                                 ("hosts", hosts), ("resolv.conf", [])):
-                with open(os.path.join(d, name), "w") as f:
+                # mounted where programs read it now: it is not replaced, and never empty
+                with open(os.open(os.path.join(d, name), os.O_WRONLY | os.O_CREAT, 0o666), "w") as f:
                     f.writelines(lines)
+                    f.truncate()
         self.save()
 
     def write_beside_conf(self, name, text):
@@ -499,7 +501,7 @@ class Cluster:
                 os.umask(0o022)
                 e = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C",
                      "TZ": os.environ.get("TZ", "UTC"), "HOME": "/root"}
-                for k in ("ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS"):
+                for k in ("ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS", "TSAN_OPTIONS"):
                     if k in os.environ:
                         e[k] = os.environ[k]
                 e.update(env or {})
