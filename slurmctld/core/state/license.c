@@ -304,8 +304,9 @@ void licenses_holder_gone(struct core *c, const struct job *j)
 	struct license_use *u = c->license_use;
 	uint32_t at = 0;
 
-	if (!u || !has_any(j))
+	if (!u)
 		return;
+	/* Also a job that names no licenses: an update may have taken them since it was listed. */
 	while (at < u->holders && u->holder[at] != j)
 		at++;
 	if (at < u->holders)
