@@ -80,7 +80,8 @@ struct daemon {
 	struct pidfile pid;
 	uint32_t preps;                 /* prologs and epilogs that run */
 	bool was_busy;                  /* with them or with launches, when our end last looked */
-	int64_t leave_by, answer_by;               /* until when the end waits for them, by clock_mono_usec() */
+	int64_t leave_by;               /* until when the end waits for them, by clock_mono_usec() */
+	int64_t answer_by;              /* and for the last clients; 0 until the port begins to close */
 	struct watch leave_timer;
 	bool stopping, health_running;
 	bool health_first;              /* the check of the start runs: the node neither registers nor takes requests */

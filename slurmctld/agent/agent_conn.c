@@ -195,7 +195,9 @@ static void on_event(void *arg, short what)
 	struct send *s = arg;
 	struct ctld *c = s->agent->ctld;
 
-	if (s->state == SEND_PAUSE && s->repack) {
+	if (s->state == SEND_PAUSE && is_overtaken(s)) {        /* cancelled while its node was away */
+		send_finish(s, E_COMMUNICATIONS_CONNECTION_ERROR);
+	} else if (s->state == SEND_PAUSE && s->repack) {
 		s->repack = false;
 		send_again(s);
 	} else if (s->state == SEND_PAUSE) {

@@ -53,7 +53,7 @@ struct req {
 	bool foreign;                   /* of a release that we do not speak */
 	bool verified;                  /* the sender is known: may be forwarded */
 	bool worked;
-	bool working;                   /* beside its forwarding: `silent` and the answer are a worker's */
+	bool working;                   /* a worker may write `silent` and the answer: fwd.c must not read them */
 	/* launches */
 	struct cred_node_share *share;
 	const struct cred *cred;
