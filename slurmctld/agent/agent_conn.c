@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "slurmctld/agent/agent_i.h"
+#include "slurmctld/core/state/records.h"
 #include "slurmctld/engine/replicate.h"
 #include "slurmctld/journal/journal.h"
 #include "slurmctld/net/conn.h"
@@ -43,13 +44,18 @@ static int64_t reply_time(const struct send *s)
 
 static void on_event(void *arg, short what);
 
+static bool is_launch(const struct send *s)
+{
+	return s->e->type == REQUEST_BATCH_JOB_LAUNCH || s->e->type == REQUEST_LAUNCH_PROLOG;
+}
+
 /* A daemon that restarts is back in a moment.  A job that cannot be launched loses its nodes, so a host that
  * refuses gets longer for that, unless other messages wait for the slot. */
 static bool is_worth_another_try(const struct send *s, int e)
 {
 	uint16_t type = s->e->type;
 
-	if (type == REQUEST_BATCH_JOB_LAUNCH || type == REQUEST_LAUNCH_PROLOG)
+	if (is_launch(s))
 		return s->attempts < (e == ECONNREFUSED && !s->agent->waiting[RANK_MAJOR] ? LAUNCH_RETRIES : RETRIES);
 	return s->e->kind == EFF_NODES && type != REQUEST_PING && type != REQUEST_NODE_REGISTRATION_STATUS &&
 	       s->attempts < RETRIES && !s->agent->ctld->ending;
@@ -95,13 +101,17 @@ static bool is_fenced(struct send *s)
 }
 
 /* A new leader sends a launch again that the old one may have sent.  While the message waited the job
- * may have run to its end: it is not to run once more. */
+ * may have run to its end, or left that node: it is not to run once more. */
 static bool is_overtaken(const struct send *s)
 {
-	const struct job *j = s->e->type == REQUEST_BATCH_JOB_LAUNCH ?
-			      job_find(s->agent->ctld->core, s->e->job_id) : NULL;
+	const struct job *j;
 
-	return s->e->type == REQUEST_BATCH_JOB_LAUNCH && (!j || (!job_is_running(j) && job_base(j) != JOB_SUSPENDED));
+	if (!is_launch(s))
+		return false;
+	j = job_find(s->agent->ctld->core, s->e->job_id);
+	if (!j || (!job_is_running(j) && job_base(j) != JOB_SUSPENDED))
+		return true;
+	return s->count == 1 && alloc_find(j->alloc, s->node[0]) == UINT32_MAX;
 }
 
 static void write_some(struct send *s)

@@ -271,20 +271,21 @@ static void job_reopen(struct run *r)
 }
 
 /* The last run may have ended while the node was DOWN, of which no word comes. */
-static void run_note(struct njob *b, uint32_t restarts)
+static void run_note(struct njob *b, const struct node_job_event *ev)
 {
-	if (restarts < b->runs)
+	if (ev->restarts < b->runs)
 		return;
-	if (b->runs && b->end == END_NO && !b->running && !b->starting && (b->prolog == PRO_DONE || b->prolog == PRO_FAILED))
+	if ((b->runs || ev->prepared_earlier) && b->end == END_NO && !b->running && !b->starting &&
+	    (b->prolog == PRO_DONE || b->prolog == PRO_FAILED))
 		b->end = END_DONE;
-	b->runs = restarts + 1;
+	b->runs = ev->restarts + 1;
 }
 
 static void on_prolog_asked(struct run *r, const struct node_job_event *ev)
 {
 	struct njob *b = r->b;
 
-	run_note(b, ev->restarts);
+	run_note(b, ev);
 	if (!ev->revoked || b->how == HOW_ABORT)        /* an orphan's number may be given anew */
 		job_reopen(r);
 	if (job_leaves(b) && !b->prolog_ref) {
@@ -366,7 +367,7 @@ static void on_launch(struct run *r, const struct node_job_event *ev)
 {
 	struct njob *b = r->b;
 
-	run_note(b, ev->restarts);
+	run_note(b, ev);
 	job_reopen(r);
 	if (job_leaves(b)) {
 		if (ev->batch) {

@@ -54,6 +54,7 @@ struct node_job_event {
 	bool batch;             /* NODE_JOB_LAUNCH: answered at once, fails later */
 	uint32_t restarts;      /* likewise, and NODE_JOB_PROLOG_ASKED: how often the job was requeued */
 	bool prepared;          /* likewise: its prolog has run under an earlier slurmd */
+	bool prepared_earlier;  /* likewise: the prolog that has run was that of another run */
 	bool unallocated;       /* NODE_JOB_LAUNCH: no controller knows the job, or will ask for its prolog */
 	bool revoked;           /* NODE_JOB_PROLOG_ASKED: the order to end this run has overtaken it */
 	int64_t begun, ended;   /* NODE_JOB_END: the start of the run and the time of the order, by the controller's clock */

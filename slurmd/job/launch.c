@@ -14,6 +14,7 @@
 #include "daemon/clock.h"
 #include "slurmd/core/step_name.h"
 #include "slurmd/job/children.h"
+#include "slurmd/job/early.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/site/spool.h"
@@ -262,6 +263,7 @@ static void talk_done(struct work *w)
 		l->step->up = true;
 		l->step->pid = l->pid;
 		l->step->node_rank = q->share ? q->share->step_node_index : 0;
+		early_deliver(l->step, q->cred->ctime);
 		jobs_event(d, &ev);
 		steps_up(d, l->step, l->pid);
 	}

@@ -40,6 +40,13 @@ bool prepared_is(const struct req *q)
 	return !strncmp(got, want, strnlen(got, strlen(want)));
 }
 
+bool prepared_earlier(const struct req *q)
+{
+	char path[PATH_SIZE], first;
+
+	return q->cred->job_restart_cnt && readlink(note_path(q->d, q->job_id, path), &first, 1) > 0 && !prepared_is(q);
+}
+
 void prepared_note(const struct req *q)
 {
 	char path[PATH_SIZE], text[TEXT_SIZE];

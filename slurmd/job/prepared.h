@@ -10,6 +10,8 @@
 /* For the run of the job that the request's credential names. */
 void prepared_note(const struct req *q);
 bool prepared_is(const struct req *q);
+/* For another run, whose end this node has not heard of. */
+bool prepared_earlier(const struct req *q);
 void prepared_forget(const struct daemon *d, uint32_t job_id);
 /* At start: forget those from before the machine's boot, or all. */
 void prepared_sweep(const struct daemon *d, bool all);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "slurmd/job/early.h"
 #include "slurmd/job/ended.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/prepared.h"
@@ -30,6 +31,7 @@ static void job_end(struct req *q, enum node_job_how how)
 	cred_cache_revoke(q->d->creds, ev.job_id, (time_t)m->time, time(NULL));
 	ended_add(q->d, ev.job_id, (time_t)m->time);
 	prepared_forget(q->d, ev.job_id);
+	early_forget(ev.job_id);
 	req_ref(q);
 	jobs_event(q->d, &ev);
 }
@@ -53,11 +55,12 @@ static void step_limit(struct req *q, enum node_job_how how)
 	struct ask *a;
 
 	req_answer_rc(q, 0);
-	if (!s)
-		return;
 	a = ask_new(q->d, STEPD_TIMELIMIT, q->who.uid);
 	a->q.signal = how == HOW_TIMELIMIT ? 0 : 1;
-	ask_add(a, s);
+	if (s && s->up)
+		ask_add(a, s);
+	else
+		early_keep(&a->q, m->step_id.job_id, m->step_id.step_id, m->step_id.step_het_comp);
 	ask_start(a);
 }
 
@@ -147,15 +150,23 @@ static void tasks_later(struct req *q)
 	event_base_once(q->d->base, -1, EV_TIMEOUT, on_later, req_ref(q), &moment);
 }
 
+static void keep_for_absent(const struct cancel_tasks_msg *m, const struct stepd_request *order)
+{
+	if (m->flags & (KILL_FULL_JOB | KILL_JOB_BATCH))
+		early_keep(order, m->step_id.job_id, STEP_BATCH, NO_VAL);
+	else if (!(m->flags & KILL_STEPS_ONLY) && m->step_id.step_id != NO_VAL)
+		early_keep(order, m->step_id.job_id, m->step_id.step_id, m->step_id.step_het_comp);
+}
+
 static void tasks_ask(struct req *q, enum stepd_op op)
 {
 	const struct cancel_tasks_msg *m = q->body;
 	enum err e = owner_check(q, m->step_id.job_id);
 	bool whole = m->flags & (KILL_FULL_JOB | KILL_JOB_BATCH | KILL_STEPS_ONLY);
-	bool starting = false;
+	bool trusted = site_trusts(q->site, q->who.uid), starting = false;
 	struct ask *a;
 
-	if (e) {
+	if (e && !trusted) {
 		req_answer_rc(q, (uint32_t)e);
 		return;
 	}
@@ -170,17 +181,23 @@ static void tasks_ask(struct req *q, enum stepd_op op)
 		if (!signal_meant(m, s))
 			continue;
 		starting |= !s->up;
-		ask_add(a, s);
+		if (s->up || !trusted)
+			ask_add(a, s);
+		else
+			early_keep(&a->q, s->job_id, s->step_id, s->het_comp);
 	}
-	if (starting && q->tries++ < STARTING_TRIES) {
+	if (trusted && !starting && !a->count)
+		keep_for_absent(m, &a->q);
+	/* A user's own orders wait instead: they could push others out. */
+	if (starting && !trusted && q->tries++ < STARTING_TRIES) {
 		ask_free(a);
 		tasks_later(q);
 		return;
 	}
-	if (starting)                   /* the sender shall try again */
-		req_answer_rc(q, E_TRANSITION_STATE_NO_UPDATE);
+	if (starting)
+		req_answer_rc(q, trusted ? 0 : E_TRANSITION_STATE_NO_UPDATE);
 	else if (!a->count)
-		req_answer_rc(q, whole ? 0 : E_INVALID_JOB_ID);
+		req_answer_rc(q, whole ? e : E_INVALID_JOB_ID);
 	a->done = asked_done;
 	a->arg = req_ref(q);
 	ask_start(a);
@@ -206,5 +223,8 @@ void node_rpc_suspend(struct req *q)
 		return;
 	}
 	req_answer_rc(q, 0);            /* the controller does not wait for the steps */
+	early_resumed(m->step_id.job_id);
+	if (m->op == SUSPEND_JOB && !steps_of_job(q->d, m->step_id.job_id))
+		early_keep(&(struct stepd_request){ .op = STEPD_SUSPEND }, m->step_id.job_id, NO_VAL, NO_VAL);
 	jobs_suspend(q->d, m->step_id.job_id, m->op == SUSPEND_JOB);
 }

@@ -163,6 +163,7 @@ void node_rpc_launch(struct req *q)
 		.type = NODE_JOB_LAUNCH, .job_id = q->job_id, .ref = q->ref,
 		.batch = q->frame.header.type == REQUEST_BATCH_JOB_LAUNCH,
 		.restarts = q->cred->job_restart_cnt, .unallocated = is_unallocated(q), .prepared = prepared_is(q),
+		.prepared_earlier = prepared_earlier(q),
 	};
 
 	if (steps_find(d, q->job_id, q->step_id, q->het_comp) && !node_job_leaves(d->jobs, q->job_id)) {
@@ -191,6 +192,7 @@ void node_rpc_prolog(struct req *q)
 	struct node_job_event ev = { .type = NODE_JOB_PROLOG_ASKED, .job_id = q->job_id, .ref = q->ref, .restarts = q->cred->job_restart_cnt };
 
 	ev.prepared = prepared_is(q);
+	ev.prepared_earlier = prepared_earlier(q);
 	/* a later run may begin in the second in which the last has ended */
 	ev.revoked = cred_cache_revoked(q->d->creds, q->job_id, q->cred->ctime + (ev.restarts > 0));
 	/* it may run longer than anyone would wait */

@@ -1,0 +1,120 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Messages that reach a node in another order than they were sent in, or while its slurmd is away."""
+# own
+# once
+# takes 60
+import os
+import signal
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+from sltest import (OURS, QUICK, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
+                    wait_end, wait_for, wait_nodes, wait_state)
+
+GATE = "echo >began.$SLURM_JOB_ID; until test -e go.$SLURM_JOB_ID; do sleep .1; done"
+
+
+def let_go(j, c):
+    open(shared(f"go.{j}", c), "w").close()
+
+
+def before_the_launch():
+    c = new_cluster(nodes=["c1", "c2"])
+    gate = site_program("gate", GATE, c)
+
+    def ordered(order, task):
+        j = sbatch("-p normal -w c1,c2 -o none", wrap=f"srun -N1 -n1 -w c2 --prolog={gate} {task}", c=c)
+        slurp(shared(f"began.{j}", c), 20)
+        run(["sh", "-c", order.format(j)], c=c)
+        time.sleep(1)
+        let_go(j, c)
+        return j
+
+    j = ordered("scancel --ctld -s USR1 {}.0", "sleep 20")
+    same(wait_end(j, 30, c), "FAILED", "a signal reaches the step whose launch it has overtaken")
+    j = ordered("scontrol suspend {0}; scontrol resume {0}", "true")
+    same(wait_end(j, 30, c), "COMPLETED", "a suspension that is over does not")
+
+
+def suspended_before_the_launch():
+    c = new_cluster(nodes=["c1", "c2"])
+    j = sbatch("-p normal -w c1,c2 -o none", wrap="sleep 100", c=c)
+    wait_state(j, "RUNNING", c=c)
+    gate = site_program("gate", f"scontrol suspend {j}; sleep 1", c)
+    run(["sh", "-c", f"srun --jobid={j} -N1 -n1 -w c2 --prolog={gate} sleep 101 >/dev/null 2>&1 &"], c=c)
+
+    def states():
+        return [slurp(f"/proc/{p}/stat").split()[2] for p in processes(r"\S*sleep 101", c)]
+    ok(wait_for(lambda: states() == ["T"]), "the first step on a node stops for a suspension that came before it", states())
+    run(f"scontrol resume {j}", c=c)
+    ok(wait_for(lambda: states() == ["S"]), "and goes on with the job", states())
+
+
+def with_programs(prolog="", **conf):
+    c = new_cluster(start=False, conf={"SchedulerParameters": QUICK["SchedulerParameters"] + ",requeue_delay=0", **conf})
+    c.write_conf(Prolog=site_program("prolog", "echo P >>ran.$SLURM_JOB_ID.$SLURMD_NODENAME; " + prolog, c),
+                 Epilog=site_program("epilog", "echo E >>ran.$SLURM_JOB_ID.$SLURMD_NODENAME", c))
+    c.start(nodes=["c1", "c2"])
+    return c
+
+
+def ran(j, node, c):
+    return slurp(shared(f"ran.{j}.{node}", c)).replace("\n", "")
+
+
+def long_prolog():
+    c = with_programs(GATE)
+    j = sbatch("-p normal -w c1 -o none", wrap="sleep 20", c=c)
+    slurp(shared(f"began.{j}", c), 20)
+    run(f"scancel -f -s TERM {j}", c=c)
+    time.sleep(7)
+    let_go(j, c)
+    same(wait_end(j, 30, c), "FAILED", "a signal outlasts a long Prolog")
+
+
+def requeued_while_away():
+    c = with_programs()
+    j = sbatch("-p normal -w c1,c2 -o out", wrap="srun true; echo; sleep 100", c=c)
+    slurp(shared("out", c), 20)
+    c.kill("c2", signal.SIGKILL)
+    run(f"scontrol requeuehold {j}", c=c)
+    time.sleep(2)
+    c.start_node("c2")
+    wait_state(j, "PENDING|REQUEUE_HOLD", c=c)
+    same(ran(j, "c2", c), "PE", "a job that was requeued while slurmd was away has its Epilog")
+
+
+def cancelled_while_away():
+    for flags in (None, "Alloc"):
+        c = with_programs(PrologFlags=flags)
+        c.kill("c1")
+        j = sbatch("-p normal -w c1 -o out", wrap="echo", c=c)
+        wait_state(j, "RUNNING", c=c)
+        run(f"scancel {j}", c=c)
+        time.sleep(1)
+        c.start_node("c1")
+        wait_nodes({"c1": "idle"}, c=c)
+        time.sleep(1)
+        same((ran(j, "c1", c), slurp(shared("out", c))), ("E", ""), f"PrologFlags={flags}: a job that was cancelled meanwhile does not begin")
+        c.stop()
+
+
+def passed_on_while_away():
+    c = new_cluster(nodes=["c1", "c2", "c3"], conf={"TreeWidth": "1"})
+    j = sbatch("-p normal -w c[1-3] -o out", wrap=GATE + "; srun echo x", c=c)
+    slurp(shared(f"began.{j}", c), 20)
+    c.kill("c3")
+    let_go(j, c)
+    time.sleep(1.5)
+    c.start_node("c3")
+    same((wait_end(j, c=c), slurp(shared("out", c))), ("COMPLETED", "x\n" * 3), "a launch that nodes pass on waits for a slurmd")
+
+
+def not_of_stock():
+    skip("orders that overtake", "stock loses them")
+
+
+main(*(before_the_launch, suspended_before_the_launch, long_prolog, requeued_while_away, cancelled_while_away,
+       passed_on_while_away) if OURS else (not_of_stock,))

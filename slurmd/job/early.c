@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * See early.h.  Most orders that find no step are late, not early, and nothing tells them apart: so they stay in a
+ * ring until newer ones need the room.  A requeued job numbers its steps anew, which the time of an order guards. */
+#include "slurmd/job/early.h"
+
+#include <time.h>
+
+#include "slurmd/job/jobs.h"
+
+#define ORDERS 1024
+
+static struct order {
+	uint32_t job_id;                /* 0: the place is free */
+	uint32_t step_id, het_comp;
+	enum stepd_op op;
+	uint32_t uid, signal, flags;
+	time_t came;
+} ring[ORDERS];
+static unsigned oldest;
+
+void early_keep(const struct stepd_request *q, uint32_t job_id, uint32_t step_id, uint32_t het_comp)
+{
+	ring[oldest] = (struct order){ job_id, step_id, het_comp, q->op, q->uid, q->signal, q->flags, time(NULL) };
+	oldest = (oldest + 1) % ORDERS;
+}
+
+static bool order_is_for(const struct order *o, const struct step *s)
+{
+	return o->job_id == s->job_id && (o->step_id == NO_VAL || o->step_id == s->step_id) &&
+	       (o->het_comp == NO_VAL || o->het_comp == s->het_comp);
+}
+
+void early_deliver(const struct step *s, time_t granted)
+{
+	for (unsigned k = 0; k < ORDERS; k++) {
+		const struct order *o = &ring[(oldest + k) % ORDERS];
+		struct ask *a;
+
+		if (!order_is_for(o, s) || o->came < granted)
+			continue;
+		if (o->op == STEPD_SUSPEND) {
+			jobs_suspend(s->d, s->job_id, true);
+			continue;
+		}
+		a = ask_new(s->d, o->op, o->uid);
+		a->q.signal = o->signal;
+		a->q.flags = o->flags;
+		ask_add(a, s);
+		ask_start(a);
+	}
+}
+
+static void orders_drop(uint32_t job_id, bool all)
+{
+	for (struct order *o = ring; o < ring + ORDERS; o++)
+		if (o->job_id == job_id && (all || o->op == STEPD_SUSPEND))
+			o->job_id = 0;
+}
+
+void early_resumed(uint32_t job_id)
+{
+	orders_drop(job_id, false);
+}
+
+void early_forget(uint32_t job_id)
+{
+	orders_drop(job_id, true);
+}
