@@ -15,10 +15,22 @@ WORK = (
     'salloc -N3 sh -ec "sbcast -f /bin/sh $U; srun true"',
     'sbatch -W -N2 -o $U --open-mode=append --wrap "srun echo x; srun echo x"; test "$(grep -c ^x $U)" = 4',
     'sbatch -W -a 1-4%2 --wrap "echo x >>$U"; test "$(xargs <$U)" = "x x x x"',
-    'j=$(sbatch --parsable --wrap "sleep $A; echo x >>$U"); test "$(srun -d afterok:$j cat $U)" = x',
+    'j=$(sbatch --parsable --wrap "sleep $A; echo x >>$U"); test "$(srun -d afterany:$j cat $U)" = x',
     'srun -L lic:2 --gres=qpu:1 true',
     'srun -w $N --gres=qpu:3 flock -n $N.lock sleep $A',
     'srun -K -N3 sh -c "test \\$SLURM_PROCID = 1 && exit 1; sleep 600" || true',
+    'test "$(srun -N3 head -c 3000000 /dev/zero | (sleep $A; wc -c))" = 9000000',
+    'test "$(head -c 2000000 /dev/zero | srun -N2 -i 1 sh -c "sleep $A; wc -c" | sort -n | xargs)" = "0 2000000"',
+    'yes | srun -N2 head -1',
+    'srun -N3 -o $U.%t echo x; test "$(cat $U.* | xargs)" = "x x x"',
+    'srun -N3 --bcast=$PWD/$U.%n /bin/true',
+    'srun -N2 --task-prolog=/bin/true --task-epilog=/bin/true true',
+    'srun -N2 -W1 sh -c "test \\$SLURM_PROCID = 1 || sleep 600" || true',
+    'sbatch -W -N2 -n2 --wrap "for i in 1 2 3 4 5 6; do srun --exact -N1 -n1 echo x >>$U & done; wait"; test "$(grep -c x $U)" = 6',
+    'for i in 1 2; do sbatch -d singleton --wrap "flock -n $U.lock sleep $A && echo x >>$U"; done; test "$(srun -d singleton xargs -a $U)" = "x x"',
+    'j=$(sbatch --parsable -a 1-3 --wrap "touch $U.\\$SLURM_ARRAY_TASK_ID");'
+    'sbatch -W -a 1-3 --kill-on-invalid-dep=yes -d aftercorr:$j --wrap "rm $U.\\$SLURM_ARRAY_TASK_ID"',
+    'sbatch -W -N2 --wrap "test \\$SLURM_RESTART_COUNT || { scontrol requeue \\$SLURM_JOB_ID; sleep 600; }; srun true"',
 )
 
 # Jobs that would run for long, and what is done to job $j at some moment of its start.  They end by a scancel.
@@ -43,6 +55,10 @@ BLOWS = (
     'scancel -b -s TERM $j',
     'scontrol update job=$j numnodes=1',
     'scontrol update job=$j timelimit=5; scontrol notify $j hello',
+    'scontrol suspend $j; scontrol requeue $j',
+    'scancel -s STOP $j; scancel -s CONT $j',
+    'scontrol update step=$j.0 timelimit=1; scontrol listpids $j',
+    'timeout -s KILL $B sbcast -f -j $j /bin/bash $U',
     'sstat -a -j $j',
     'timeout -s KILL $B sattach $j.0',
     'timeout -s KILL $B srun --jobid=$j --overlap sleep 600',
@@ -66,7 +82,7 @@ FOLLOWED = tuple(AWAIT + line for line in (
 # srun and salloc lose their job, or their life.  (salloc never ends when its command and its job end in the same moment.)
 LOSSES = tuple(f'{client} & sleep $A; {blow}; while kill -0 $!; do scancel -n $U; sleep .3; done; sleep 1; scancel -n $U'
                for client in ('srun -J $U -N3 sleep 600', 'salloc -J $U -N2 sh -c "srun sleep 600; sleep 1"', 'srun -J $U sleep 600 : sleep 600')
-               for blow in ('scancel -n $U', 'kill -KILL $!', 'kill -TERM $!'))
+               for blow in ('scancel -n $U', 'kill -KILL $!', 'kill -TERM $!', 'kill -STOP $!; scancel -n $U; sleep $B; kill -CONT $!'))
 
 QUESTIONS = ('squeue -l; squeue -s; squeue --start', 'sinfo -Nl; scontrol -d show node', 'scontrol -d show job', 'sdiag; sprio; sshare -a',
              'sacct -a -l -S now-10', 'scontrol show config; scontrol show assoc_mgr', 'sreport cluster utilization', 'sacctmgr list assoc')

@@ -25,14 +25,14 @@ class Group:
     Each sees {dir}/state, {dir}/run and {dir}/engine as its own directories: one slurm.conf
     serves all."""
 
-    def __init__(self, count: int = 3, members: int | None = None, **conf: str | None) -> None:
+    def __init__(self, count: int = 3, members: int | None = None, site: dict[str, str] | None = None, **conf: str | None) -> None:
         self.names = NAMES[:count]
         self.keys = ""                  # a directory: members have certificates
         self.env: dict[str, dict[str, str]] = {}        # of the slurmctld on a host
         self.programs: dict[str, str] = {}              # controllers that run another slurmctld than ours
         self.members = "abc"[:members or count]
         words = ",".join(filter(None, ("replicate={dir}/engine/client:1", conf.pop("words", None))))
-        self.c = new_cluster(extra="".join(HOSTS.splitlines(True)[:count]), third=True, start=False,
+        self.c = new_cluster(extra="".join(HOSTS.splitlines(True)[:count]), third=True, start=False, **(site or {}),
                              conf={"ControlMachine": None, "ControlAddr": None, "MessageTimeout": "10",
                                    "SlurmctldParameters": words, **conf})
         self.c.net_up()
