@@ -49,13 +49,13 @@ static bool is_launch(const struct send *s)
 	return s->e->type == REQUEST_BATCH_JOB_LAUNCH || s->e->type == REQUEST_LAUNCH_PROLOG;
 }
 
-/* A daemon that restarts is back in a moment.  A job that cannot be launched loses its nodes, so a host that
- * refuses gets longer for that, unless other messages wait for the slot. */
+/* A daemon that restarts is back in a moment.  A job that cannot be launched loses its nodes, and nobody repeats
+ * a signal or an abort: a host that refuses gets longer for those, unless other messages wait for the slot. */
 static bool is_worth_another_try(const struct send *s, int e)
 {
 	uint16_t type = s->e->type;
 
-	if (is_launch(s))
+	if (is_launch(s) || type == REQUEST_SIGNAL_TASKS || type == REQUEST_ABORT_JOB)
 		return s->attempts < (e == ECONNREFUSED && !s->agent->waiting[RANK_MAJOR] ? LAUNCH_RETRIES : RETRIES);
 	return s->e->kind == EFF_NODES && type != REQUEST_PING && type != REQUEST_NODE_REGISTRATION_STATUS &&
 	       s->attempts < RETRIES && !s->agent->ctld->ending;

@@ -477,12 +477,14 @@ static uint32_t names_sift(struct req *q, char **names, uint32_t count)
 	return left;
 }
 
-/* What fails as a whole without one of its nodes waits for a slurmd that restarts, for less than its sender waits. */
+/* What fails as a whole without one of its nodes, or is never repeated, waits for a slurmd that restarts: for less
+ * than its sender waits. */
 static int64_t retry_sec(const struct req *q)
 {
 	uint16_t type = q->frame.header.type, half = q->site->conf->messagetimeout / 2;
 
-	if (type != REQUEST_LAUNCH_TASKS && type != REQUEST_LAUNCH_PROLOG && type != REQUEST_FILE_BCAST)
+	if (type != REQUEST_LAUNCH_TASKS && type != REQUEST_LAUNCH_PROLOG && type != REQUEST_FILE_BCAST &&
+	    type != REQUEST_SIGNAL_TASKS && type != REQUEST_ABORT_JOB)
 		return 0;
 	return half < RETRY_MAX_SEC ? half : RETRY_MAX_SEC;
 }

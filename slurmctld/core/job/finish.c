@@ -60,6 +60,10 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	m->nodes = effects_job_nodes(c, out, j);
 	m->start_time = j->start_time;
 	m->time = m->cred.cred.ctime;   /* no credential of the job is younger */
+	if (job_is_pending(j) && !j->start_time && j->rare->begin_time <= m->time) {
+		job_rare(j)->begin_time = m->time + 1;  /* told once more: the node would refuse a new run of this second */
+		job_dirty(c, j);
+	}
 	m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));
 	e = effect_nodes(c, out, type, m);
 	bitset_foreach(i, nodes) {
