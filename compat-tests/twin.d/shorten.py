@@ -72,7 +72,9 @@ class Found(NamedTuple):
         for (name, field), (stock, ours) in sorted(self.differs.items()):
             if (name.split()[0], field, pattern(stock, ours)) in self.kind:
                 third = [("newest", newest[name, field])] if (name, field) in newest else []
+                common = set(stock.split("\n")) & set(ours.split("\n")) if len(stock) > 2000 else set()
                 for who, said in (("stock", stock), ("ours ", ours), *third):
+                    said = "\n".join(line for line in said.split("\n") if line not in common)
                     out.append(f"#   {name} {field}: {who} " + said[:2000].replace("\n", "\n#       "))
         placed = any(field in HARD for name, field, _ in self.kind if name == "job")
         return "\n".join(out) + "\n" + self.queues * placed

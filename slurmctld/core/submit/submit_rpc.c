@@ -120,8 +120,11 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN && part[i] == last_part(c, j))
 			return E_OK;
-		if (rc != E_OK && rc != E_INVALID_FEATURE && limit_comes_first(c, j, part[i], rc))
+		if (rc != E_OK && rc != E_INVALID_FEATURE && limit_comes_first(c, j, part[i], rc)) {
+			if (parts == 1 && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE && beyond_part(c, j))
+				*later = rc;
 			return E_OK;
+		}
 		/* a partition that is too small for it does not undo what the nodes of another lack */
 		if (before == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE &&
 		    limits_exclude(c, j, part[i]))
@@ -320,23 +323,49 @@ static enum err waiting_code(struct core *c, const struct job *j, enum wire_vers
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_PART_TIME_LIMIT:
 	case WAIT_PN_MEM_LIMIT:
-		return E_OK;
+		return kept_out(c, j, j->part) ? E_REQUESTED_PART_CONFIG_UNAVAILABLE : E_OK;
 	case WAIT_LICENSES:     /* the number meant something else before */
 		return wire_version_in(client, SINCE(23_02)) ? E_LICENSES_UNAVAILABLE : E_OK;
 	}
 	return later;
 }
 
+/* Does it wait for its turn?  To Slurm also a job does whose partition keeps it out. */
+static bool is_in_line(const struct job *k)
+{
+	return k->state == JOB_PENDING && (k->reason == WAIT_RESOURCES || k->reason == WAIT_PRIORITY || k->reason == WAIT_LICENSES ||
+					   k->reason == WAIT_PART_CONFIG || k->reason == WAIT_ACCOUNT || k->reason == WAIT_QOS);
+}
+
+static bool is_behind_others(const struct core *c, const struct job *j)
+{
+	struct part *own[JOB_PARTS_MAX], *theirs[JOB_PARTS_MAX];
+	uint32_t owns = job_parts(c, j, own, JOB_PARTS_MAX), tier = last_part(c, j)->priority_tier;
+
+	for (const struct job *k = c->job_first; k; k = k->next) {
+		bool ahead = false, meets = false;
+
+		if (k == j || !is_in_line(k) || !streq(job_str(k, JS_RESERVATION), job_str(j, JS_RESERVATION)))
+			continue;
+		for (uint32_t i = job_parts(c, k, theirs, JOB_PARTS_MAX); i-- > 0; ) {
+			ahead |= theirs[i]->priority_tier > tier || (theirs[i]->priority_tier == tier && k->priority >= j->priority);
+			for (uint32_t o = 0; o < owns && !meets; o++)
+				meets = bitset_overlap(theirs[i]->nodes, own[o]->nodes);
+		}
+		if (ahead && meets)
+			return true;
+	}
+	return false;
+}
+
 /* Why not at once: what is not eligible "depends", on whatever it is. */
 static enum err not_now_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
 {
-	if (j->bitflags & JOB_DEPENDENT || !j->priority || j->rare->begin_time > c->now)
+	if (j->bitflags & JOB_DEPENDENT || !j->priority || j->rare->begin_time > c->now || j->reason == WAIT_RESERVATION)
 		return E_DEPENDENCY;
-	switch (j->reason) {
-	case WAIT_RESERVATION:
-		return E_DEPENDENCY;
-	case WAIT_PRIORITY:
+	if (j->reason == WAIT_PRIORITY || is_behind_others(c, j))
 		return E_NOT_TOP_PRIORITY;
+	switch (j->reason) {
 	case WAIT_PART_DOWN:
 		return E_PARTITION_DOWN;
 	case WAIT_PART_NODE_LIMIT:

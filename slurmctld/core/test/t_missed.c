@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What a node or the controller has missed while it was away. */
+#include "slurmctld/core/state/license.h"
 #include "slurmctld/core/test/world.h"
 
 static struct world W;
@@ -100,8 +101,81 @@ static void idle_time(void)
 	world_end(&W);
 }
 
+static void requeue(uint32_t id)
+{
+	struct job_requeue_msg m;
+
+	wire_init(&job_requeue_msg_desc, &m);
+	m.step_id.job_id = id;
+	rpc_as(&W, 0, REQUEST_JOB_REQUEUE, &m);
+}
+
+static void missed_requeue(void)
+{
+	uint32_t id;
+
+	begin("SchedulerParameters=requeue_delay=0\n");
+	id = started(desc(&W, true));
+	requeue(id);
+	tick(&W, 5);
+	ok(order_after_report(id, REQUEST_TERMINATE_JOB) != NULL, "a node that has missed a requeue is told again");
+	clean(&W, id);
+	sched(&W);
+	ok(state_of(&W, id) == JOB_PENDING, "the job does not start in that second, whose credentials the node refuses");
+	tick(&W, 2);
+	sched(&W);
+	ok(state_of(&W, id) == JOB_RUNNING, "but then");
+	world_end(&W);
+}
+
+static void licenses_given_up(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id, holders;
+
+	begin("Licenses=lic:2\n");
+	d = desc(&W, true);
+	d->licenses = "lic";
+	id = started(d);
+	requeue(id);
+	d = update_desc(&W, id);
+	d->licenses = "";
+	rpc_as(&W, 0, REQUEST_UPDATE_JOB, d);
+	(void)licenses_holders(W.c, &holders);
+	ok(holders == 1, "a requeued job holds its licenses until its nodes are clean");
+	clean(&W, id);
+	(void)licenses_holders(W.c, &holders);
+	ok(holders == 0, "and no longer, though it names none by then");
+	world_end(&W);
+}
+
+static void plan_of_before(void)
+{
+	struct job_desc_msg *d;
+	char wide[16];
+
+	begin("");
+	(void)started(desc(&W, true));
+	d = desc(&W, true);
+	d->min_nodes = 4;
+	d->min_cpus = d->num_tasks = 16;
+	snprintf(wide, sizeof wide, "%u", started(d));
+	tick(&W, 40);
+	sched(&W);
+	ok(node_find(W.c, "c2")->state & NODE_STATE_PLANNED, "a node is planned for a wide job");
+	world_cancel(&W, wide);
+	step(&W, &(struct core_event){ .kind = EV_RECONFIG, .conf = W.conf });
+	tick(&W, 40);
+	sched(&W);
+	ok(!(node_find(W.c, "c2")->state & NODE_STATE_PLANNED), "and not when that has gone just before a reconfigure");
+	world_end(&W);
+}
+
 int main(void)
 {
+	missed_requeue();
+	licenses_given_up();
+	plan_of_before();
 	missed_end();
 	lost_node();
 	missed_launch(E_COMMUNICATIONS_CONNECTION_ERROR, JOB_PENDING, "a job whose node was not reached waits again");
