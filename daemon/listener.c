@@ -10,6 +10,7 @@
 #include "wire/base/log.h"
 
 #define PAUSE_USEC 100000       /* without descriptors: wait for some, without spinning */
+#define HESITATE_USEC 5000
 #define ROUND 64                /* accepted before others in the loop have their turn */
 /* Asking for a connection that is not there costs the kernel a socket, and the loop tells of one that is. */
 #define CALM 8
@@ -25,6 +26,11 @@ static void on_connection(void *arg, short what)
 	struct listener *l = arg;
 
 	(void)what;
+	if (l->hesitates && l->hesitates(l->arg)) {
+		listener_pause(l);
+		watch_wait(&l->resume, 0, HESITATE_USEC);
+		return;
+	}
 	for (int i = 0; i < ROUND && l->open && !l->paused; i++) {
 		struct wire_addr peer;
 		int fd = listen_accept(l->watch.fd, &peer);

@@ -10,6 +10,8 @@
 struct listener {
 	/* fd is non-blocking, and the function's. */
 	void (*accepted)(void *arg, int fd, const struct wire_addr *peer);
+	/* Optional.  While it says true, connections wait in the kernel. */
+	bool (*hesitates)(void *arg);
 	void *arg;
 	struct watch watch, resume;
 	bool open, paused, closing;

@@ -19,6 +19,7 @@
 #include "slurmctld/agent/agent.h"
 #include "slurmctld/burst/burst.h"
 #include "slurmctld/carry_out.h"
+#include "slurmctld/engine/replicate.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/net/labels.h"
 #include "slurmctld/dbd/dbd.h"
@@ -300,7 +301,22 @@ static bool ctld_introduce(struct ctld *c, const struct caller *who, void (*done
 	return c->active && c->dbd && dbd_introduce(c->dbd, who, done, arg);
 }
 
+/* A leader that stood still (a paused machine, swap) may have been replaced: in microseconds, since when. */
+static int64_t doubt_of(struct ctld *c)
+{
+	return c->replicate && c->active && !c->ending ? fence_doubt(&c->replicate->fence, fence_now()) : 0;
+}
+
+static bool ctld_in_doubt(struct ctld *c)
+{
+	if (!doubt_of(c))
+		return false;
+	journal_touch(c->journal);      /* the engine takes the entry, or tells who leads */
+	return true;
+}
+
 static const struct ctld_above above = {
+	.in_doubt = ctld_in_doubt,
 	.admit = rpc_admit,
 	.introduce = ctld_introduce,
 	.serve = rpc_handle,
@@ -411,8 +427,13 @@ void ctld_take_control(struct ctld *c)
 
 void ctld_lost(struct ctld *c)
 {
+	int64_t doubt = doubt_of(c);
+
 	if (c->lost)
 		return;
+	/* As a follower we hand on what has come meanwhile, unless some have given up and may have asked elsewhere. */
+	if (doubt && doubt < c->conf->messagetimeout * INT64_C(1000000))
+		conns_bequeath(c->conns);
 	c->lost = true;
 	c->again = true;
 	ctld_end(c);

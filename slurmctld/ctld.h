@@ -76,6 +76,8 @@ struct ctld_above {
 	/* Are requests answered here, by us or by handing them on to who has control?  *leader is then his
 	 * place in the list, *why else what is missing. */
 	bool (*answers)(const struct ctld *c, uint32_t *leader, struct err_text *why);
+	/* True while we do not know whether we still have control: no connection is accepted.  May be NULL. */
+	bool (*in_doubt)(struct ctld *c);
 	/* These are described at ctld_lost and its neighbours below. */
 	void (*lost)(struct ctld *c);
 	void (*take_control)(struct ctld *c);

@@ -15,6 +15,8 @@ int64_t fence_now(void)
 
 void fence_begin(struct fence *f, int64_t now)
 {
+	atomic_store(&f->pulse, now);
+	atomic_store(&f->woke, 0);
 	atomic_store(&f->open_until, 0);
 	atomic_store(&f->silent_since, 0);
 	atomic_store(&f->quiet_until, now + FENCE_QUIET_MSEC * INT64_C(1000));
@@ -48,4 +50,24 @@ int64_t fence_silence(const struct fence *f, int64_t now)
 	int64_t since = atomic_load(&f->silent_since);
 
 	return since ? now - since : 0;
+}
+
+void fence_pulse(struct fence *f, int64_t now)
+{
+	int64_t last = atomic_load(&f->pulse);
+
+	if (now - last > FENCE_OPEN_MSEC * INT64_C(1000)) {
+		atomic_store(&f->stood, last);
+		atomic_store(&f->woke, now);
+	}
+	atomic_store(&f->pulse, now);   /* last: a thread that sees it sees the standstill, too */
+}
+
+int64_t fence_doubt(struct fence *f, int64_t now)
+{
+	int64_t woke, sent = atomic_load(&f->open_until) - FENCE_OPEN_MSEC * INT64_C(1000);
+
+	fence_pulse(f, now);
+	woke = atomic_load(&f->woke);
+	return woke && sent < woke && now - woke < FENCE_DOUBT_MSEC * INT64_C(1000) ? now - atomic_load(&f->stood) : 0;
 }

@@ -13,10 +13,13 @@
 
 #define FENCE_OPEN_MSEC 400
 #define FENCE_QUIET_MSEC 500
+#define FENCE_DOUBT_MSEC 2000
 
 struct fence {
 	_Atomic int64_t quiet_until, open_until;        /* fence_now's */
 	_Atomic int64_t silent_since;   /* the engine answers the journal no more; 0: it does */
+	_Atomic int64_t pulse;          /* when this process was last seen to run */
+	_Atomic int64_t stood, woke;    /* the beginning and end of its last standstill */
 };
 
 /* Microseconds that also pass while the machine sleeps. */
@@ -33,5 +36,11 @@ void fence_silent(struct fence *f, bool yes);
 int64_t fence_wait(const struct fence *f, int64_t now);
 /* So long the engine has not answered. */
 int64_t fence_silence(const struct fence *f, int64_t now);
+
+/* This process runs.  FENCE_OPEN_MSEC without a call are a standstill, in which another may have taken the lead. */
+void fence_pulse(struct fence *f, int64_t now);
+/* A pulse, and how long ago a standstill began after which no entry was accepted yet.  0: there is none, or it
+ * has been over for FENCE_DOUBT_MSEC. */
+int64_t fence_doubt(struct fence *f, int64_t now);
 
 #endif

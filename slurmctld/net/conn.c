@@ -6,6 +6,7 @@
 #include "slurmctld/net/conn.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stddef.h>
@@ -691,6 +692,25 @@ static void conn_new(void *arg, int fd, const struct wire_addr *peer)
 	conn_read(k);           /* the request is often there already */
 }
 
+static bool conns_hesitate(void *arg)
+{
+	struct ctld *c = ((struct conns *)arg)->ctld;
+
+	return c->above->in_doubt && c->above->in_doubt(c);
+}
+
+/* A socket or -1 for each port.  Only a restart changes the ports. */
+static int *bequeathed;
+static unsigned bequeathed_count;
+
+void conns_bequeath(const struct conns *s)
+{
+	bequeathed_count = s->listeners;
+	bequeathed = mem_alloc(s->listeners * sizeof *bequeathed);
+	for (unsigned i = 0; i < s->listeners; i++)
+		bequeathed[i] = fcntl(s->listener[i].watch.fd, F_DUPFD_CLOEXEC, 0);
+}
+
 int conns_listen(struct conns *s, uint16_t first, uint16_t count)
 {
 	bool ipv6 = s->ctld->conf->conf_flags & CONF_FLAG_IPV6;
@@ -701,14 +721,22 @@ int conns_listen(struct conns *s, uint16_t first, uint16_t count)
 	conns_stop_listening(s);
 	s->listener = mem_zalloc(count * sizeof *s->listener);
 	for (unsigned i = 0; i < count; i++) {
-		int fd = own ? listen_open_own((uint16_t)(first + i), rpc_family()) : listen_open((uint16_t)(first + i), ipv6);
+		int fd = i < bequeathed_count ? bequeathed[i] : -1;
 
+		if (fd >= 0)
+			bequeathed[i] = -1;
+		else
+			fd = own ? listen_open_own((uint16_t)(first + i), rpc_family()) : listen_open((uint16_t)(first + i), ipv6);
 		if (fd < 0)
 			return errno;
 		/* Clients connect, then ask munge, then send: wake up once, not twice. */
 		setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &defer, sizeof defer);
 		listener_start(&s->listener[s->listeners++], s->ctld->loop, fd, conn_new, s);
+		s->listener[i].hesitates = conns_hesitate;
 	}
+	free(bequeathed);
+	bequeathed = NULL;
+	bequeathed_count = 0;
 	return 0;
 }
 

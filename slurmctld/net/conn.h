@@ -35,6 +35,8 @@ void conns_free(struct conns *s);
 /* Listen on all addresses, ports first..first+count-1.  errno or 0. */
 int conns_listen(struct conns *s, uint16_t first, uint16_t count);
 void conns_stop_listening(struct conns *s);
+/* The ports stay open, with all who wait at them, for the next conns_listen of this process. */
+void conns_bequeath(const struct conns *s);
 /* listener_wind_up for all ports. */
 bool conns_wind_up(struct conns *s);
 unsigned conns_open(const struct conns *s);

@@ -254,6 +254,7 @@ static void *beats_main(void *arg)
 
 	pthread_mutex_lock(&b->lock);
 	while (wait_beat(b)) {
+		fence_pulse(&b->r->fence, fence_now());
 		if (silence_msec(b) < b->r->silence_msec / 2)
 			say_all(b, 0);
 		look_after_engine(b);

@@ -1,0 +1,38 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A leader stands still until another leads: the clients that came to it meanwhile are served."""
+# own
+# once
+# takes 30
+import os
+import signal
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+from slgroup import Group  # noqa: E402
+from sltest import STOCK, main, ok, popen, run, same, skip  # noqa: E402
+
+
+def standstill():
+    if STOCK:
+        return skip("a leader that stands still", "stock has no replicated controllers")
+    g = Group(2, members=3, MessageTimeout="60", words="replicate_silence=4000")
+    g.start_engine()
+    g.found("slurmctld")
+    g.start("slurmctld")
+    g.wait_leader()
+    g.start("slurmctld2")
+    ok(g.wait_answer() and g.wait_copies(), "both controllers have the state")
+    pid = g.c.pid("slurmctld")
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        clients = [popen("sbatch --parsable -H -p normal --wrap true", c=g.c) for _ in range(5)]
+        same(g.wait_leader(but="slurmctld"), "slurmctld2", "the second takes the lead")
+    finally:
+        os.kill(pid, signal.SIGCONT)
+    said = [client.communicate(timeout=60) for client in clients]
+    same([client.returncode for client in clients], [0] * 5, "no client fails", said)
+    same(sorted(run("squeue -h -o %i", c=g.c).out.split()), sorted(out.strip() for out, _ in said), "each job is there once")
+
+
+main(standstill)
