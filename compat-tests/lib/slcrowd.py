@@ -50,13 +50,13 @@ BLOWS = (
     'scontrol requeuehold $j; scontrol release $j',
     'scontrol suspend $j',
     'scontrol suspend $j; scontrol resume $j',
-    'scancel -s KILL $j.0',
-    'scancel -f -s STOP $j',
-    'scancel -b -s TERM $j',
+    'timeout 9 scancel -s KILL $j.0',
+    'timeout 9 scancel -f -s STOP $j',
+    'timeout 9 scancel -b -s TERM $j',
     'scontrol update job=$j numnodes=1',
     'scontrol update job=$j timelimit=5; scontrol notify $j hello',
     'scontrol suspend $j; scontrol requeue $j',
-    'scancel -s STOP $j; scancel -s CONT $j',
+    'timeout 9 scancel -s STOP $j && scancel -s CONT $j',
     'scontrol update step=$j.0 timelimit=1; scontrol listpids $j',
     'timeout -s KILL $B sbcast -f -j $j /bin/bash $U',
     'sstat -a -j $j',
@@ -79,9 +79,11 @@ FOLLOWED = tuple(AWAIT + line for line in (
     'j=$(sbatch --parsable -N3 --wrap "until test -e $U; do sleep .1; done; srun -N1 -n1 true"); is RUNNING; sleep $A;'
     'scontrol update job=$j numnodes=1; touch $U; is COMPLETED',
 ))
-# srun and salloc lose their job, or their life.  (salloc never ends when its command and its job end in the same moment.)
-LOSSES = tuple(f'{client} & sleep $A; {blow}; while kill -0 $!; do scancel -n $U; sleep .3; done; sleep 1; scancel -n $U'
-               for client in ('srun -J $U -N3 sleep 600', 'salloc -J $U -N2 sh -c "srun sleep 600; sleep 1"', 'srun -J $U sleep 600 : sleep 600')
+# srun and salloc lose their job, or their life.  salloc's command must not end by itself: when the job ends in the
+# same moment, one thread of salloc takes the exit status and another waits for it for ever.
+LOSSES = tuple(f'set +e; {client} & sleep $A; {blow}; while kill -0 $!; do scancel -n $U; sleep .3; done; sleep 1; scancel -n $U'
+               for client in ('srun -J $U -N3 sleep 600', 'srun -J $U sleep 600 : sleep 600',
+                              'salloc -K9 -J $U -N2 sh -c "srun sleep 600; while kill -0 \\$PPID; do sleep .3; done"')
                for blow in ('scancel -n $U', 'kill -KILL $!', 'kill -TERM $!', 'kill -STOP $!; scancel -n $U; sleep $B; kill -CONT $!'))
 
 QUESTIONS = ('squeue -l; squeue -s; squeue --start', 'sinfo -Nl; scontrol -d show node', 'scontrol -d show job', 'sdiag; sprio; sshare -a',

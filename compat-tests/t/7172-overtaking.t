@@ -4,13 +4,14 @@
 # own
 # once
 # takes 60
+# limit 400
 import os
 import signal
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import (OURS, QUICK, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
+from sltest import (OURS, QUICK, main, new_cluster, ok, popen, processes, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
                     wait_end, wait_for, wait_nodes, wait_state)
 
 GATE = "echo >began.$SLURM_JOB_ID; until test -e go.$SLURM_JOB_ID; do sleep .1; done"
@@ -112,9 +113,32 @@ def passed_on_while_away():
     same((wait_end(j, c=c), slurp(shared("out", c))), ("COMPLETED", "x\n" * 3), "a launch that nodes pass on waits for a slurmd")
 
 
+def task_fails_while_away():
+    c = new_cluster(nodes=["c1", "c2"])
+    task = site_program("task", "test $SLURM_PROCID = 1 && echo >began && exec sleep 300; until test -e go; do sleep .1; done; exit 1", c)
+    srun = popen(f"srun -K -p normal -w c1,c2 {task}", c=c, rel="26.05")        # older ones send SIGKILL
+    slurp(shared("began", c), 20)
+    time.sleep(1)
+    c.kill("c2")
+    open(shared("go", c), "w").close()
+    time.sleep(7)
+    c.start_node("c2")
+    ok(wait_for(lambda: srun.poll() is not None, 20), "srun -K ends its tasks on a node whose slurmd was away")
+
+
+def granted_without_munge():
+    c = new_cluster(nodes=["c1"])
+    srun = popen("srun -p normal -w c1 --begin=now+4 echo x", c=c)
+    srun.stderr.readline()
+    c.kill("munged")
+    wait_for(lambda: "RESPONSE_RESOURCE_ALLOCATION" in slurp(c.path("log", "slurmctld.log")), 20)
+    c.start_munge()
+    ok(wait_for(lambda: srun.poll() is not None, 20), "srun hears of an allocation that was granted while munged was away")
+
+
 def not_of_stock():
     skip("orders that overtake", "stock loses them")
 
 
 main(*(before_the_launch, suspended_before_the_launch, long_prolog, requeued_while_away, cancelled_while_away,
-       passed_on_while_away) if OURS else (not_of_stock,))
+       passed_on_while_away, task_fails_while_away, granted_without_munge) if OURS else (not_of_stock,))

@@ -169,7 +169,8 @@ static void prepare_done(struct work *w)
 			    wire_type_name(s->e->type),
 			    s->count ? s->agent->ctld->core->node[s->node[0]]->name : "a client",
 			    s->why.text);
-		send_finish(s, s->failed);
+		if (!send_sign_later(s))
+			send_finish(s, s->failed);
 		return;
 	}
 	if (s->alias_addrs_none) {

@@ -20,6 +20,8 @@
 #define RETRIES 2
 #define LAUNCH_RETRIES 12
 #define RETRY_USEC 400000
+#define SIGN_RETRIES 60
+#define SIGN_RETRY_USEC 5000000
 #define FENCE_USEC 5000                 /* until an entry is accepted */
 
 void send_hang_up(struct send *s)
@@ -61,6 +63,22 @@ static bool is_worth_another_try(const struct send *s, int e)
 	       s->attempts < RETRIES && !s->agent->ctld->ending;
 }
 
+static void send_pause(struct send *s, int64_t usec)
+{
+	s->state = SEND_PAUSE;
+	watch_init(&s->watch, s->agent->ctld->loop, -1, on_event, s);
+	watch_wait(&s->watch, 0, usec);
+}
+
+bool send_sign_later(struct send *s)
+{
+	if (!s->e->tell_failure || s->e->type == SRUN_PING || s->agent->ctld->ending || s->attempts++ >= SIGN_RETRIES)
+		return false;
+	s->repack = true;
+	send_pause(s, SIGN_RETRY_USEC);
+	return true;
+}
+
 static void connect_failed(struct send *s, int e)
 {
 	send_hang_up(s);
@@ -73,9 +91,7 @@ static void connect_failed(struct send *s, int e)
 	s->attempts++;
 	s->repack = s->repack || s->count > 1;
 	send_without_rest(s);
-	s->state = SEND_PAUSE;
-	watch_init(&s->watch, s->agent->ctld->loop, -1, on_event, s);
-	watch_wait(&s->watch, 0, RETRY_USEC);
+	send_pause(s, RETRY_USEC);
 }
 
 /* A controller that shares its log with others and does not lead any more tells nodes nothing

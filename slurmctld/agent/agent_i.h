@@ -99,6 +99,8 @@ void send_written(struct send *s);
 void send_again(struct send *s);                        /* pack and sign, then connect */
 /* agent_conn.c */
 void send_connect(struct send *s);
+/* munged is away.  True: s grants an allocation, for which srun would wait for ever, and is tried again. */
+bool send_sign_later(struct send *s);
 void send_hang_up(struct send *s);
 /* agent_addrs.c */
 /* Can a node daemon find this node without our help? */

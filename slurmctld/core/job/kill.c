@@ -264,6 +264,7 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 			step_dirty(c, j, s);
 			step_tell_over(j, s, out);
 		}
+		s->terminated |= m->signal == SIG_TERM_KILL;
 		if (s->node_count)
 			step_signal(c, j, s, m->signal, m->flags, NULL, out);
 		else                    /* waits for room */
@@ -444,10 +445,13 @@ void job_orders_again(struct core *c, struct job *j, const struct node *n, struc
 	struct bitset *there = node_alone(c, n, out);
 
 	job_suspension_known(c, j, n, NO_VAL, out);
-	for (const struct step *s = j->steps; s; s = s->next)
-		for (uint32_t i = 0; i < s->node_count && (s->req_uid != UINT32_MAX || s->state == JOB_TIMEOUT); i++)
+	for (const struct step *s = j->steps; s; s = s->next) {
+		bool killed = s->req_uid != UINT32_MAX || s->state == JOB_TIMEOUT;
+
+		for (uint32_t i = 0; i < s->node_count && (killed || s->terminated); i++)
 			if (s->node[i] == n->index)
-				step_signal(c, j, s, SIGKILL, 0, there, out);
+				step_signal(c, j, s, killed ? SIGKILL : SIG_TERM_KILL, 0, there, out);
+	}
 }
 
 void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *out)

@@ -652,7 +652,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		}
 	}
 	if ((silent || ev->unsent) && (ev->sent_type == REQUEST_SUSPEND_INT || ev->sent_type == REQUEST_TERMINATE_TASKS ||
-				       (ev->sent_type == REQUEST_LAUNCH_PROLOG && !ev->unsent) ||
+				       ev->sent_type == REQUEST_SIGNAL_TASKS || (ev->sent_type == REQUEST_LAUNCH_PROLOG && !ev->unsent) ||
 				       (ev->sent_type == REQUEST_KILL_TIMELIMIT && ev->step_id != NO_VAL))) {
 		n->missed_orders = true;
 		node_ask_later(c, n, c->now + SILENT_RETRY_SEC);

@@ -307,6 +307,7 @@ struct step {
 	int64_t start_time, pre_sus_sec, tot_sus_sec, kill_time;
 	uint32_t exit_code;
 	uint32_t req_uid;               /* who killed it alone; UINT32_MAX nobody */
+	bool terminated;                /* it was sent SIG_TERM_KILL, as by srun -K; not stored */
 	char *name, *host, *network, *tres_per_step, *tres_per_node, *tres_per_socket,
 	     *tres_per_task, *cpus_per_tres, *mem_per_tres, *tres_bind, *tres_freq,
 	     *submit_line, *container, *container_id, *cwd, *std_in, *std_out, *std_err,
