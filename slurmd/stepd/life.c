@@ -6,7 +6,8 @@
  *   KILL      the tasks ended; what they left behind is killed
  *   PROFILE   the file of --profile is closed; at most PROFILE_WAIT_SEC
  *   DRAIN     output on its way to srun; at most IO_WAIT_SEC
- *   SETTLE    srun prints it; so that "task exited" follows the task's words
+ *   SETTLE    srun prints it; so that "task exited" follows the task's words.  An srun that is
+ *             behind gets IO_WAIT_SEC more
  *   CHILDREN  step daemons below us in the tree have to report
  *   MANAGED   a step manager hears how the job's steps have ended; at most KillWait
  *   REPORT    srun and the controller are told
@@ -70,7 +71,7 @@ static struct life {
 	bool killed;            /* SIGKILL was ordered */
 	bool terminating;               /* extern: asked to end */
 	bool debug_told;                /* srun knows that the tasks have stopped */
-	unsigned kill_tries;
+	unsigned kill_tries, settles;
 	long sample_ms;                 /* how often use is measured, at least; 0 never */
 	bool unconfined;                /* CgroupPlugin names a version, and the groups could not be made: nothing runs */
 } life;
@@ -609,6 +610,8 @@ static bool profile_over(void)
 
 static bool settle_over(struct step *s)
 {
+	if (life.phase_over && !life.terminating && life.settles++ < IO_WAIT_SEC * 1000 / SETTLE_MS && io_is_owed(s->io))
+		life.phase_over = false;
 	if (!s->io || s->setup_rc || life.phase_over || io_hung_up(s->io) ||
 	    !(io_stream_count(s->io, IO_STDOUT) + io_stream_count(s->io, IO_STDERR)))
 		return true;

@@ -8,9 +8,11 @@
 #include <errno.h>
 #include <event2/event.h>
 #include <fcntl.h>
+#include <linux/sockios.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -73,6 +75,7 @@ struct client {
 	int fd;
 	bool in_eof, out_eof;
 	bool watches;           /* sattach */
+	bool feeds;             /* it has sent input, and not its end */
 	struct queue q;
 	uint32_t sent;
 	struct packet *in;      /* being read */
@@ -515,6 +518,7 @@ static bool client_input(struct client *c)
 		packet_unref(io, a, &io->out_count);
 		client_write(c);
 	} else if (type == IO_STDIN || type == IO_ALLSTDIN) {
+		c->feeds = p->len > IO_HEADER;
 		for (struct sink *k = io->sinks; k; k = k->next)
 			if (k->fd >= 0 && (type == IO_ALLSTDIN || k->gtid == gtid)) {
 				queue_push(&k->q, p);
@@ -701,6 +705,17 @@ bool io_hung_up(const struct io *io)
 		if (!c->in_eof && !c->out_eof)
 			return false;
 	return true;
+}
+
+bool io_is_owed(const struct io *io)
+{
+	for (const struct client *c = io->clients; c; c = c->next) {
+		int unsent;
+
+		if (!c->watches && !c->in_eof && !c->out_eof && (c->feeds || (!ioctl(c->fd, SIOCOUTQ, &unsent) && unsent > 0)))
+			return true;
+	}
+	return false;
 }
 
 void io_abandon(struct io *io)

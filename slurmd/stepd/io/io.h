@@ -42,6 +42,9 @@ bool io_finished(const struct io *io);
 /* Has every client hung up?  srun does when it has seen all streams end, which
  * is also when it has printed them. */
 bool io_hung_up(const struct io *io);
+/* Might srun lose output if we closed now?  Input to a closed socket resets the connection, with all that is on
+ * its way. */
+bool io_is_owed(const struct io *io);
 /* Give up on streams that are still open: somebody holds a pipe. */
 void io_abandon(struct io *io);
 /* No task is left to read: drop what is queued for them. */
