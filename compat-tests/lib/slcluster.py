@@ -616,6 +616,23 @@ class Cluster:
                    self.meta["hosts"][node], node,
                    [*(self.confinement() if confined else ()), self.program(rel, "slurmd"), "-D", "-N", node, *flags], env=env, **how)
 
+    def libraries(self, release: str) -> None:
+        """What our slurmd needs where the release's file tree does not have it."""
+        os.makedirs(self.path("lib"))
+        for program in ("slurmd", "slurmstepd"):
+            said = subprocess.run(["ldd", self.path("sbin", program)], capture_output=True, text=True)
+            for name, path in re.findall(r"(\S+) => (/\S+)", said.stdout):
+                if not re.match(r"lib(c|m|resolv|dl|pthread|util)\.so", name) and \
+                        not os.path.exists(f"{root_of(release)}/usr/lib/x86_64-linux-gnu/{name}"):
+                    shutil.copy(path, self.path("lib", name))
+
+    def start_node_in(self, release: str, node: str, *flags: str) -> None:
+        """Our slurmd in the file tree of a release, whose srun its jobs then find; after libraries()."""
+        if not self.pid(node):
+            os.makedirs(self.path("spool", node), exist_ok=True)
+            self.spawn(node, release, NODES[node][0] if node in NODES else self.meta["hosts"][node], node,
+                       [self.path("sbin", "slurmd"), "-D", "-N", node, *flags], env={"LD_LIBRARY_PATH": self.path("lib")})
+
     def holder(self, release, host="a"):
         """The process whose namespaces the clients of a release run in."""
         name = f"holder-{release}-{host}"

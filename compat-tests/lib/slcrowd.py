@@ -74,7 +74,7 @@ FOLLOWED = tuple(AWAIT + line for line in (
     f'j=$(sbatch --parsable {TICKS}); sleep $A; scancel $j; is CANCELLED; rm -f $U; sleep .5; test ! -e $U',
     'j=$(sbatch --parsable -N2 --wrap "test \\$SLURM_RESTART_COUNT || srun sleep 600; srun true"); is RUNNING; sleep $A;'
     'scontrol requeue $j; is COMPLETED; scontrol show job $j | grep -q Restarts=1',
-    'j=$(sbatch --parsable -N3 --wrap "srun sleep 600; true"); until squeue -hs -j $j | grep -q "$j\\.0"; do :; done; scancel $j.0; is COMPLETED',
+    'j=$(sbatch --parsable -N3 --wrap "srun sleep 600; true"); until scontrol show step $j | grep -q "$j\\.0"; do :; done; scancel $j.0; is COMPLETED',
     'j=$(sbatch --parsable --wrap "sleep 600"); is RUNNING; sleep $A; scancel -f -s USR1 $j; is FAILED',
     'j=$(sbatch --parsable -N3 --wrap "until test -e $U; do sleep .1; done; srun -N1 -n1 true"); is RUNNING; sleep $A;'
     'scontrol update job=$j numnodes=1; touch $U; is COMPLETED',
@@ -83,7 +83,7 @@ FOLLOWED = tuple(AWAIT + line for line in (
 # same moment, one thread of salloc takes the exit status and another waits for it for ever.
 LOSSES = tuple(f'set +e; {client} & sleep $A; {blow}; while kill -0 $!; do scancel -n $U; sleep .3; done; sleep 1; scancel -n $U'
                for client in ('srun -J $U -N3 sleep 600', 'srun -J $U sleep 600 : sleep 600',
-                              'salloc -K9 -J $U -N2 sh -c "srun sleep 600; while kill -0 \\$PPID; do sleep .3; done"')
+                              'salloc -K9 -J $U -N2 sh -c "srun sleep 600; while grep -qs salloc /proc/\\$PPID/comm; do sleep .3; done"')
                for blow in ('scancel -n $U', 'kill -KILL $!', 'kill -TERM $!', 'kill -STOP $!; scancel -n $U; sleep $B; kill -CONT $!'))
 
 QUESTIONS = ('squeue -l; squeue -s; squeue --start', 'sinfo -Nl; scontrol -d show node', 'scontrol -d show job', 'sdiag; sprio; sshare -a',

@@ -7,7 +7,6 @@ import os
 import re
 import shutil
 import signal
-import subprocess
 import time
 from typing import Any, NamedTuple
 
@@ -69,7 +68,7 @@ class Half(slcluster.Cluster):
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)
         if daemons == "ours":
-            self.libraries()
+            self.libraries(self.release)
         self.sight = sight.Sight(self.dir, self.environment)
         self.processes = traces.Processes(self.path("shared"))
         self.refused: set[str] = set()
@@ -103,25 +102,12 @@ class Half(slcluster.Cluster):
                 with open(self.path("etc", release, name), "w") as f:
                     f.write(text.replace("{dir}", self.dir))
 
-    def libraries(self) -> None:
-        """What our slurmd needs where the release's file tree does not have it."""
-        os.makedirs(self.path("lib"))
-        for program in ("slurmd", "slurmstepd"):
-            said = subprocess.run(["ldd", self.path("sbin", program)], capture_output=True, text=True)
-            for name, path in re.findall(r"(\S+) => (/\S+)", said.stdout):
-                if not re.match(r"lib(c|m|resolv|dl|pthread|util)\.so", name) and \
-                        not os.path.exists(f"{slcluster.root_of(self.release)}/usr/lib/x86_64-linux-gnu/{name}"):
-                    shutil.copy(path, self.path("lib", name))
-
     def start_node(self, node: str, *flags: str, release: str | None = None) -> None:
         """Our node daemons see the file tree of the release, so that jobs find the same srun."""
         if self.daemons != "ours":
             super().start_node(node, *flags)
-        elif not self.pid(node):
-            os.makedirs(self.path("spool", node), exist_ok=True)
-            self.spawn(node, self.release, self.meta["hosts"][node], node,
-                       [self.path("sbin", "slurmd"), "-D", "-N", node, *flags],
-                       env={"LD_LIBRARY_PATH": self.path("lib")})
+        else:
+            self.start_node_in(self.release, node, *flags)
 
     def up(self) -> None:
         """All daemons, and the people of the accounts."""
