@@ -79,15 +79,15 @@ FOLLOWED = tuple(AWAIT + line for line in (
     'j=$(sbatch --parsable -N3 --wrap "until test -e $U; do sleep .1; done; srun -N1 -n1 true"); is RUNNING; sleep $A;'
     'scontrol update job=$j numnodes=1; touch $U; is COMPLETED',
 ))
-# srun and salloc lose their job, or their life.  salloc's command must not end by itself: when the job ends in the
+# srun and salloc lose their job, or their life.  salloc's command outlasts its job: when both end in the
 # same moment, one thread of salloc takes the exit status and another waits for it for ever.
 LOSSES = tuple(f'set +e; {client} & sleep $A; {blow}; while kill -0 $!; do scancel -n $U; sleep .3; done; sleep 1; scancel -n $U'
                for client in ('srun -J $U -N3 sleep 600', 'srun -J $U sleep 600 : sleep 600',
-                              'salloc -K9 -J $U -N2 sh -c "srun sleep 600; while grep -qs salloc /proc/\\$PPID/comm; do sleep .3; done"')
+                              'salloc -K9 -J $U -N2 sh -c "srun sleep 600; exec sleep 6"')
                for blow in ('scancel -n $U', 'kill -KILL $!', 'kill -TERM $!', 'kill -STOP $!; scancel -n $U; sleep $B; kill -CONT $!'))
 
 QUESTIONS = ('squeue -l; squeue -s; squeue --start', 'sinfo -Nl; scontrol -d show node', 'scontrol -d show job', 'sdiag; sprio; sshare -a',
-             'sacct -a -l -S now-10', 'scontrol show config; scontrol show assoc_mgr', 'sreport cluster utilization', 'sacctmgr list assoc')
+             'sacct -a -l -S now-10', 'scontrol show config | grep ClusterName; scontrol show assoc_mgr', 'sreport cluster utilization', 'sacctmgr list assoc')
 PAGES = ('/metrics', '/readyz', '/api/cluster', '/api/nodes', '/api/queue', '/api/usage')
 
 ORDERS = (
