@@ -4,11 +4,13 @@
  * ring until newer ones need the room.  A requeued job numbers its steps anew, which the time of an order guards. */
 #include "slurmd/job/early.h"
 
+#include <signal.h>
 #include <time.h>
 
 #include "slurmd/job/jobs.h"
 
 #define ORDERS 1024
+#define HANDLER_SEC 1           /* for a new program to set up its handlers: a warning would kill it */
 
 static struct order {
 	uint32_t job_id;                /* 0: the place is free */
@@ -31,6 +33,19 @@ static bool order_is_for(const struct order *o, const struct step *s)
 	       (o->het_comp == NO_VAL || o->het_comp == s->het_comp);
 }
 
+/* Stopping and continuing are not delayed, so that they keep their order with what comes later. */
+static bool is_for_handler(const struct order *o)
+{
+	return o->op == STEPD_SIGNAL && o->signal < NSIG && o->signal != SIGKILL && o->signal != SIGSTOP &&
+	       o->signal != SIGTSTP && o->signal != SIGCONT;
+}
+
+static void on_due(evutil_socket_t fd, short what, void *ask)
+{
+	(void)fd, (void)what;
+	ask_start(ask);
+}
+
 void early_deliver(const struct step *s, time_t granted)
 {
 	for (unsigned k = 0; k < ORDERS; k++) {
@@ -47,7 +62,8 @@ void early_deliver(const struct step *s, time_t granted)
 		a->q.signal = o->signal;
 		a->q.flags = o->flags;
 		ask_add(a, s);
-		ask_start(a);
+		if (!is_for_handler(o) || event_base_once(s->d->base, -1, EV_TIMEOUT, on_due, a, &(struct timeval){ .tv_sec = HANDLER_SEC }))
+			ask_start(a);
 	}
 }
 

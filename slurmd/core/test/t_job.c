@@ -79,6 +79,10 @@ static void out_of_order(void)
 	EV(NODE_JOB_LAUNCH, .ref = 1);
 	EV(NODE_JOB_PROLOG_ENDED, .code = 1);
 	is(EV(NODE_JOB_LAUNCH, .ref = 2, .restarts = 1), "prolog(2)", "a new run has its own prolog, though the last one's end was not heard");
+	fresh(true, false, false, false);
+	EV(NODE_JOB_STEP_UP, .ref = 0);
+	EV(NODE_JOB_STEP_GONE, .ref = 0);
+	is(EV(NODE_JOB_LAUNCH, .ref = 1, .restarts = 1, .prepared_earlier = true), "prolog(1)", "also where the last one was found running");
 }
 
 static void ending(void)
