@@ -56,9 +56,10 @@ static bool is_launch(const struct send *s)
 static bool is_worth_another_try(const struct send *s, int e)
 {
 	uint16_t type = s->e->type;
+	bool room = !s->agent->waiting[RANK_MAJOR] && !s->agent->waiting[s->rank];
 
 	if (is_launch(s) || type == REQUEST_SIGNAL_TASKS || type == REQUEST_ABORT_JOB)
-		return s->attempts < (e == ECONNREFUSED && !s->agent->waiting[RANK_MAJOR] ? LAUNCH_RETRIES : RETRIES);
+		return s->attempts < (e == ECONNREFUSED && room ? LAUNCH_RETRIES : RETRIES);
 	return s->e->kind == EFF_NODES && type != REQUEST_PING && type != REQUEST_NODE_REGISTRATION_STATUS &&
 	       s->attempts < RETRIES && !s->agent->ctld->ending;
 }

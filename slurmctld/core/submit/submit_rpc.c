@@ -339,23 +339,28 @@ static bool is_in_line(const struct job *k)
 
 static bool is_behind_others(const struct core *c, const struct job *j)
 {
-	struct part *own[JOB_PARTS_MAX], *theirs[JOB_PARTS_MAX];
-	uint32_t owns = job_parts(c, j, own, JOB_PARTS_MAX), tier = last_part(c, j)->priority_tier;
+	struct part *part[JOB_PARTS_MAX];
+	struct bitset *near = bitset_new(c->part_count);        /* partitions that share a node with one of its own */
+	uint32_t tier = last_part(c, j)->priority_tier;
+	bool behind = false;
 
-	for (const struct job *k = c->job_first; k; k = k->next) {
+	for (uint32_t i = job_parts(c, j, part, JOB_PARTS_MAX); i-- > 0; )
+		for (uint32_t p = 0; p < c->part_count; p++)
+			if (!c->part[p]->deleted && bitset_overlap(c->part[p]->nodes, part[i]->nodes))
+				bitset_set(near, p);
+	for (const struct job *k = c->job_first; k && !behind; k = k->next) {
 		bool ahead = false, meets = false;
 
 		if (k == j || !is_in_line(k) || !streq(job_str(k, JS_RESERVATION), job_str(j, JS_RESERVATION)))
 			continue;
-		for (uint32_t i = job_parts(c, k, theirs, JOB_PARTS_MAX); i-- > 0; ) {
-			ahead |= theirs[i]->priority_tier > tier || (theirs[i]->priority_tier == tier && k->priority >= j->priority);
-			for (uint32_t o = 0; o < owns && !meets; o++)
-				meets = bitset_overlap(theirs[i]->nodes, own[o]->nodes);
+		for (uint32_t i = job_parts(c, k, part, JOB_PARTS_MAX); i-- > 0; ) {
+			ahead |= part[i]->priority_tier > tier || (part[i]->priority_tier == tier && k->priority >= j->priority);
+			meets |= bitset_test(near, part[i]->index);
 		}
-		if (ahead && meets)
-			return true;
+		behind = ahead && meets;
 	}
-	return false;
+	bitset_free(near);
+	return behind;
 }
 
 /* Why not at once: what is not eligible "depends", on whatever it is. */
