@@ -15,7 +15,8 @@ def slow_reader():
         return skip("a slow reader", "stock's nodes lose the end of the output")
     c = new_cluster(nodes=["c1", "c2"])
     for size in (300000, 1500000, 2000000, 2500000):
-        check(["sh", "-c", f"yes | srun -p normal -N2 head -c {size} | (sleep 2; wc -c)"], out=f"{2 * size}\n", err=None, c=c)
+        check(["sh", "-c", f"yes {'x' * 99} | srun -p normal -N2 head -c {size} | (sleep 2; wc -c)"], f"{size} bytes a task",
+              out=f"{2 * size}\n", err=None, c=c)
 
 
 main(slow_reader)
