@@ -52,12 +52,20 @@ int64_t fence_silence(const struct fence *f, int64_t now)
 	return since ? now - since : 0;
 }
 
+static bool is_in_doubt(const struct fence *f, int64_t now)
+{
+	int64_t woke = atomic_load(&f->woke), sent = atomic_load(&f->open_until) - FENCE_OPEN_MSEC * INT64_C(1000);
+
+	return woke && sent < woke && now - woke < FENCE_DOUBT_MSEC * INT64_C(1000);
+}
+
 void fence_pulse(struct fence *f, int64_t now)
 {
 	int64_t last = atomic_load(&f->pulse);
 
 	if (now - last > FENCE_OPEN_MSEC * INT64_C(1000)) {
-		atomic_store(&f->stood, last);
+		if (!is_in_doubt(f, last))      /* or clients have waited since the standstill before */
+			atomic_store(&f->stood, last);
 		atomic_store(&f->woke, now);
 	}
 	atomic_store(&f->pulse, now);   /* last: a thread that sees it sees the standstill, too */
@@ -65,9 +73,6 @@ void fence_pulse(struct fence *f, int64_t now)
 
 int64_t fence_doubt(struct fence *f, int64_t now)
 {
-	int64_t woke, sent = atomic_load(&f->open_until) - FENCE_OPEN_MSEC * INT64_C(1000);
-
 	fence_pulse(f, now);
-	woke = atomic_load(&f->woke);
-	return woke && sent < woke && now - woke < FENCE_DOUBT_MSEC * INT64_C(1000) ? now - atomic_load(&f->stood) : 0;
+	return is_in_doubt(f, now) ? now - atomic_load(&f->stood) : 0;
 }

@@ -299,6 +299,11 @@ static void fences(void)
 	ok(fence_silence(&new, fence_now() + ms) >= ms, "the engine is silent");
 	fence_entry(&new, at);
 	ok(!fence_silence(&new, fence_now()), "and answers again");
+	fence_begin(&old, at);
+	ok(fence_doubt(&old, at + 30000 * ms) == 30000 * ms && fence_doubt(&old, at + 31000 * ms) == 31000 * ms,
+	   "a second standstill adds to the first");
+	fence_entry(&old, at + 31001 * ms);
+	ok(fence_doubt(&old, at + 32000 * ms) == 1000 * ms, "unless an entry was accepted between them");
 }
 
 int main(void)
