@@ -10,6 +10,7 @@
 #include "slurmd/job/jobs.h"
 
 #define ORDERS 1024
+#define JOB_ORDERS 128          /* so that one job does not push out those of the others */
 #define HANDLER_SEC 1           /* for a new program to set up its handlers: a warning would kill it */
 
 static struct order {
@@ -21,10 +22,38 @@ static struct order {
 } ring[ORDERS];
 static unsigned oldest;
 
+static struct order *order_at(unsigned k)
+{
+	return &ring[(oldest + k) % ORDERS];
+}
+
+/* A place behind the job's other orders. */
+static struct order *place_for(uint32_t job_id)
+{
+	struct order *last = NULL;
+	unsigned count = 0;
+
+	for (unsigned k = 0; k < ORDERS; k++)
+		count += ring[k].job_id == job_id;
+	if (count < JOB_ORDERS) {
+		oldest = (oldest + 1) % ORDERS;
+		return order_at(ORDERS - 1);
+	}
+	for (unsigned k = 0; k < ORDERS; k++) {
+		struct order *o = order_at(k);
+
+		if (o->job_id != job_id || o->op == STEPD_SUSPEND)
+			continue;
+		if (last)
+			*last = *o;
+		last = o;
+	}
+	return last ? last : order_at(0);
+}
+
 void early_keep(const struct stepd_request *q, uint32_t job_id, uint32_t step_id, uint32_t het_comp)
 {
-	ring[oldest] = (struct order){ job_id, step_id, het_comp, q->op, q->uid, q->signal, q->flags, time(NULL) };
-	oldest = (oldest + 1) % ORDERS;
+	*place_for(job_id) = (struct order){ job_id, step_id, het_comp, q->op, q->uid, q->signal, q->flags, time(NULL) };
 }
 
 static bool order_is_for(const struct order *o, const struct step *s)
@@ -49,7 +78,7 @@ static void on_due(evutil_socket_t fd, short what, void *ask)
 void early_deliver(const struct step *s, time_t granted)
 {
 	for (unsigned k = 0; k < ORDERS; k++) {
-		const struct order *o = &ring[(oldest + k) % ORDERS];
+		const struct order *o = order_at(k);
 		struct ask *a;
 
 		if (!order_is_for(o, s) || o->came < granted)

@@ -42,6 +42,7 @@ struct io_file {
 	struct io_file *next;
 	int fd, width;
 	bool label;
+	bool failed;            /* which has been said */
 };
 
 struct stream {
@@ -281,22 +282,26 @@ static void cache_add(struct io *io, struct packet *p)
 
 /* --- output: files with labels --- */
 
-static void file_write(int fd, const char *p, size_t n)
+static void file_write(struct io_file *f, const char *p, size_t n)
 {
 	while (n) {
-		ssize_t k = write(fd, p, n);
+		ssize_t k = write(f->fd, p, n);
 
 		if (k < 0 && errno == EINTR)
 			continue;
-		if (k < 0)
+		if (k < 0) {
+			if (!f->failed)
+				log_error("output of the tasks is lost, its file cannot be written: %m");
+			f->failed = true;
 			return;
+		}
 		p += k;
 		n -= (size_t)k;
 	}
 }
 
 /* A line that does not end in this packet gets its newline, as in stock. */
-static void file_put(const struct io_file *f, uint32_t label, const char *p, size_t n)
+static void file_put(struct io_file *f, uint32_t label, const char *p, size_t n)
 {
 	char line[IO_PACKET_MAX + 64];
 
@@ -308,7 +313,7 @@ static void file_put(const struct io_file *f, uint32_t label, const char *p, siz
 		memcpy(line + head, p, len);
 		if (!nl && f->label)
 			line[(size_t)head + len] = '\n';
-		file_write(f->fd, line, (size_t)head + len + (!nl && f->label));
+		file_write(f, line, (size_t)head + len + (!nl && f->label));
 		p += len;
 		n -= len;
 	}
