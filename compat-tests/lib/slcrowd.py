@@ -99,6 +99,13 @@ ORDERS = (
     'sacctmgr -i add qos $U; sacctmgr -i modify user alice set qos+=$U; sacctmgr -i delete qos $U',
     'scontrol setdebug debug; sleep $A; scontrol setdebug info',
 )
+# These wait for the jobs of a node.
+BOOTS = {
+    "reboots": ('scontrol reboot asap nextstate=resume $N', 'scontrol reboot $N', 'scontrol reboot asap $N; sleep $A; scontrol cancel_reboot $N || true',
+                'test "$(srun --reboot -w $N echo x)" = x', 'j=$(sbatch --parsable --reboot -N2 --wrap "srun true"); sleep 2; sleep $A; scancel $j'),
+    "saving": ('scontrol update node=$N state=power_down_asap reason=saving', 'scontrol update node=$N state=power_down reason=saving',
+               'scontrol update node=$N state=power_up || true'),
+}
 # These hit whichever jobs are there.
 OUTAGES = (
     'scontrol update node=$N state=down reason=crowd; sleep $A; scontrol update node=$N state=resume',

@@ -16,6 +16,8 @@ from sltest import DAEMONS, TOP, main, same, skip  # noqa: E402
 SITES = ("--restart slurmctld --restart c1",
          "--controllers replicated --restart slurmctld --restart slurmctld2 --kill --conf PrologFlags=Contain",
          "--controllers alone --auth slurm --conf AccountingStoragePass= --restart c2",
+         "--crashes",
+         "--machines saving --restart slurmctld",
          "--rough --conf PreemptType=preempt/partition_prio --conf PreemptMode=REQUEUE")
 
 

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The machines below the nodes of compat-tests/crowd: they are switched off and on, and reboot."""
+import contextlib
+import os
+import random
+import signal
+import time
+from collections.abc import Callable
+
+import slcluster
+from sltest import run, shared, site_program
+
+
+class Machines:
+    def __init__(self, c: slcluster.Cluster, starts: dict[str, Callable[..., object]], saving: bool):
+        self.c, self.starts = c, starts
+        self.boots: dict[str, float] = {}
+        self.orders = open(shared("machines", c), "w+")
+        os.chmod(self.orders.name, 0o666)
+        c.write_conf(RebootProgram=site_program("reboot", 'echo on $(hostname) >>machines', c), ResumeTimeout="40", ReturnToService="2")
+        if saving:
+            c.write_conf(SuspendProgram=site_program("off", 'echo off "$1" >>machines', c), SuspendTime="1", SuspendTimeout="2",
+                         ResumeProgram=site_program("on", 'echo on "$1" >>machines', c), SuspendRate="0", ResumeRate="0")
+
+    def off(self, node: str) -> None:
+        """All processes of the node end at once: those that have the host name of its slurmd."""
+        self.boots.pop(node, None)
+        if not self.c.pid(node):
+            return
+        with open(f"/proc/{self.c.pid(node)}/ns/uts") as name:
+            for how in (signal.SIGSTOP, signal.SIGSTOP, signal.SIGKILL, signal.SIGKILL):
+                for pid in self.c.left_over():
+                    with contextlib.suppress(OSError):
+                        if os.path.samestat(os.stat(f"/proc/{pid}/ns/uts"), os.fstat(name.fileno())):
+                            os.kill(pid, how)
+
+    def boot(self, node: str, rnd: random.Random) -> None:
+        self.off(node)
+        self.boots[node] = time.monotonic() + 1.1 + 2 * rnd.random() ** 2       # times of boots are whole seconds
+
+    def cut(self, rnd: random.Random) -> None:
+        node = rnd.choice(list(self.starts))
+        with open(self.orders.name, "a") as f:
+            print("cut", node, file=f)
+
+    def serve(self, rnd: random.Random) -> None:
+        for order, names in map(str.split, self.orders.readlines()):
+            for node in run(["scontrol", "show", "hostnames", names], c=self.c).out.split() if "[" in names else [names]:
+                if order == "off":
+                    self.off(node)
+                elif order == "on" or self.c.pid(node):
+                    self.boot(node, rnd)
+        for node in [n for n, due in self.boots.items() if due < time.monotonic()]:
+            del self.boots[node]
+            self.starts[node]("-b")
