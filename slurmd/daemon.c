@@ -333,7 +333,7 @@ static enum err parts_start(struct daemon *d)
 	d->ctld = ctld_calls_new(d);
 	d->reg = register_new(d);
 	signals_set(d);
-	ended_load(d);
+	d->wiped = ended_load(d);
 	prepared_sweep(d, d->opt.clean || d->opt.boot);
 	steps_scan(d, d->opt.clean);
 	return conn_listen(d);

@@ -23,6 +23,7 @@
 #include "wire/base/strbuf.h"
 #include "wire/proto/base.h"
 #include "wire/proto/node.h"
+#include "wire/states.h"
 
 #define REFUSED_SEC 128         /* a controller that does not want us asks when it does */
 #define REG_CONFIGLESS 1u
@@ -112,7 +113,7 @@ static void message_fill(struct registration *r, struct arena *mem,
 	m->free_mem = hw_free_mem_mb();
 	m->mem_spec_limit = s->node ? s->node->mem_spec_limit_mb : 0;
 	steps_fill(d, mem, m);
-	m->flags = (uint16_t)((r->want_tres ? REG_WANT_TRES : 0) |
+	m->flags = (uint16_t)((r->want_tres ? REG_WANT_TRES : 0) | (d->wiped ? SLURMD_REG_FLAG_WIPED : 0) |
 			      (s->conf_cache ? REG_CONFIGLESS : 0));
 	gres_pack(s, &gres);
 	copy = arena_alloc(mem, gres.len);

@@ -214,6 +214,7 @@ enum node_base_state {
 /* RESPONSE_NODE_REGISTRATION flags in MESSAGE_NODE_REGISTRATION_STATUS */
 #define SLURMD_REG_FLAG_CONFIGLESS 0x0001
 #define SLURMD_REG_FLAG_RESP    0x0002
+#define SLURMD_REG_FLAG_WIPED   0x8000  /* ours: no step has outlived the slurmd before, as in a new container */
 
 /* PrivateData */
 #define PRIVATE_DATA_JOBS BIT(0)
@@ -235,6 +236,9 @@ enum node_base_state {
 
 #define OPEN_MODE_APPEND   1
 #define OPEN_MODE_TRUNCATE 2
+
+/* Ours, for a node whose slurmstepd has died: SIGKILL with a core file, which no task can end with. */
+#define STEP_RC_ORPHANED 0x89
 
 /* signals with a meaning of their own in kill requests */
 #define SIG_OOM            253

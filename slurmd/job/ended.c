@@ -74,9 +74,16 @@ static void ended_rewrite(struct daemon *d, bool revoke)
 	strbuf_fini(&kept);
 }
 
-void ended_load(struct daemon *d)
+bool ended_load(struct daemon *d)
 {
+	char ours[4096], stocks[4096];
+	bool is_new;
+
+	path_make(d, "", ours, sizeof ours);
+	snprintf(stocks, sizeof stocks, "%s/cred_state", d->site->spool_dir);
+	is_new = access(ours, F_OK) && access(stocks, F_OK);
 	ended_rewrite(d, true);
+	return is_new;
 }
 
 void ended_add(struct daemon *d, uint32_t job_id, time_t when)

@@ -7,8 +7,9 @@
 
 #include "slurmd/daemon.h"
 
-/* At start: revoke what the file says and forget what no longer matters. */
-void ended_load(struct daemon *d);
+/* At start: revoke what the file says and forget what no longer matters.
+ * True: no slurmd has used this spool directory before, for each leaves such a file. */
+bool ended_load(struct daemon *d);
 void ended_add(struct daemon *d, uint32_t job_id, time_t when);
 
 #endif

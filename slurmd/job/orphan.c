@@ -7,6 +7,7 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +21,7 @@
 #include "wire/base/log.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
+#include "wire/states.h"
 
 #define ENVIRON_MAX 131072
 
@@ -186,6 +188,26 @@ static void step_report(struct daemon *d, uint32_t job_id, uint32_t step_id,
 	ctld_call_start(c);
 }
 
+/* The socket and the directory of its MPI server. */
+static void mpi_files_remove(const struct step *s)
+{
+	const struct site *site = s->d->site;
+	char *door = mem_printf("stepd.mpi.%s.%u.%u.*", site->name, s->job_id, s->step_id);
+	char *own = mem_printf("pmi[2x].%u.%u", s->job_id, s->step_id);
+	DIR *dir = opendir(site->spool_dir);
+	struct dirent *f;
+
+	while (dir && (f = readdir(dir)))
+		if (!fnmatch(door, f->d_name, 0))
+			(void)unlinkat(dirfd(dir), f->d_name, 0);
+		else if (!fnmatch(own, f->d_name, 0))
+			spool_remove(site->spool_dir, f->d_name);
+	if (dir)
+		closedir(dir);
+	free(door);
+	free(own);
+}
+
 unsigned orphan_clean(const struct step *s)
 {
 	char files[512];
@@ -197,6 +219,7 @@ unsigned orphan_clean(const struct step *s)
 	(void)group_kill(s, true);
 	stepd_container_dir(files, sizeof files, s->d->site->name, s->job_id, s->step_id, s->het_comp);
 	spool_remove(s->d->site->spool_dir, files);
+	mpi_files_remove(s);
 	return n;
 }
 
@@ -210,5 +233,5 @@ void orphan_step(const struct step *s)
 	if (s->step_id == STEP_BATCH)
 		batch_report(s, SIGKILL);
 	else if (s->node_rank != NO_VAL)
-		step_report(s->d, s->job_id, s->step_id, s->het_comp, s->node_rank, SIGKILL);
+		step_report(s->d, s->job_id, s->step_id, s->het_comp, s->node_rank, STEP_RC_ORPHANED);
 }

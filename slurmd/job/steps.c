@@ -258,6 +258,7 @@ static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uin
 
 	(void)step_name(job_id, step_id, het, name);
 	if (e == E_D_JOB_NOTRUNNING) {
+		d->wiped = true;
 		step_lost(d, job_id, step_id, het);
 		unlink(path);
 		return;
@@ -334,6 +335,7 @@ void steps_scan(struct daemon *d, bool end)
 	}
 	closedir(dir);
 	arena_fini(&mem);
+	d->wiped &= !steps_first(d);
 	spool_clean(d->site->spool_dir);
 	cpufreq_release("", d->site->spool_dir);
 	if (d->site->ns.conf)

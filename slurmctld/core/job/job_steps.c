@@ -2,8 +2,11 @@
  *
  * What becomes of a job's steps: they end, run out of time, lose a node, and
  * those that wait for room are told to ask again. */
+#include <signal.h>
+
 #include "conf/suboptions.h"
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/job/orders.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
 
@@ -45,6 +48,28 @@ void step_ended(struct core *c, struct job *j, struct step *s, struct effects *o
 	step_remove(c, j, s);
 	/* thousands may wait, and each would ask again at every end */
 	steps_wake_some(c, j, count, c->now - conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_time)), out);
+}
+
+void step_orphaned(struct core *c, const struct job *j, struct step *s, uint32_t rank, struct effects *out)
+{
+	struct task_exit_msg *m = effects_body(out, MESSAGE_TASK_EXIT);
+
+	effect_log(out, 2, "StepId=%u.%u has lost its slurmstepd on node %s", j->id, s->id, c->node[s->node[rank]]->name);
+	if (s->tids) {
+		size_t bytes = s->tasks[rank] * sizeof(uint32_t);
+
+		step_id_fill(j, s->id, &m->step_id);
+		m->step_id.step_het_comp = s->het_comp;
+		m->return_code = SIGKILL;
+		m->num_tasks = m->task_id_list_count = s->tasks[rank];
+		m->task_id_list = memcpy(arena_alloc(&out->mem, bytes + 1), s->tids[rank], bytes);
+		step_tell_srun(j, s, MESSAGE_TASK_EXIT, m, out);
+	}
+	if (s->flags & SSF_NO_KILL)
+		return;
+	step_tell_over(j, s, out);
+	step_signal(c, j, s, SIG_ABORT, 0, NULL, out);
+	bitset_set_range(s->done, 0, s->node_count - 1);        /* the dead one may have held the reports of others */
 }
 
 static void step_limit_kill(struct core *c, struct job *j, struct step *s, struct effects *out)

@@ -258,6 +258,23 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 	}
 }
 
+/* A container that starts again keeps the boot time of its host.  A step manager's steps are not known here, but
+ * each node of such a job has the extern step. */
+static bool was_wiped(const struct core *c, const struct node *n, const struct job *j, const registration *m)
+{
+	int64_t began = c->now - (m->timestamp - m->slurmd_start_time);         /* by our clock */
+
+	if (!(m->flags & SLURMD_REG_FLAG_WIPED) || node_reg_reported(m, j->id, NO_VAL))
+		return false;
+	if (job_is_managed(c, j))
+		return j->start_time < began && !j->alloc->prolog;
+	for (const struct step *s = j->steps; s; s = s->next)
+		for (uint32_t i = 0; i < s->node_count && s->done && s->start_time < began; i++)
+			if (s->node[i] == n->index && !bitset_test(s->done, i))
+				return true;
+	return false;
+}
+
 /* One of our jobs that the node does not mention. */
 static void check_missing(struct core *c, struct node *n, struct job *j, const registration *m, bool anew,
 			  struct effects *out)
@@ -280,6 +297,11 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 	}
 	if ((!job_is_running(j) && job_base(j) != JOB_SUSPENDED) || j->state & JOB_CONFIGURING)
 		return;
+	if (!rebooted && anew && !batch_here && was_wiped(c, n, j, m)) {
+		effect_log(out, 2, "JobId=%u has lost its steps on node %s together with slurmd", j->id, n->name);
+		node_job_lost(c, j, n, out);
+		return;
+	}
 	if (!rebooted)
 		job_prolog_again(c, j, n, m->slurmd_start_time, out);
 	if (rebooted) {
