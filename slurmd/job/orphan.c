@@ -111,7 +111,7 @@ static bool orphan_found(const char *pid, const struct step *s, char *env)
 	int fd;
 
 	if (s->pid > 0 && session_of(pid) == s->pid)
-		return true;
+		return atoi(pid) != s->pid;     /* that is the dead one itself */
 	snprintf(path, sizeof path, "/proc/%s/environ", pid);
 	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)

@@ -559,7 +559,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	step_dirty(c, j, s);
 	if (m->range_first >= s->node_count)
 		return;
-	if (m->step_rc == STEP_RC_ORPHANED && !bitset_test(s->done, m->range_first))
+	if (m->step_rc == STEP_RC_ORPHANED)
 		step_orphaned(c, j, s, m->range_first, out);
 	step_usage_add(&s->usage, &m->jobacct);
 	bitset_set_range(s->done, m->range_first,
