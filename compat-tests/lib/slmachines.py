@@ -3,6 +3,7 @@
 import contextlib
 import os
 import random
+import shutil
 import signal
 import time
 from collections.abc import Callable
@@ -12,13 +13,13 @@ from sltest import run, shared, site_program
 
 
 class Machines:
-    def __init__(self, c: slcluster.Cluster, starts: dict[str, Callable[..., object]], saving: bool):
-        self.c, self.starts = c, starts
+    def __init__(self, c: slcluster.Cluster, starts: dict[str, Callable[..., object]], kind: str):
+        self.c, self.starts, self.kind = c, starts, kind
         self.boots: dict[str, float] = {}
         self.orders = open(shared("machines", c), "w+")
         os.chmod(self.orders.name, 0o666)
         c.write_conf(RebootProgram=site_program("reboot", 'echo on $(hostname) >>machines', c), ResumeTimeout="40", ReturnToService="2")
-        if saving:
+        if kind == "saving":
             c.write_conf(SuspendProgram=site_program("off", 'echo off "$1" >>machines', c), SuspendTime="1", SuspendTimeout="2",
                          ResumeProgram=site_program("on", 'echo on "$1" >>machines', c), SuspendRate="0", ResumeRate="0")
 
@@ -52,4 +53,6 @@ class Machines:
                     self.boot(node, rnd)
         for node in [n for n, due in self.boots.items() if due < time.monotonic()]:
             del self.boots[node]
-            self.starts[node]("-b")
+            if self.kind == "containers" and rnd.random() < .5:
+                shutil.rmtree(self.c.path("spool", node))
+            self.starts[node](*["-b"] * (self.kind != "containers"))
