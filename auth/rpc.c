@@ -146,12 +146,13 @@ static enum err reply_open(struct auth *a, const uint8_t *bytes, size_t len,
 /* Connect, send, receive: *bytes in mem.  The connection is closed, or *keep. */
 static enum err rpc_exchange(const struct wire_addr *addr, const struct wire_out *o,
 			 int timeout_ms, const char *peer, struct arena *mem, uint8_t **bytes,
-			 size_t *len, int *keep, struct err_text *why)
+			 size_t *len, int *keep, bool *unreached, struct err_text *why)
 {
 	int64_t deadline = clock_ms() + timeout_ms;
 	enum err e, r;
 	int fd = rpc_connect(addr, timeout_ms);
 
+	*unreached = fd < 0 && errno != ECONNREFUSED;
 	if (fd < 0)
 		return err_set(why, E_COMMUNICATIONS_CONNECTION_ERROR, "connect to %s: %s", peer,
 			       strerrordesc_np(errno));
@@ -178,12 +179,13 @@ static enum err rpc_call_fd(struct auth *a, const struct wire_addr *addr, enum w
 	uint8_t *bytes;
 	size_t len;
 	char peer[WIRE_ADDR_TEXT];
+	bool unreached = false;
 	enum err e = rpc_frame_build(a, NULL, v, only_uid, type, body, &o, why);
 
 	(void)wire_addr_text(addr, peer);
 	if (!e)
 		e = rpc_exchange(addr, &o, timeout_ms, peer, reply ? &r.mem : NULL, &bytes, &len,
-				 keep, why);
+				 keep, &unreached, why);
 	wire_out_fini(&o);
 	if (!e && reply)
 		e = reply_open(a, bytes, len, v, peer, &r, why);
@@ -191,6 +193,7 @@ static enum err rpc_call_fd(struct auth *a, const struct wire_addr *addr, enum w
 		uint16_t number = r.frame.version_number;
 
 		rpc_reply_fini(&r);
+		r.unreached = unreached;
 		if (e == E_PROTOCOL_VERSION_ERROR)
 			r.frame.version_number = number;
 	}

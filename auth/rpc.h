@@ -12,6 +12,7 @@ struct rpc_reply {
 	struct wire_frame frame;
 	const struct wire_type *type;
 	void *body;
+	bool unreached;                 /* after a failure: the peer's host neither took nor refused the connection */
 };
 void rpc_reply_fini(struct rpc_reply *r);
 

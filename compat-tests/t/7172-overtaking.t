@@ -3,7 +3,7 @@
 """Messages that reach a node in another order than they were sent in, or while its slurmd is away."""
 # own
 # once
-# takes 60
+# takes 80
 # limit 400
 import os
 import signal
@@ -11,6 +11,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import slcluster  # noqa: E402
 from sltest import (OURS, QUICK, main, new_cluster, ok, popen, processes, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
                     wait_end, wait_for, wait_nodes, wait_state)
 
@@ -136,9 +137,45 @@ def granted_without_munge():
     ok(wait_for(lambda: srun.poll() is not None, 20), "srun hears of an allocation that was granted while munged was away")
 
 
+def task_ends_in_an_outage():
+    c = new_cluster(nodes=["c3"])
+    task = site_program("task", "echo >began; until test -e go; do sleep .1; done; exit 3", c)
+    srun = popen(f"srun -p normal -w c3 -i none -o out.%t {task}", c=c)
+    slurp(shared("began", c), 20)
+    time.sleep(1)
+    for verb, pause in (("add", 6), ("del", 0)):
+        slcluster.ip([f"rule {verb} to {slcluster.ADDR['a']} unreachable"], c.netns("b"))
+        open(shared("go", c), "w").close()
+        time.sleep(pause)
+    same(wait_for(srun.poll, 30), 3, "srun hears of a task that has ended while the network was down")
+
+
+def signal_while_away():
+    c = new_cluster(nodes=["c1"])
+    j = sbatch("-p normal -w c1 -o out", wrap="echo; sleep 100", c=c)
+    slurp(shared("out", c), 20)
+    c.kill("c1")
+    run(f"scancel -f -s USR1 {j}", c=c)
+    time.sleep(1.5)
+    c.start_node("c1")
+    same(wait_end(j, 20, c), "FAILED", "a signal waits for a slurmd that restarts")
+
+
+def many_early_signals():
+    c = with_programs(GATE)
+    one, many = (sbatch("-p normal -w c1 --mem=100 -o none", wrap="sleep 20", c=c) for _ in range(2))
+    for j in (one, many):
+        slurp(shared(f"began.{j}", c), 20)
+    run(["sh", "-c", f"scancel -f -s TERM {one}; for i in $(seq 1100); do scancel -f -s CONT {many}; done"], c=c, timeout=200)
+    for j in (one, many):
+        let_go(j, c)
+    same(wait_end(one, 30, c), "FAILED", "an early signal outlasts those of another job")
+
+
 def not_of_stock():
     skip("orders that overtake", "stock loses them")
 
 
 main(*(before_the_launch, suspended_before_the_launch, long_prolog, requeued_while_away, cancelled_while_away,
-       passed_on_while_away, task_fails_while_away, granted_without_munge) if OURS else (not_of_stock,))
+       passed_on_while_away, task_fails_while_away, granted_without_munge, task_ends_in_an_outage, signal_while_away,
+       many_early_signals) if OURS else (not_of_stock,))

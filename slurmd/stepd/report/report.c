@@ -32,6 +32,7 @@
 #define PARENT_TRIES   9         /* within five seconds */
 #define MANAGER_TRIES  28       /* in about four minutes */
 #define CTLD_FIRST_SEC  5      /* how long a message to srun waits for those to the controller */
+#define OUTAGE_SEC   3600      /* how long a message to srun waits for the network */
 #define AUTH_WAIT_SEC 300      /* how long a peer's message waits for a credential */
 
 struct message {
@@ -49,6 +50,8 @@ struct message {
 	uint16_t manager_port;
 	struct step_complete_msg *complete;     /* body, when it is one */
 	time_t ctld_first_until;        /* until then it lets messages to the controller go first */
+	time_t patient_until;           /* until then a host that is not reached is tried again */
+	bool unreached;                 /* at the last try */
 	uint32_t tries;                 /* failures so far */
 	time_t not_before;
 };
@@ -139,13 +142,14 @@ static struct message *message_take(struct lane *r, bool wait)
 }
 
 static enum err send_once(struct reporter *r, const struct wire_addr *a,
-			  enum wire_version v, uid_t uid, const struct message *m)
+			  enum wire_version v, uid_t uid, struct message *m)
 {
 	struct rpc_reply reply = {0};
 	struct err_text why = {""};
 	enum err e = rpc_call(r->auth, a, v, uid, m->type, m->body, r->timeout_ms, &reply,
 			      &why);
 
+	m->unreached = reply.unreached;
 	if (e == E_OK) {
 		e = rpc_reply_code(&reply);
 		rpc_reply_fini(&reply);
@@ -156,7 +160,7 @@ static enum err send_once(struct reporter *r, const struct wire_addr *a,
 	return e;
 }
 
-static void send_peer(struct reporter *r, const struct message *m)
+static void send_peer(struct reporter *r, struct message *m)
 {
 	time_t end = clock_mono_sec() + AUTH_WAIT_SEC;
 	uint32_t tries = r->nodes / 1024 + 5;
@@ -171,8 +175,10 @@ static void send_peer(struct reporter *r, const struct message *m)
 			return;
 		for (; e == E_COMMUNICATIONS_READ_TIMEOUT && r->suspended && !r->job_over; i = 0)
 			sleep(1);
-		if (e == E_COMMUNICATIONS_READ_TIMEOUT && r->job_over)  /* a stopped srun does not keep the node */
+		if ((e == E_COMMUNICATIONS_READ_TIMEOUT || m->unreached) && r->job_over)        /* such an srun does not keep the node */
 			break;
+		if (m->unreached && clock_mono_sec() < m->patient_until)
+			i = 0;
 		if (i >= tries && (e != E_PROTOCOL_AUTHENTICATION_ERROR || clock_mono_sec() >= end))
 			break;
 		usleep(delay);
@@ -182,7 +188,7 @@ static void send_peer(struct reporter *r, const struct message *m)
 	log_error("Failed to send %s", wire_type_name(m->type));
 }
 
-static bool send_parent(struct reporter *r, const struct message *m)
+static bool send_parent(struct reporter *r, struct message *m)
 {
 	struct wire_addr a;
 
@@ -208,7 +214,7 @@ static bool send_manager(struct reporter *r, struct message *m)
 	e = rpc_resolve(m->manager_host, m->manager_port, &m->addr);
 	if (!e)
 		e = send_once(r, &m->addr, m->version, r->slurmd_uid, m);
-	if (!e || e == E_INVALID_JOB_ID || e == E_ALREADY_DONE || ++m->tries >= MANAGER_TRIES ||
+	if (!e || e == E_INVALID_JOB_ID || e == E_ALREADY_DONE || (++m->tries >= MANAGER_TRIES && !m->unreached) ||
 	    atomic_load(&r->job_over)) {
 		if (e)
 			log_verbose("%s to step manager %s: %s", wire_type_name(m->type),
@@ -462,6 +468,8 @@ static void to_peer(struct step *s, struct message *m, const struct peer *p)
 	m->addr = p->resp;
 	m->version = p->version;
 	m->uid = p->uid;
+	if (p == s->peers)              /* srun would wait for ever; an sattach must not hold up its messages */
+		m->patient_until = clock_mono_sec() + OUTAGE_SEC;
 	report_post(s, m);
 }
 
