@@ -237,6 +237,8 @@ enum node_base_state {
 #define OPEN_MODE_APPEND   1
 #define OPEN_MODE_TRUNCATE 2
 
+/* Steps on so many nodes or more report their end along a tree of this width. */
+#define STEP_TREE_WIDTH 7
 /* Ours, for a node whose slurmstepd has died: SIGKILL with a core file, which no task can end with. */
 #define STEP_RC_ORPHANED 0x89
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A step loses its slurmstepd on one node, alone or with the node's container: its srun does not wait for ever."""
 # own
-# takes 50
+# takes 25
 # limit 600
 import glob
 import os
@@ -12,7 +12,8 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import (DAEMONS, REL, VER, job, main, new_cluster, ok, processes, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
+import slcluster  # noqa: E402
+from sltest import (DAEMONS, REL, VER, job, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
                     wait_end, wait_for)
 
 NODES = ["c1", "c2", "c3"]
@@ -77,7 +78,7 @@ def container_restarts(site, new):
     site.restart_container(new)
     same(wait_end(ends, 30, site.c), "NODE_FAIL", f"{'a new' if new else 'the same'} container: the node has failed for a job with a step there")
     same(job(again, site.c).get("Restarts"), "1", "or the job is requeued")
-    site.c.run(REL, ["scancel", again])
+    run(["scancel", again], c=site.c)
     site.is_clean()
 
 
@@ -95,6 +96,27 @@ def others_live(site):
     same(wait_end(early, 20, site.c), "COMPLETED", "and so does one whose task there had ended when slurmd restarted")
 
 
+def components(site):
+    dies = site_program("dies", "sleep 1; kill -KILL $PPID", site.c)
+    for line in (f"srun -p normal sleep 300 : -p normal {dies}", f"salloc -p normal -N2 srun -N1 -n1 sleep 300 : -N1 -n1 {dies}"):
+        same(run(line, c=site.c, timeout=60).rc, 137, f"{line.split()[0]}: the other component of a step ends, too")
+
+
+def wide_step():
+    """The first node dies with the reports of those that were done."""
+    names = [f"w{i}" for i in range(8)]
+    c = new_cluster(start=False, gres="", part_lines="PartitionName=all Nodes=ALL Default=YES\n",
+                    node_lines="".join(f"NodeName={n} NodeAddr={slcluster.ADDR['a']} Port={7000 + i}\n" for i, n in enumerate(names)))
+    c.meta["hosts"] = dict.fromkeys(names, "a")
+    c.start(nodes=[], wait=0)
+    for node in names:
+        c.start_node(node, release="ours")
+    c.wait_idle(nodes=names)
+    task = site_program("task", "case $SLURM_PROCID in 0) sleep 3; kill -KILL $PPID;; 1) exec sleep 300;; esac", c)
+    r = run(["salloc", "-N8", "sh", "-c", f"srun {task}; echo $?; srun true; echo $?"], c=c, timeout=40)
+    same(r.out.split(), ["137", "0"], "a step on eight nodes gives all of its CPUs back", r.err)
+
+
 def lost():
     if DAEMONS != "ours":
         return skip("a lost slurmstepd", "under stock srun waits for it until the job ends")
@@ -102,6 +124,8 @@ def lost():
     stepd_killed(site)
     container_restarts(site, False)
     others_live(site)
+    components(site)
+    wide_step()
     if VER >= (24, 11):
         site = Site(SlurmctldParameters="enable_stepmgr", PrologFlags="Contain")
         stepd_killed(site)

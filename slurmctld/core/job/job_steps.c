@@ -50,7 +50,22 @@ void step_ended(struct core *c, struct job *j, struct step *s, struct effects *o
 	steps_wake_some(c, j, count, c->now - conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_time)), out);
 }
 
-void step_orphaned(struct core *c, const struct job *j, struct step *s, uint32_t rank, struct effects *out)
+/* All of its components, which have one number in all parts of a heterogeneous job. */
+static void step_abort(struct core *c, struct job *j, uint32_t id, struct effects *out)
+{
+	struct job *leader = het_leader(c, j);
+
+	for (struct job *k = leader ? leader : j; k; k = leader ? k->ties->het_next : NULL)
+		for (struct step *s = k->steps; s; s = s->next) {
+			if (s->id != id)
+				continue;
+			step_tell_over(k, s, out);
+			step_signal(c, k, s, SIG_ABORT, 0, NULL, out);
+			s->terminated = true;
+		}
+}
+
+void step_orphaned(struct core *c, struct job *j, struct step *s, uint32_t rank, struct effects *out)
 {
 	struct task_exit_msg *m = effects_body(out, MESSAGE_TASK_EXIT);
 
@@ -67,9 +82,9 @@ void step_orphaned(struct core *c, const struct job *j, struct step *s, uint32_t
 	}
 	if (s->flags & SSF_NO_KILL)
 		return;
-	step_tell_over(j, s, out);
-	step_signal(c, j, s, SIG_ABORT, 0, NULL, out);
-	bitset_set_range(s->done, 0, s->node_count - 1);        /* the dead one may have held the reports of others */
+	step_abort(c, j, s->id, out);
+	if (s->node_count >= STEP_TREE_WIDTH)   /* the dead one may have held the reports of others */
+		bitset_set_range(s->done, 0, s->node_count - 1);
 }
 
 static void step_limit_kill(struct core *c, struct job *j, struct step *s, struct effects *out)

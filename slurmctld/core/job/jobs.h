@@ -152,8 +152,8 @@ void prep_restart(struct core *c, struct job *j, struct effects *out);
  * are woken. */
 void step_ended(struct core *c, struct job *j, struct step *s, struct effects *out);
 /* The slurmstepd of one of its nodes has died: srun hears in its place that those tasks are over.  Without --no-kill
- * the others are killed, and count as done. */
-void step_orphaned(struct core *c, const struct job *j, struct step *s, uint32_t rank, struct effects *out);
+ * the others are killed. */
+void step_orphaned(struct core *c, struct job *j, struct step *s, uint32_t rank, struct effects *out);
 /* Those that wait for room, or for the job to go on, are to ask again. */
 void steps_wake(struct core *c, struct job *j, struct effects *out);
 /* Seconds that a step has run: not those in which its job was suspended. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * Job steps: created on srun's request, completed by ranges of ranks. */
+#include <signal.h>
 #include <stdlib.h>
 
 #include "slurmctld/core/job/orders.h"
@@ -555,7 +556,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	}
 	effect_reply_rc(out, ev, E_OK);
 	if (step_rpc_worse(m->step_rc, s->exit_code))
-		s->exit_code = m->step_rc;
+		s->exit_code = m->step_rc == STEP_RC_ORPHANED ? SIGKILL : m->step_rc;
 	step_dirty(c, j, s);
 	if (m->range_first >= s->node_count)
 		return;

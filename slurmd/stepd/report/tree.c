@@ -3,6 +3,8 @@
  * Reverse tree: walk down from the root to the rank. */
 #include "slurmd/stepd/report/tree.h"
 
+#include "wire/states.h"
+
 void tree_place(uint32_t rank, uint32_t nodes, struct tree_place *out)
 {
 	uint64_t total = 1, power = 1, size;
@@ -10,17 +12,17 @@ void tree_place(uint32_t rank, uint32_t nodes, struct tree_place *out)
 	int32_t parent = -1;
 
 	*out = (struct tree_place){ .parent = -1 };
-	if (nodes < TREE_WIDTH || rank >= nodes)
+	if (nodes < STEP_TREE_WIDTH || rank >= nodes)
 		return;
 	while (total < nodes) {
-		power *= TREE_WIDTH;
+		power *= STEP_TREE_WIDTH;
 		total += power;
 		max_depth++;
 	}
 	/* size: descendants of "at", itself included for the root only. */
 	size = total;
 	while (at != rank) {
-		uint64_t below = size / TREE_WIDTH - 1;
+		uint64_t below = size / STEP_TREE_WIDTH - 1;
 		uint64_t child = (rank - at - 1) / (below + 1);
 
 		parent = (int32_t)at;

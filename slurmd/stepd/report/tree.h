@@ -8,8 +8,6 @@
 
 #include <stdint.h>
 
-#define TREE_WIDTH 7
-
 struct tree_place {
 	int32_t parent;         /* rank, or -1: slurmctld */
 	uint32_t children;      /* descendants that exist: ranks rank+1 ... rank+children */
