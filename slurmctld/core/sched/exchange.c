@@ -8,13 +8,24 @@
 
 #define PROMISES_MOST 4         /* with more, a trial would cost as much as a round */
 
-/* Has the promise been made by plan_job(), in the job's only partition and QOS? */
+/* NULL: the job has left that partition since. */
+static struct part *promised_part(const struct core *c, const struct job *j, const struct promise *m)
+{
+	struct part *part[JOB_PARTS_MAX];
+
+	for (uint32_t i = job_parts(c, j, part, JOB_PARTS_MAX); i-- > 0; )
+		if (part[i]->index + 1 == m->made_in)
+			return part[i];
+	return NULL;
+}
+
+/* Has the promise been made by plan_job(), in the job's only QOS? */
 static bool can_move(struct core *c, const struct promise *m)
 {
 	const struct job *j = job_find(c, m->job_id);
 
 	return j && job_is_pending(j) && !sched_is_het(j) && !het_is_part(j) && !rooms_kept_for(c, j) &&
-	       !strchr(job_str(j, JS_PARTITION), ',') && !job_str(j, JS_QOS_LIST);
+	       promised_part(c, j, m) && !job_str(j, JS_QOS_LIST);
 }
 
 static bool fits_without_promises(struct core *c, struct arena *mem, const struct sched_entry *e, uint32_t most_nodes)
@@ -44,9 +55,10 @@ uint32_t plan_spare_nodes(struct core *c, const struct plan *p)
 	set = bitset_new(c->node_count);
 	for (const struct promise *m = p->promises; m; m = m->next) {
 		const struct job *j = job_find(c, m->job_id);
+		const struct part *part = j ? promised_part(c, j, m) : NULL;
 
-		if (j && j->part)
-			bitset_or(set, j->part->nodes);
+		if (part)
+			bitset_or(set, part->nodes);
 	}
 	bitset_and(set, c->placer->open);
 	bitset_foreach(i, set)
@@ -70,9 +82,10 @@ static bool promise_again(struct core *c, const struct plan *from, struct plan *
 {
 	for (const struct promise *m = from->promises; m; m = m->next) {
 		const struct job *j = job_find(c, m->job_id);
+		struct part *part = promised_part(c, j, m);
 		struct plan_answer a;
 
-		if (plan_job(c, to, j, &j->part, 1, true, true, &a) != E_OK || a.start > m->start)
+		if (plan_job(c, to, j, &part, 1, true, true, &a) != E_OK || a.start > m->start)
 			return false;
 		plan_promise(c, to, j, &m->key, &a.place, a.start, a.limit_sec);
 	}
@@ -90,23 +103,40 @@ static bool starts_beside(struct core *c, struct plan *p, const struct promise *
 	return plan_job(c, p, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now;
 }
 
-bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
+enum move { MOVED, NO_ROOM, KEPT_WHOLE };
+
+/* apart: the promises stay off the job's nodes altogether. */
+static enum move move_try(struct core *c, struct plan *p, const struct sched_entry *e, bool apart, struct plan_answer *out)
 {
 	const struct part_queue *q = e->group->queue;
 	struct plan other = { .window_sec = p->window_sec, .resolution_sec = p->resolution_sec, .busy_first = p->busy_first,
 			      .preempts = p->preempts };
-	struct promise *own = NULL;
+	enum move result = NO_ROOM;
 
 	plan_clear(&other);
 	plan_renew(c, &other);
-	if (plan_job(c, &other, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now)
-		own = plan_promise(c, &other, e->job, &e->tree.key, &out->place, out->start, out->limit_sec);
-	if (!own || !promise_again(c, p, &other) || !starts_beside(c, &other, own, e, out)) {
+	if (plan_job(c, &other, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now) {
+		struct promise *own = promise_new(c, &other.mem, e->job, &e->tree.key, &out->place, c->now, c->now + out->limit_sec);
+
+		for (uint32_t i = 0; apart && i < out->place.node_count; i++)
+			own->node[i].cpus = c->node[own->node[i].node]->cpus;
+		plan_add(c, &other, own);
+		if (promise_again(c, p, &other))
+			result = starts_beside(c, &other, own, e, out) ? MOVED : KEPT_WHOLE;
+	}
+	if (result != MOVED) {
 		plan_fini(&other);
-		return false;
+		return result;
 	}
 	plan_fini(p);
 	*p = other;
 	plan_renew(c, p);
-	return true;
+	return MOVED;
+}
+
+bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
+{
+	enum move result = move_try(c, p, e, false, out);
+
+	return (result == KEPT_WHOLE ? move_try(c, p, e, true, out) : result) == MOVED;
 }

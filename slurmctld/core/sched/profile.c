@@ -650,6 +650,7 @@ struct promise *promise_new(struct core *c, struct arena *mem, const struct job 
 	bool whole = rest || wants_whole_promise(c, j, pl);
 
 	p->job_id = j->id;
+	p->made_in = pl->part ? pl->part->index + 1 : 0;
 	if (!whole && pl->part && value_or(pl->part->max_cpus_per_node, INFINITE) < pl->part->node_cpus)
 		p->rest_in = pl->part->index + 1;
 	if (!whole && !p->rest_in && job_mixes(j, pl->part) && (pl->part->max_share & ~SHARED_FORCE) > 1)

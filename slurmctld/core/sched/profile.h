@@ -58,6 +58,7 @@ struct profile {
 struct promise {
 	struct promise *next;
 	uint32_t job_id;
+	uint32_t made_in;               /* 1 + index of the partition where the job is to start; 0: none */
 	uint32_t shares_in;             /* 1 + index of the partition in which the job will share its cores; 0: it will not */
 	uint32_t rest_in;               /* 1 + index of the job's partition if that has MaxCPUsPerNode, else 0 */
 	struct sched_key key;

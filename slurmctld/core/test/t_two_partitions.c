@@ -85,16 +85,16 @@ static uint32_t put_wide(const char *partition, const char *nodes, bool whole, u
 	return submit_and_schedule(d);
 }
 
-static void promise_moves(const char *main_nodes, bool moves)
+static void promise_moves(const char *main_nodes, const char *waits_in, bool moves)
 {
 	char *conf = mem_printf(SITE "SlurmdTimeout=0\nNodeName=a[1-3],b[1-3] CPUs=8\n"
-		"PartitionName=main Nodes=%s Default=YES\nPartitionName=side Nodes=b[1-3]\n", main_nodes);
+		"PartitionName=main Nodes=%s Default=YES\nPartitionName=side Nodes=b[1-3]\nPartitionName=tiny Nodes=a2\n", main_nodes);
 	uint32_t early, first;
 
 	world_begin(&W, conf);
 	register_all(&W);
 	early = put_wide("main", "a[2-3],b1", false, 30);
-	first = put_wide("main", NULL, true, 30);
+	first = put_wide(waits_in, NULL, true, 30);
 	ok(state_of(&W, first) == JOB_PENDING, "a job waits for three whole nodes of %s", main_nodes);
 	ok(state_of(&W, put_wide("side", NULL, false, 120)) == (moves ? JOB_RUNNING : JOB_PENDING),
 	   "the first of another partition %s", moves ? "starts: the promise lies elsewhere" : "waits: the promise needs its nodes");
@@ -142,6 +142,34 @@ static void promise_of_user_stays(void)
 	ok(state_of(&W, put("main", "a1", 1, 60)) == JOB_PENDING, "another user's job does not delay one with --exclusive=user");
 	end_and_schedule(early);
 	ok(state_of(&W, alone) == JOB_RUNNING, "that one starts when it was promised to");
+	world_end(&W);
+}
+
+/* By their numbers both jobs would fit on the promised node. */
+static void whole_promise_moves(void)
+{
+	struct job_desc_msg *d;
+	uint32_t early, first;
+
+	world_begin(&W, SITE "SlurmdTimeout=0\nNodeName=a[1-3] Sockets=2 CoresPerSocket=4\nNodeName=a4 Sockets=2 CoresPerSocket=4 Weight=9\n"
+		"PartitionName=main Nodes=ALL Default=YES\n");
+	register_all(&W);
+	d = desc(&W, true);
+	d->min_nodes = 3;
+	d->min_cpus = d->num_tasks = 21;
+	d->ntasks_per_node = 7;
+	d->time_limit = 30;
+	early = submit_and_schedule(d);
+	d = desc(&W, true);
+	d->min_nodes = 3;
+	d->min_cpus = d->num_tasks = 6;
+	d->ntasks_per_socket = 2;
+	d->ntasks_per_node = 2;
+	first = submit_and_schedule(d);
+	ok(state_of(&W, first) == JOB_PENDING, "a job with --ntasks-per-socket is promised whole nodes");
+	ok(state_of(&W, put("main", "a3", 1, 120)) == JOB_RUNNING, "a later one starts on one of them: the promise takes the idle node");
+	end_and_schedule(early);
+	ok(state_of(&W, first) == JOB_RUNNING, "the promise is kept");
 	world_end(&W);
 }
 
@@ -229,8 +257,11 @@ int main(void)
 	promise_of_user_stays();
 	keeps_turn_in_second("n1");
 	keeps_turn_in_second("small");
-	promise_moves("a[1-3],b[1-2]", true);
-	promise_moves("a[2-3],b[1-2]", false);
+	promise_moves("a[1-3],b[1-2]", "main", true);
+	promise_moves("a[2-3],b[1-2]", "main", false);
+	promise_moves("a[1-3],b[1-2]", "tiny,main", true);
+	promise_moves("a[2-3],b[1-2]", "tiny,main", false);
+	whole_promise_moves();
 	oldest_is_never_late();
 	return tap_done();
 }
