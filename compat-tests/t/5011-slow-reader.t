@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tasks end while srun still has their output to take, and input to give."""
+"""Tasks end while srun still has their output to take, and input to give; or their file takes none."""
 # own
 # takes 15
 import os
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import DAEMONS, check, main, new_cluster, skip  # noqa: E402
+from sltest import DAEMONS, check, main, new_cluster, run, same, shared, skip, slurp  # noqa: E402
 
 
 def slow_reader():
@@ -19,4 +19,13 @@ def slow_reader():
               out=f"{2 * size}\n", err=None, c=c)
 
 
-main(slow_reader)
+def full_disk():
+    if "ours" not in DAEMONS.split(",")[-1]:
+        return skip("a full disk", "only our nodes' log is looked at")
+    c = new_cluster(nodes=["c1"])
+    os.symlink("/dev/full", shared("full.0", c))
+    run("srun -p normal -w c1 -l -o full.%t seq 10000", c=c)
+    same(slurp(c.path("log", "slurmd-c1.log")).count("output of the tasks is lost"), 1, "the log says once that labelled output is lost")
+
+
+main(slow_reader, full_disk)
