@@ -65,7 +65,7 @@ struct daemon {
 	uint32_t weighing;              /* and how many have not been yet */
 	struct children *children;      /* processes we started */
 	struct steps *steps;            /* step daemons on this node */
-	bool wiped;                     /* at the start there were only dead ones, or a new spool directory */
+	bool wiped;                     /* at the start all steps were dead, or the spool directory was new */
 	struct node_jobs *jobs;
 	struct job_shell *shell;        /* what effects of the jobs need */
 	struct sack *sack;              /* with auth/slurm */

@@ -27,7 +27,7 @@ static struct order *order_at(unsigned k)
 	return &ring[(oldest + k) % ORDERS];
 }
 
-/* A place behind the job's other orders. */
+/* A place behind the job's other orders.  A job that has JOB_ORDERS loses its oldest, but never its suspension. */
 static struct order *place_for(uint32_t job_id)
 {
 	struct order *last = NULL;

@@ -103,6 +103,7 @@ static bool starts_beside(struct core *c, struct plan *p, const struct promise *
 	return plan_job(c, p, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now;
 }
 
+/* KEPT_WHOLE: all fit by their numbers, but a promise keeps more of one of the job's nodes. */
 enum move { MOVED, NO_ROOM, KEPT_WHOLE };
 
 /* apart: the promises stay off the job's nodes altogether. */

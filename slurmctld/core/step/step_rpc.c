@@ -560,7 +560,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	step_dirty(c, j, s);
 	if (m->range_first >= s->node_count)
 		return;
-	if (m->step_rc == STEP_RC_ORPHANED)
+	if (m->step_rc == STEP_RC_ORPHANED && ev->caller.root_or_slurm)
 		step_orphaned(c, j, s, m->range_first, out);
 	step_usage_add(&s->usage, &m->jobacct);
 	bitset_set_range(s->done, m->range_first,
