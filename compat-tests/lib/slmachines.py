@@ -12,6 +12,19 @@ import slcluster
 from sltest import run, shared, site_program
 
 
+def node_kill(c: slcluster.Cluster, node: str) -> None:
+    """All processes of the node end at once: those that have the host name of its slurmd."""
+    if not c.pid(node):
+        return
+    with open(f"/proc/{c.pid(node)}/ns/uts") as name:
+        for how in (signal.SIGSTOP, signal.SIGSTOP, signal.SIGKILL, signal.SIGKILL):
+            for pid in c.left_over():
+                with contextlib.suppress(OSError):
+                    if os.path.samestat(os.stat(f"/proc/{pid}/ns/uts"), os.fstat(name.fileno())):
+                        os.kill(pid, how)
+    c.kill(node, signal.SIGKILL)        # waits until its port is free
+
+
 class Machines:
     def __init__(self, c: slcluster.Cluster, starts: dict[str, Callable[..., object]], kind: str):
         self.c, self.starts, self.kind = c, starts, kind
@@ -24,16 +37,8 @@ class Machines:
                          ResumeProgram=site_program("on", 'echo on "$1" >>machines', c), SuspendRate="0", ResumeRate="0")
 
     def off(self, node: str) -> None:
-        """All processes of the node end at once: those that have the host name of its slurmd."""
         self.boots.pop(node, None)
-        if not self.c.pid(node):
-            return
-        with open(f"/proc/{self.c.pid(node)}/ns/uts") as name:
-            for how in (signal.SIGSTOP, signal.SIGSTOP, signal.SIGKILL, signal.SIGKILL):
-                for pid in self.c.left_over():
-                    with contextlib.suppress(OSError):
-                        if os.path.samestat(os.stat(f"/proc/{pid}/ns/uts"), os.fstat(name.fileno())):
-                            os.kill(pid, how)
+        node_kill(self.c, node)
 
     def boot(self, node: str, rnd: random.Random) -> None:
         self.off(node)

@@ -13,6 +13,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slcluster  # noqa: E402
+import slmachines  # noqa: E402
 from sltest import (DAEMONS, REL, VER, job, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
                     wait_end, wait_for)
 
@@ -44,12 +45,7 @@ class Site:
         return found
 
     def restart_container(self, new):
-        name = os.stat(f"/proc/{self.c.pid('c2')}/ns/uts")
-        inside = [p for p in processes("slurmstepd|sleep 300", self.c) if os.path.samestat(os.stat(f"/proc/{p}/ns/uts"), name)]
-        self.c.kill("c2", signal.SIGKILL)
-        for how in (signal.SIGSTOP, signal.SIGKILL):
-            for pid in inside:
-                os.kill(pid, how)
+        slmachines.node_kill(self.c, "c2")
         if new:
             shutil.rmtree(self.c.path("spool", "c2"))
         self.c.start_node_in(REL, "c2")
