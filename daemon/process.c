@@ -16,6 +16,8 @@
 
 #include "wire/base/log.h"
 
+#define END_SOON_SEC 3
+
 void process_become(const char *name, uid_t uid)
 {
 	struct passwd *pw;
@@ -62,6 +64,31 @@ void process_end_early(void)
 {
 	signal(SIGTERM, end_early);
 	signal(SIGINT, end_early);
+}
+
+static volatile sig_atomic_t end_put_off;
+
+static void end_soon(int sig)
+{
+	if (end_put_off)
+		return;
+	end_put_off = sig;
+	signal(SIGALRM, end_early);
+	alarm(END_SOON_SEC);
+}
+
+void process_end_soon(void)
+{
+	signal(SIGTERM, end_soon);
+	signal(SIGINT, end_soon);
+}
+
+void process_end_pass_on(void)
+{
+	if (!end_put_off)
+		return;
+	signal(SIGALRM, SIG_IGN);
+	raise(end_put_off);
 }
 
 void process_work_dir(const char *log_path, const char *otherwise)

@@ -19,6 +19,10 @@ void process_begin(void);
 void process_limits_raise(void);
 /* Told to end before it is up, a daemon has nothing to give back: SIGTERM and SIGINT end it without a failure. */
 void process_end_early(void);
+/* From when its port is open clients wait there: the start then gets three more seconds, so that they are answered.
+ * process_end_pass_on() gives such a signal to the handlers that the daemon has set since. */
+void process_end_soon(void);
+void process_end_pass_on(void);
 /* Change to the directory of the log, or without one to otherwise; to /var/tmp if that fails. */
 void process_work_dir(const char *log_path, const char *otherwise);
 /* Run as that user (SlurmUser) from here on.  Fatal when we are neither root

@@ -14,6 +14,7 @@
 #include "conf/auth.h"
 #include "conf/suboptions.h"
 #include "daemon/arrival.h"
+#include "daemon/process.h"
 #include "daemon/rest.h"
 #include "daemon/systemd.h"
 #include "slurmctld/agent/agent.h"
@@ -528,6 +529,7 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 	if (e)
 		log_fatal("slurm_init_msg_engine_port error %s: port %u", strerror(e),
 			  conf->slurmctldport);
+	process_end_soon();
 	c->home = mailbox_new(c->loop, after_mail, c);
 	c->workers = pool_new(c->home, WORKERS, "ctld-auth");
 	c->slow = pool_new(c->home, 1, "ctld-files");
@@ -577,6 +579,7 @@ void ctld_run(struct ctld *c, void (*ready)(void *), void *arg)
 	watch_signal(&c->signals[3], c->loop, SIGUSR2, on_usr2, c);
 	watch_signal(&c->signals[4], c->loop, SIGCHLD, on_child, c);
 	watch_signal(&c->signals[5], c->loop, SIGUSR1, on_usr1, c);
+	process_end_pass_on();
 	log_info("slurmctld version %s started on cluster %s", version_line() + 6,
 		 c->conf->clustername);
 	if (ready)

@@ -160,6 +160,32 @@ def last_requests():
             ok(s.recv(4), f"{name} answers a client that had connected before SIGTERM")
 
 
+def ended_while_it_starts():
+    if not OURS:
+        return
+    c = new_cluster(start=False, conf={"JobSubmitPlugins": "lua"})
+    c.write_beside_conf("job_submit.lua", f"""local f = io.open("{shared('gate', c)}")
+if f then f:read() end
+function slurm_job_submit() return 0 end
+slurm_job_modify = slurm_job_submit
+""")
+    c.start(nodes=["c1"], clients=[REL])
+    c.kill("slurmctld")
+    os.mkfifo(shared("gate", c))
+    ping = slframe.frame(c, 42 << 8, 1008)
+    c.start_ctld()
+    with open(shared("gate", c), "w") as gate, slframe.connect(c, "a", slframe.CTLD, 20) as s:
+        s.sendall(ping)
+        os.kill(c.pid("slurmctld"), signal.SIGTERM)
+        time.sleep(0.2)
+        gate.close()
+        ok(s.recv(4), "SIGTERM while slurmctld starts: a client that waits is answered")
+    ok(wait_for(lambda: not c.pid("slurmctld")), "and then it ends")
+    c.start_ctld()
+    with open(shared("gate", c), "w"):
+        ok(c.kill("slurmctld", wait=8), "a start that hangs is ended all the same")
+
+
 def launch_in_a_restart():
     if not OURS:
         return
@@ -171,4 +197,5 @@ def launch_in_a_restart():
     same(slurp(shared("out", c), 8), "0\n", f"job {j} is not requeued for a slurmd that is away for a moment")
 
 
-main(last_requests, launch_in_a_restart, token_directory, prologs, in_a_hurry, primary_off, mail, records, resume_file, back_to_standby, early_signals)
+main(last_requests, ended_while_it_starts, launch_in_a_restart, token_directory, prologs, in_a_hurry,
+     primary_off, mail, records, resume_file, back_to_standby, early_signals)
