@@ -112,7 +112,7 @@ void prep_check(struct core *c, struct job *j, struct effects *out)
 
 void prep_reboot(struct core *c, const struct job *j, struct effects *out)
 {
-	bool all = j->rare->reboot && c->conf->rebootprogram && *c->conf->rebootprogram;
+	bool all = job_reboots_nodes(c, j);
 
 	if (j->rare->reboot && !all)
 		effect_log(out, 2, "JobId=%u: without a RebootProgram its nodes are not rebooted", j->id);

@@ -250,7 +250,7 @@ static uint32_t cpus_if_enough(const struct requirements *r, const struct core_v
 /* Who shares cores can have a whole node beside others, unless they have some of its devices. */
 static bool whole_free(const struct requirements *r, const struct node *n, const struct core_view *v)
 {
-	if (v->used_cores || (v->jobs && !r->share))
+	if (v->used_cores || (v->jobs && !r->share) || v->boot_kills)
 		return false;
 	for (uint32_t t = 0; t < r->gres_types; t++)    /* a suspended job keeps its devices */
 		if (v->gres.used ? v->gres.used[t] : n->gres[t].used)

@@ -218,10 +218,19 @@ static void view_gpu_cores(struct core *c, const struct requirements *r, const s
 	v->gpu_of = mine && mine != RESTRICTED_ALL ? gpu_of : NULL;
 }
 
+/* Which suspended jobs stay in a trial of preemption is for stopped_keep_cores(). */
+static bool boot_would_kill(const struct core *c, const struct node *n, enum fit_view view, const struct core_view *v)
+{
+	bool only_suspended = n->run_jobs && node_jobs_there(n) == n->comp_jobs;
+
+	return v->jobs || (view == FIT_NOW && n->run_jobs) || (view == FIT_LOAD && only_suspended && !c->placer->trial);
+}
+
 void node_view(struct core *c, const struct requirements *r, const struct node *n,
 	       enum fit_view view, struct core_view *v)
 {
 	view_all(c, r, n, view, v);
+	v->boot_kills = r->whole && job_reboots_nodes(c, r->job) && boot_would_kill(c, n, view, v);
 	if (view == FIT_LOAD && v->used)
 		view = FIT_NOW;
 	view_spec(c, r, n, view, v);

@@ -20,6 +20,7 @@ struct core_view {
 	uint32_t used_cores;
 	uint32_t reserved_cpus;         /* free now, promised to others */
 	uint32_t jobs;
+	bool boot_kills;                /* the request would reboot the node under another job */
 	uint64_t mem_total, mem_used;
 	struct gres_view gres;
 	const struct bitset *spec;      /* specialized cores, not for this job; NULL none */

@@ -195,6 +195,8 @@ int64_t preempt_gives_way_from(const struct core *c, const struct preempt_rank *
 	const enum conf_sub least = CONF_SUB(preemptparameters, min_exempt_priority);
 	int64_t from = c->now;
 
+	if (job_reboots_nodes(c, j) && preempt_mode_of(c, k) == PREEMPT_MODE_SUSPEND)
+		return 0;
 	for (; k; k = k->ties->het_next) {
 		struct preempt_rank r;
 

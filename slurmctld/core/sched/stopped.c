@@ -48,17 +48,18 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 {
 	bool suspends = c->conf->preemptmode & (PREEMPT_MODE_GANG | PREEMPT_MODE_SUSPEND) && preempt_enabled(c);
 	uint32_t n = holders_stopped(c->placer);
+	bool reboots = n && job_reboots_nodes(c, r->job);
 	struct preempt_rank mine, its;
 
 	r->sharer_key = 0;
-	if (!n || (!suspends && !c->placer->resumed_count))
+	if (!n || (!suspends && !reboots && !c->placer->resumed_count))
 		return;
 	preempt_rank_of(c, r->job, r->part, &mine);
 	for (uint32_t i = 0; i < n; i++) {
 		const struct job *k = c->placer->stopped[i]->job;
 		bool may;
 
-		if (runs_uncounted(k) && !gone_in_trial(c->placer, k->alloc))
+		if ((reboots || runs_uncounted(k)) && !gone_in_trial(c->placer, k->alloc))
 			close_cores(c, r, k->alloc);
 		if (!suspends || !waits_to_go_on(k))
 			continue;

@@ -183,6 +183,8 @@ struct part {
 struct part *part_find(const struct core *c, const char *name);
 /* Does a job get whole nodes there, by its own wish or the partition's? */
 bool part_gives_whole_nodes(const struct part *p, const struct job *j);
+/* Such a job starts only where no other is, not even one that is suspended or shares its cores. */
+bool job_reboots_nodes(const struct core *c, const struct job *j);
 /* CPUs that one job could have: all, or what MaxCPUsPerNode leaves of them. */
 uint64_t part_most_cpus(const struct part *p);
 /* Was he found in one of AllowGroups? */

@@ -340,6 +340,11 @@ bool part_gives_whole_nodes(const struct part *p, const struct job *j)
 	return !(p->max_share & (uint16_t)~SHARED_FORCE) || j->shared == JOB_SHARED_NONE || j->rare->reboot;
 }
 
+bool job_reboots_nodes(const struct core *c, const struct job *j)
+{
+	return j->rare->reboot && c->conf->rebootprogram && *c->conf->rebootprogram;
+}
+
 uint64_t part_most_cpus(const struct part *p)
 {
 	uint64_t by_node = (uint64_t)p->max_cpus_per_node * p->total_nodes;
