@@ -232,7 +232,7 @@ static uint64_t whole_gres(const struct core *c, const struct requirements *r, c
 
 	if (g->explicit_only && !g->shared)     /* share_gres() gives that */
 		return 0;
-	if (g->shared || g->away)
+	if (g->shared || (g->away && !c->placer->devices_back))
 		return want;
 	return streq(c->gres_name[t], "gpu") && wants_parts(c, r) ? 0 : g->total;
 }

@@ -685,7 +685,7 @@ static void note_nodes(struct core *c, const struct sched_ops *ops)
 			uint32_t before = g->common;
 
 			/* the best job may have been told better in the pass */
-			if (!reason_follows_nodes(before) || group_head(g) == g->lead)
+			if (!reason_follows_nodes(before) || (group_head(g) == g->lead && g->pass == s->pass))
 				continue;
 			group_check(c, g);
 			note_all(c, ops, g->jobs, g->common ? g->common : WAIT_PRIORITY, g->desc);

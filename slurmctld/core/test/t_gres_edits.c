@@ -211,6 +211,40 @@ static const char *why_waits(uint32_t at)
 	return text ? text : "";
 }
 
+static void told_behind(void)
+{
+	begin(ALL_A);
+	(void)starts(0, "gres/gpu:4");
+	edit(ALL_B, true);
+	(void)starts(1, "gres/gpu:2");
+	(void)starts(2, "gres/gpu:1");
+	ok(strstr(why_waits(2), "unconfirmed") != NULL, "two jobs wait for devices that are away");
+	there = here;
+	node_tells();
+	pass();
+	ok(job_find(W.c, job[2].id)->reason == WAIT_PRIORITY, "they are back, and busy: the second waits for the first %s", why_waits(2));
+	world_end(&W);
+}
+
+static void whole_node(void)
+{
+	struct job_desc_msg *d;
+
+	begin(ALL_A);
+	edit(ALL_B, true);
+	d = desc(&W, true);
+	d->tres_per_node = "gres/gpu:1";
+	d->req_nodes = "g";
+	d->shared = JOB_SHARED_NONE;
+	job[0] = (struct held){ .id = submit(&W, d), .asked = "gres/gpu:4" };
+	pass();
+	there = here;
+	node_tells();
+	pass();
+	ok(job[0].files && !*fault, "a job for a whole node waits for devices that are away, and gets them");
+	world_end(&W);
+}
+
 static void scenes(void)
 {
 	begin(ALL_A);
@@ -326,6 +360,8 @@ int main(int argc, char **argv)
 	for (uint32_t i = first; i < first + runs; i++)
 		random_run(i);
 	scenes();
+	told_behind();
+	whole_node();
 	steps_after_renaming(BARE);
 	steps_after_renaming(ALL_B);
 	long_list();
