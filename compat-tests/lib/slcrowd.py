@@ -111,6 +111,7 @@ BOOTS = {
     "saving": ('scontrol update node=$N state=power_down_asap reason=saving', 'scontrol update node=$N state=power_down reason=saving',
                'scontrol update node=$N state=power_up || true'),
 }
+BOOTS["cloud"] = BOOTS["saving"]
 # These hit whichever jobs are there.
 OUTAGES = (
     'scontrol update node=$N state=down reason=crowd; sleep $A; scontrol update node=$N state=resume',

@@ -11,6 +11,9 @@ from collections.abc import Callable
 import slcluster
 from sltest import run, shared, site_program
 
+SAVING = ("saving", "cloud")
+FAILING = ("cuts", "containers", "dynamic")
+
 
 def node_kill(c: slcluster.Cluster, node: str) -> None:
     """All processes of the node end at once: those that have the host name of its slurmd."""
@@ -32,7 +35,7 @@ class Machines:
         self.orders = open(shared("machines", c), "w+")
         os.chmod(self.orders.name, 0o666)
         c.write_conf(RebootProgram=site_program("reboot", 'echo on $(hostname) >>machines', c), ResumeTimeout="40", ReturnToService="2")
-        if kind == "saving":
+        if kind in SAVING:
             c.write_conf(SuspendProgram=site_program("off", 'echo off "$1" >>machines', c), SuspendTime="1", SuspendTimeout="2",
                          ResumeProgram=site_program("on", 'echo on "$1" >>machines', c), SuspendRate="0", ResumeRate="0")
 
@@ -58,6 +61,8 @@ class Machines:
                     self.boot(node, rnd)
         for node in [n for n, due in self.boots.items() if due < time.monotonic()]:
             del self.boots[node]
+            if self.kind == "dynamic":
+                run(["sh", "-c", f"scontrol update node={node} state=down reason=crowd; scontrol delete node={node}"], c=self.c)
             if self.kind == "containers" and rnd.random() < .5:
                 shutil.rmtree(self.c.path("spool", node))
             self.starts[node](*["-b"] * (self.kind != "containers"))

@@ -17,6 +17,7 @@ SITES = ("--restart slurmctld --restart c1",
          "--controllers replicated --restart slurmctld --restart slurmctld2 --kill --conf PrologFlags=Contain",
          "--controllers alone --auth slurm --conf AccountingStoragePass= --restart c2",
          "--crashes",
+         "--machines dynamic",
          "--machines saving --restart slurmctld",
          "--rough --conf PreemptType=preempt/partition_prio --conf PreemptMode=REQUEUE")
 
