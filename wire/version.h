@@ -40,6 +40,7 @@ enum wire_version {
 	VS24,           /* jobs: what they asked for before MaxMemPerCPU; nodes: gres that an update has set */
 	VS25,           /* nodes: the line of one that was made at run time */
 	VS26,           /* steps that run side by side, in rows of their own */
+	VS27,           /* SuspendExc*, numbers of TRES and of the next reservation, a job's earlier reason, steps told to end */
 	WIRE_LAYOUT_COUNT
 };
 #define STATE_LAYOUT_OLDEST VS1

@@ -130,6 +130,7 @@ enum err core_new(struct conf *conf, int64_t now, uint64_t seed, struct core **o
 	c->placer = placer_new();
 	c->license_use = mem_zalloc(sizeof(*c->license_use));
 	tres_build(c);
+	power_exc_reset(c);
 	c->records = record_wanted(conf);
 	c->record_first = c->record_next = 1;
 	c->sched = sched_new(c);
@@ -263,7 +264,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 			node_dirty(c, c->node[i]);
 	}
 	resv_settle(c);
-	power_setup(c, false);
+	power_setup(c);
 	c->started = true;
 	accounts_settle(c);
 	past_settle(c);
@@ -351,6 +352,7 @@ void core_free(struct core *c)
 	crontab_free_all(c);
 	sackd_free_all(c);
 	power_free(c);
+	free(c->tres_ids);
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;
 		job_free(j);
@@ -483,6 +485,7 @@ void core_flush(struct core *c, struct effects *out)
 			resv_record(c, r);
 		if (r->dirty)
 			image_put_resv(c, out, r);
+		c->dirty_meta |= r->dirty;      /* for next_resv_id */
 		r->dirty = false;
 	}
 	c->dirty_resvs = false;

@@ -12,8 +12,6 @@
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/resv.h"
 
-enum { KEEP_PART_INFO = 1, KEEP_PART_STATE = 2, KEEP_POWER_SAVE = 4 };
-
 /* ---- before: work that cannot go on ------------------------------------ */
 
 static bool same_shape(const struct node *n, const struct conf_node *cn)
@@ -450,7 +448,9 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_settle(c, c->node[i]);
 	resv_settle(c);
-	power_setup(c, ev->quiet || c->conf->reconfigflags & KEEP_POWER_SAVE);
+	if (!ev->quiet && !(c->conf->reconfigflags & KEEP_POWER_SAVE))
+		power_exc_reset(c);
+	power_setup(c);
 	sched_nodes_changed(c);
 	queue_again(c);
 	if (!ev->quiet || !streq(old->licenses, c->conf->licenses))

@@ -220,12 +220,20 @@ static enum err load_past(struct core *c, struct wire_in *in, uint64_t key, stru
 
 void image_put_meta(struct core *c, struct effects *out)
 {
+	struct exclusion_state changed[EXC_COUNT];
 	struct core_state_row r;
 
 	wire_init(&core_state_row_desc, &r);
 	r.next_job_id = c->next_job_id;
 	r.next_sluid = c->next_sluid;
 	r.share_last = c->share_last;
+	r.next_resv_id = c->next_resv_id;
+	r.tres_ids = c->tres_ids;
+	r.exclusions = changed;
+	r.exclusions_count = 0;
+	for (uint8_t i = 0; i < EXC_COUNT; i++)
+		if (power_exc_changed(c, i))
+			changed[r.exclusions_count++] = (struct exclusion_state){ .which = i, .text = c->power.exc[i], .line = c->power.exc_line[i] };
 	row_put(c, out, TAB_META, 0, &core_state_row_desc, &r);
 }
 
@@ -255,6 +263,15 @@ static enum err load_meta(struct core *c, struct wire_in *in, uint64_t key, stru
 	c->next_job_id = r.next_job_id; /* row 0 comes first; see also job_ids_settle */
 	c->next_sluid = r.next_sluid;
 	c->share_last = r.share_last;
+	c->next_resv_id = r.next_resv_id;
+	node_set_str(&c->tres_ids, r.tres_ids);
+	for (uint32_t i = 0; r.exclusions && i < r.exclusions_count; i++) {
+		const struct exclusion_state *x = &r.exclusions[i];
+
+		if (x->which < EXC_COUNT && x->line == c->power.exc_line[x->which])     /* else its key was edited */
+			power_exc_recover(c, x->which, x->text);
+		c->dirty_meta = true;
+	}
 	return E_OK;
 }
 

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * See accounts.h. */
+#include "slurmctld/core/state/tres.h"
 #include "slurmctld/dbd/accounts.h"
 #include "wire/base/people.h"
+#include "wire/base/strbuf.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
@@ -283,17 +285,19 @@ static enum err resources_read(struct dbd_conn *k, const struct conf *conf, stru
 	return e;
 }
 
-static void texts_by_name(const struct dbd_names *names, struct arena *mem, void *rec,
-			  const size_t *at, size_t count)
+typedef const char *tres_spelling(const struct dbd_names *n, const char *text, struct arena *mem);
+
+static void texts_spell(tres_spelling *how, const struct dbd_names *names, struct arena *mem, void *rec,
+			const size_t *at, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {
 		const char **text = (const char **)((char *)rec + at[i]);
 
-		*text = dbd_tres_by_name(names, *text, mem);
+		*text = how(names, *text, mem);
 	}
 }
 
-void accounts_name_tres(const struct dbd_names *names, struct arena *mem, struct accounts_lists *l)
+static void limits_spell(tres_spelling *how, const struct dbd_names *names, struct arena *mem, struct accounts_lists *l)
 {
 #define AT(m) offsetof(struct slurmdb_assoc_rec, m)
 	static const size_t of_assoc[] = {
@@ -310,9 +314,26 @@ void accounts_name_tres(const struct dbd_names *names, struct arena *mem, struct
 #undef AT
 
 	for (uint32_t i = 0; i < l->assocs; i++)
-		texts_by_name(names, mem, &l->assoc[i], of_assoc, sizeof of_assoc / sizeof *of_assoc);
+		texts_spell(how, names, mem, &l->assoc[i], of_assoc, sizeof of_assoc / sizeof *of_assoc);
 	for (uint32_t i = 0; i < l->qoses; i++)
-		texts_by_name(names, mem, &l->qos[i], of_qos, sizeof of_qos / sizeof *of_qos);
+		texts_spell(how, names, mem, &l->qos[i], of_qos, sizeof of_qos / sizeof *of_qos);
+}
+
+void accounts_name_tres(const struct dbd_names *names, struct arena *mem, struct accounts_lists *l)
+{
+	struct strbuf ids = { 0 };
+
+	limits_spell(dbd_tres_by_name, names, mem, l);
+	for (uint32_t i = 0; i < names->tres_count; i++)
+		if (names->tres[i].id > TRES_FIXED)
+			strbuf_printf(&ids, "%s%u=%u", ids.len ? "," : "", names->tres[i].id, names->tres[i].id);
+	l->tres_ids = dbd_tres_by_name(names, ids.s, mem);
+	strbuf_fini(&ids);
+}
+
+void accounts_number_tres(const struct dbd_names *names, struct arena *mem, struct accounts_lists *l)
+{
+	limits_spell(dbd_adapt_tres, names, mem, l);
 }
 
 enum err accounts_read(struct dbd_conn *k, const struct conf *conf, struct uids *known,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "slurmctld/core/job/show.h"
 #include "slurmctld/core/state/tres.h"
 #include "wire/base/bitset.h"
 #include "wire/base/hostlist.h"
@@ -51,6 +52,14 @@ static int place_compare(const void *a, const void *b)
 	const struct dbd_node_place *x = a, *y = b;
 
 	return strcmp(x->name, y->name);
+}
+
+const char *dbd_cluster_nodes(const struct core *c, struct bitset *set, struct arena *mem)
+{
+	for (uint32_t i = 0; i < c->node_count; i++)
+		if (c->node[i] && (c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+			bitset_set(set, i);
+	return show_nodes_in_order(c, set, mem);
 }
 
 void dbd_names_nodes(struct dbd_names *n, const char *hostlist)

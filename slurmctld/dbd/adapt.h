@@ -7,6 +7,8 @@
 
 #include "wire/types.h"
 
+struct bitset;
+struct core;
 struct slurmdb_tres_rec;
 
 struct dbd_node_place {
@@ -29,6 +31,8 @@ void dbd_names_tres(struct dbd_names *n, const struct slurmdb_tres_rec *list, ui
 uint32_t dbd_names_tres_id(const struct dbd_names *n, const char *name, size_t len);
 /* The cluster's nodes, in the text that the service was told. */
 void dbd_names_nodes(struct dbd_names *n, const char *hostlist);
+/* The nodes that the service is told of: sets their bits, and returns their list. */
+const char *dbd_cluster_nodes(const struct core *c, struct bitset *set, struct arena *mem);
 void dbd_names_fini(struct dbd_names *n);
 
 /* "1=4,gres/gpu=2" becomes "1=4,1001=2", in mem; what the service does not count is left out. */

@@ -789,10 +789,7 @@ static void look_at_nodes(struct dbd *d)
 	const char *names, *tres;
 	bool same;
 
-	for (uint32_t i = 0; i < core->node_count; i++)
-		if (core->node[i] && (core->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
-			bitset_set(set, i);
-	names = show_nodes_in_order(core, set, &mem);
+	names = dbd_cluster_nodes(core, set, &mem);
 	tres_of_nodes(core, set, NULL, v);
 	tres = tres_numbers(core, v, true, &mem);
 	free(v);

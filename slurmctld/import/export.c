@@ -14,6 +14,7 @@
 #include "daemon/process.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/tres.h"
+#include "slurmctld/dbd/accounts.h"
 #include "slurmctld/import/export_i.h"
 #include "slurmctld/import/import.h"
 #include "slurmctld/import/made.h"
@@ -59,6 +60,31 @@ static void list_pack(struct export *x, uint16_t type, const struct wire_desc *d
 	wire_pack(&x->file, d, list, x->release);
 }
 
+/* The first to be written: other files name resources by these numbers. */
+static enum err tres_out(struct export *x, struct err_text *why)
+{
+	const struct core *c = x->core;
+	struct arena *mem = &x->eff.mem;
+	uint64_t *ids = arena_alloc(mem, c->tres_count * sizeof *ids);
+	struct dbd_tres_list l = { .list = arena_alloc(mem, c->tres_count * sizeof *l.list) };
+
+	tres_parse(c, c->tres_ids, 0, ids);
+	for (uint32_t t = 0; t < c->tres_count; t++) {
+		struct slurmdb_tres_rec *r = &l.list[l.count];
+		char *name = arena_strdup(mem, c->tres[t]);
+
+		wire_init(&slurmdb_tres_rec_desc, r);
+		r->id = t < TRES_FIXED ? t + 1 : (uint32_t)ids[t];
+		r->type = strsep(&name, "/");
+		r->name = name;
+		l.count += r->id != 0;
+	}
+	dbd_names_tres(&x->names, l.list, l.count);
+	export_head(x, SAVED_SHORT_HEAD);
+	wire_pack(&x->file, &dbd_tres_list_desc, &l, x->release);
+	return c->accounts ? export_file(x, "last_tres", why) : E_OK;
+}
+
 /* Where slurmdbd does not answer, slurmctld begins with these. */
 static enum err accounts_out(struct export *x, struct err_text *why)
 {
@@ -84,6 +110,7 @@ static enum err accounts_out(struct export *x, struct err_text *why)
 	s.list = arena_zalloc(mem, (a->assoc_count + 1) * sizeof *s.list);
 	for (; s.count < a->assoc_count; s.count++)
 		s.list[s.count] = *a->assoc[s.count].rec;
+	accounts_number_tres(&x->names, mem, &(struct accounts_lists){ .assoc = s.list, .assocs = s.count, .qos = q.list, .qoses = q.count });
 	list_pack(x, DBD_ADD_USERS, &dbd_user_list_desc, &u);
 	list_pack(x, DBD_ADD_QOS, &dbd_qos_list_desc, &q);
 	list_pack(x, DBD_ADD_WCKEYS, &dbd_wckey_list_desc, &w);
@@ -92,15 +119,15 @@ static enum err accounts_out(struct export *x, struct err_text *why)
 	return export_file(x, "assoc_mgr_state", why);
 }
 
-/* "1=120.000000,4=60.000000", of what has a number in every cluster */
+/* "cpu=120.000000,gres/gpu=60.000000" */
 static const char *usage_text(const struct core *c, const struct usage_sum *s, struct arena *mem)
 {
 	const char *text = NULL;
 
-	for (uint32_t t = 0; s->tres && t < c->tres_count && t < TRES_FIXED; t++)
+	for (uint32_t t = 0; s->tres && t < c->tres_count; t++)
 		if (s->tres[t] > 0)
-			text = arena_printf(mem, "%s%s%u=%Lf", text ? text : "", text ? "," : "",
-					    t + 1, s->tres[t]);
+			text = arena_printf(mem, "%s%s%s=%Lf", text ? text : "", text ? "," : "",
+					    c->tres[t], s->tres[t]);
 	return text;
 }
 
@@ -109,7 +136,7 @@ static void usage_pack(struct export *x, uint32_t id, const struct usage_sum *s)
 	struct saved_usage u = { .id = id, .raw = s->raw > 0 ? s->raw : 0,
 				 .wall = s->wall > 0 ? (uint32_t)s->wall : 0 };
 
-	u.tres = usage_text(x->core, s, &x->eff.mem);
+	u.tres = dbd_adapt_tres(&x->names, usage_text(x->core, s, &x->eff.mem), &x->eff.mem);
 	wire_pack(&x->file, &saved_usage_desc, &u, x->release);
 }
 
@@ -201,6 +228,7 @@ static enum err records_out(struct export *x, struct err_text *why)
 	uint32_t n;
 	char text[16];
 
+	dbd_names_nodes(&x->names, dbd_cluster_nodes(x->core, effects_bitset(&x->eff, x->core->node_count), &x->eff.mem));
 	x->file.len = 0;
 	snprintf(text, sizeof text, "VER%u", wire_version_number(x->release));
 	wire_put_str(&head, text);
@@ -256,7 +284,7 @@ static enum err names_out(struct export *x, struct err_text *why)
 static enum err all_out(struct export *x, struct err_text *why)
 {
 	static enum err (*const all[])(struct export *x, struct err_text *why) = {
-		export_jobs, export_nodes, export_parts, export_resvs, export_triggers,
+		tres_out, export_jobs, export_nodes, export_parts, export_resvs, export_triggers,
 		accounts_out, usage_out, records_out, crontabs_out, names_out,
 	};
 	enum err e = E_OK;

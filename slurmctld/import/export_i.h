@@ -11,6 +11,9 @@
 #include "slurmctld/copy/store.h"
 #include "slurmctld/journal/scripts.h"
 
+struct saved_resv;
+struct step_record;
+
 struct export {
 	const char *dir;                /* where the files are made */
 	enum wire_version release;
@@ -28,6 +31,12 @@ enum err export_file(struct export *x, const char *name, struct err_text *why);
 
 /* ---- export_jobs.c ---------------------------------------------------------------- */
 enum err export_jobs(struct export *x, struct err_text *why);
+
+/* ---- export_gres.c ---------------------------------------------------------------- */
+/* Both when m has what the job holds. */
+void export_gres_asked(struct export *x, const struct job *j, struct job_record *m);
+void export_step_gres(struct export *x, const struct job *j, const struct step *s, struct job_record *m, struct step_record *r);
+void export_resv_gres(struct export *x, const struct resv *r, struct saved_resv *s);
 
 /* ---- export_order.c: the job's shares, and all that goes by them, in stock's order of nodes */
 void export_shares_sort(struct core *c, struct job *j);

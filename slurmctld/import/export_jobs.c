@@ -2,15 +2,19 @@
  *
  * Jobs as stock keeps them: records, scripts and environments. */
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "slurmctld/core/job/show.h"
 #include "slurmctld/core/state/depend_list.h"
+#include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/stock_job.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/import/export_i.h"
+#include "slurmctld/import/notes.h"
 #include "wire/identity.h"
 #include "wire/imex.h"
 #include "wire/proto/base.h"
@@ -21,8 +25,20 @@
 
 /* Until 23.11 the accounting service numbers jobs itself; ours are larger than its. */
 #define NUMBERS_JOBS UNTIL(24_11)
-#define JOB_IS_KNOWN 0x10u              /* in db_flags: the service has its start */
 #define TRES_COUNT 8
+
+/* "1=2,2=200,4=2,1001=1"; NULL, and stock counts itself, where a number of the accounts is not known. */
+static const char *tres_text(struct export *x, const char *names)
+{
+	const struct core *c = x->core;
+	uint64_t *v = arena_alloc(&x->eff.mem, c->tres_count * sizeof *v);
+
+	tres_parse(c, names, 0, v);
+	for (uint32_t t = TRES_FIXED; t < c->tres_count; t++)
+		if (v[t] && !dbd_names_tres_id(&x->names, c->tres[t], strlen(c->tres[t])))
+			return NULL;
+	return dbd_adapt_tres(&x->names, tres_numbers(c, v, false, &x->eff.mem), &x->eff.mem);
+}
 
 /* ---- what it waits for ------------------------------------------------------------- */
 
@@ -100,72 +116,32 @@ static void cron_fill(const struct job *j, struct arena *mem, struct cron_entry 
 	e->day_of_week = cron_bits(mem, 8, k.bits[CRON_WDAY]);
 }
 
-/* ---- gres that it asks for ------------------------------------------------------------ */
-
-struct asked {
-	enum job_string of;
-	size_t to;                      /* in struct gres_job_rec */
-};
-
-static void gres_ask(const struct core *c, const struct job *j, struct arena *mem,
-		     struct job_record *m)
-{
-	static const struct asked all[] = {
-		{ JS_TRES_PER_JOB, offsetof(struct gres_job_rec, gres_per_job) },
-		{ JS_TRES_PER_NODE, offsetof(struct gres_job_rec, gres_per_node) },
-		{ JS_TRES_PER_SOCKET, offsetof(struct gres_job_rec, gres_per_socket) },
-		{ JS_TRES_PER_TASK, offsetof(struct gres_job_rec, gres_per_task) },
-		{ JS_MEM_PER_TRES, offsetof(struct gres_job_rec, mem_per_gres) },
-	};
-	uint64_t *units = arena_alloc(mem, (c->gres_type_count + 1) * sizeof *units),
-		 *cpus = arena_zalloc(mem, (c->gres_type_count + 1) * sizeof *cpus);
-
-	m->gres_req = arena_zalloc(mem, (c->gres_type_count + 1) * sizeof *m->gres_req);
-	(void)gres_parse(c, job_str(j, JS_CPUS_PER_TRES), cpus, NULL);
-	for (uint32_t t = 0; t < c->gres_type_count; t++) {
-		struct gres_job_rec *g = &m->gres_req[m->gres_req_count];
-		const char *type = strchr(c->gres_type[t], ':');
-		bool any = false;
-
-		wire_init(&gres_job_rec_desc, g);
-		for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-			memset(units, 0, c->gres_type_count * sizeof *units);
-			(void)gres_parse(c, job_str(j, all[i].of), units, NULL);
-			*(uint64_t *)(void *)((char *)g + all[i].to) = units[t];
-			any |= units[t] != 0;
-		}
-		if (!any)
-			continue;
-		g->magic = GRES_MAGIC;
-		g->plugin_id = gres_id(c->gres_name[t]);
-		g->type_name = type ? type + 1 : NULL;
-		g->cpus_per_gres = (uint16_t)cpus[t];
-		g->ntasks_per_gres = j->rare->ntasks_per_tres;
-		g->total_gres = g->gres_per_job ? g->gres_per_job :
-				g->gres_per_task ? g->gres_per_task * (j->num_tasks ? j->num_tasks : 1) :
-				g->gres_per_node * (j->min_nodes ? j->min_nodes : 1);
-		m->gres_req_count++;
-	}
-}
-
 /* ---- arrays ------------------------------------------------------------------------------ */
 
-static void array_fill(const struct core *c, const struct job *j, struct arena *mem,
+static void array_fill(struct core *c, const struct job *j, struct arena *mem,
 		       struct job_record *m)
 {
-	const struct job_array *a = j->array;
-	uint32_t waiting;
+	const struct job_array *a = j->array, *all = array_submitted(c, j);
+	const struct past *gone = past_of_array(c, j->id);
+	uint32_t alive = 0;
 
-	if (!a)
+	if (j->array_job_id != j->id)
 		return;
-	waiting = a->left;
-	m->task_id_size = a->pending->bits;
-	m->task_id_str = array_mask(a, mem);
-	m->max_run_tasks = a->max_running;
-	for (const struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t))
-		m->tot_run_tasks += t != j && (job_is_running(t) || job_base(t) == JOB_SUSPENDED);
-	if (a->total > waiting + m->tot_run_tasks)
-		m->tot_comp_tasks = a->total - waiting - m->tot_run_tasks;
+	m->task_id_size = a ? a->pending->bits : 0;
+	m->task_id_str = a ? array_mask(a, mem) : NULL;
+	m->max_run_tasks = array_most_running(j);
+	m->max_exit_code = gone && gone->failed ? SIGKILL : 0;  /* afterok asks this when the tasks are forgotten */
+	for (const struct job *t = job_array_first(c, j->id); t; t = job_array_next(t)) {
+		uint32_t code = t->run->exit_code ? t->run->exit_code : SIGKILL;
+
+		m->tot_run_tasks += job_is_running(t) || job_base(t) == JOB_SUSPENDED;
+		if (!job_is_finished(t))
+			alive += job_tasks(t);
+		else if (job_base(t) != JOB_COMPLETE && code > m->max_exit_code)
+			m->max_exit_code = code;
+	}
+	if (all && all->total > alive)
+		m->tot_comp_tasks = all->total - alive;
 }
 
 /* ---- steps --------------------------------------------------------------------------------- */
@@ -240,45 +216,6 @@ static void own_step(const struct core *c, const struct job *j, uint32_t id, str
 	}
 }
 
-static void step_gres(const struct core *c, const struct step *s, struct arena *mem,
-		      struct step_record *r)
-{
-	r->gres_alloc = arena_zalloc(mem, (c->gres_type_count + 1) * sizeof *r->gres_alloc);
-	for (uint32_t t = 0; s->gres && t < c->gres_type_count; t++) {
-		struct gres_step_rec *g = &r->gres_alloc[r->gres_alloc_count];
-		const char *type = strchr(c->gres_type[t], ':');
-
-		wire_init(&gres_step_rec_desc, g);
-		g->gres_cnt_node_alloc = arena_zalloc(mem, s->node_count * sizeof(uint64_t) + 1);
-		g->gres_bit_alloc = arena_zalloc(mem, s->node_count * sizeof(struct bitset *) + 1);
-		g->gres_per_bit_alloc = arena_zalloc(mem, s->node_count *
-						     sizeof *g->gres_per_bit_alloc + 1);
-		for (uint32_t i = 0; i < s->node_count; i++) {
-			uint32_t bits = c->node[s->node[i]]->gres[t].bits;
-
-			if (!s->gres[i] || !s->gres[i][t])
-				continue;
-			g->gres_cnt_node_alloc[i] = s->gres[i][t];
-			g->total_gres += s->gres[i][t];
-			if (!s->devs[i][t] || !bits)
-				continue;
-			g->gres_bit_alloc[i] = cron_bits(mem, bits, s->devs[i][t]);
-			g->has_bit_alloc = 1;
-		}
-		if (!g->total_gres)
-			continue;
-		g->magic = GRES_MAGIC;
-		g->plugin_id = gres_id(c->gres_name[t]);
-		g->type_name = type ? type + 1 : NULL;
-		g->node_cnt = s->node_count;
-		g->has_cnt_node_alloc = 1;
-		g->gres_cnt_node_alloc_count = s->node_count;
-		r->gres_alloc_count++;
-	}
-	r->gres_req = r->gres_alloc;
-	r->gres_req_count = r->gres_alloc_count;
-}
-
 /* CPUs of the step on each node, as run lengths: stock takes them from the job's again. */
 static void step_cpus(const struct core *c, const struct job *j, const struct step *s,
 		      struct arena *mem, struct step_record *r)
@@ -349,7 +286,7 @@ static void step_fill(const struct core *c, const struct job *j, const struct st
 	r->std_in = s->std_in;
 	r->std_out = s->std_out;
 	r->std_err = s->std_err;
-	r->tres_fmt_alloc_str = s->tres_alloc;
+	r->tres_fmt_alloc_str = tres_by_name(s->tres_alloc, mem);
 	r->resv_ports = s->resv_ports;
 	layout_fill(&r->layout, s->node_list, s->node_count, s->start_protocol, mem);
 	r->layout.task_cnt = s->num_tasks;
@@ -359,7 +296,6 @@ static void step_fill(const struct core *c, const struct job *j, const struct st
 		r->layout.tids[i].v_count = s->tids[i] ? s->tasks[i] : 0;
 	}
 	step_cpus(c, j, s, mem, r);
-	step_gres(c, s, mem, r);
 	if (s->usage && s->usage->tres_ids_count)
 		r->jobacct = *s->usage;
 	else
@@ -380,9 +316,13 @@ static void steps_fill(struct export *x, const struct job *j, struct arena *mem,
 		own_step(x->core, j, STEP_BATCH, mem, &m->steps[m->steps_count++]);
 	if (x->core->conf->prologflags & PROLOG_FLAG_CONTAIN)
 		own_step(x->core, j, STEP_EXTERN, mem, &m->steps[m->steps_count++]);
-	for (const struct step *s = j->steps; s; s = s->next)
-		if (s->state >= JOB_RUNNING)
-			step_fill(x->core, j, s, mem, &m->steps[m->steps_count++]);
+	for (const struct step *s = j->steps; s; s = s->next) {
+		if (s->state < JOB_RUNNING)
+			continue;
+		step_fill(x->core, j, s, mem, &m->steps[m->steps_count]);
+		m->steps[m->steps_count].tres_alloc_str = tres_text(x, s->tres_alloc);
+		export_step_gres(x, j, s, m, &m->steps[m->steps_count++]);
+	}
 	x->steps += m->steps_count;
 }
 
@@ -402,6 +342,7 @@ static void holdings_fill(struct export *x, const struct job *j, struct job_reco
 	if (!a)
 		return;
 	job_record_resources(c, &x->eff, j, m);
+	m->resources.core_bitmap_used = a->cores_step;
 	m->node_cnt = a->node_count;
 	if (job_is_completing(j))
 		m->nodes_completing = nodes_list(c, &x->eff, a->completing);
@@ -414,29 +355,13 @@ static void holdings_fill(struct export *x, const struct job *j, struct job_reco
 	}
 }
 
-/* "billing=4" of what it has */
-/* "1=2,2=200,4=2,5=2"; NULL, and stock counts itself: some have a number of the accounting service,
- * which is not known here. */
-static const char *tres_text(const struct core *c, const struct job *j, enum job_string which,
-			     struct arena *mem)
-{
-	uint64_t *v = arena_alloc(mem, (c->tres_count + 1) * sizeof *v);
-
-	if (!job_str(j, which))
-		return NULL;
-	tres_parse(c, job_str(j, which), 0, v);
-	for (uint32_t t = TRES_FIXED; t < c->tres_count; t++)
-		if (v[t])
-			return NULL;
-	return tres_numbers(c, v, false, mem);
-}
-
 static void record_fill(struct export *x, const struct job *j, struct job_record *m)
 {
 	struct arena *mem = &x->eff.mem;
 
 	wire_init(&job_record_desc, m);
 	job_to_record(j, m, mem);
+	notes_write(j, m, x->release, mem);
 	m->switch_jobinfo = imex_bytes(j->alloc ? job_channel(j) : 0, x->release, mem);
 	m->has_id = job_str(j, JS_IDENTITY) != NULL;
 	m->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), mem);
@@ -446,10 +371,8 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 	if (wire_version_in(x->release, NUMBERS_JOBS) && m->db_index > UINT32_MAX)
 		m->db_index = 0;
 	m->billable_tres = job_billing(j);
-	m->tres_alloc_str = tres_text(x->core, j, JS_TRES_ALLOC, mem);
-	m->tres_req_str = tres_text(x->core, j, JS_TRES_REQ, mem);
-	m->limit_set.tres = arena_zalloc(mem, TRES_COUNT * sizeof *m->limit_set.tres);
-	m->limit_set.tres_count = TRES_COUNT;
+	m->tres_alloc_str = tres_text(x, job_str(j, JS_TRES_ALLOC));
+	m->tres_req_str = tres_text(x, job_str(j, JS_TRES_REQ));
 	m->fed_details.present = false;
 	if (!m->total_nodes)
 		m->total_nodes = j->min_nodes;
@@ -461,8 +384,8 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 	array_fill(x->core, j, mem, m);
 	waits_fill(j, mem, &m->details.depend_list);
 	cron_fill(j, mem, &m->details.crontab_entry);
-	gres_ask(x->core, j, mem, m);
 	holdings_fill(x, j, m);
+	export_gres_asked(x, j, m);
 	steps_fill(x, j, mem, m);
 }
 

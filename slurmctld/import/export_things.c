@@ -30,11 +30,18 @@ enum err export_nodes(struct export *x, struct err_text *why)
 			.release = s->version, .seen = (uint64_t)c->now, .host = s->host,
 			.addr = s->host, .port = s->addr.port };
 	head.node_cnt = c->node_count;
+	/* slurmctld -R takes these for the keys of slurm.conf, also where they are empty */
+	head.suspend_exc_nodes = c->power.exc[EXC_NODES];
+	head.suspend_exc_parts = c->power.exc[EXC_PARTS];
+	head.suspend_exc_states = c->power.exc[EXC_STATES];
 	export_head(x, SAVED_HEAD);
 	wire_pack(&x->file, &saved_nodes_desc, &head, x->release);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		r.index = i;
 		node_record_fill(c, &x->eff, c->node[i], x->release, &r.node);
+		r.node.res_cores_per_gpu = c->node[i]->conf->restricted_cores_per_gpu;
+		r.node.parameters = c->node[i]->conf->parameters;
+		r.node.topology_str = c->node[i]->topology;
 		wire_pack(&x->file, &saved_node_desc, &r, x->release);
 		effects_reset(&x->eff);
 	}
@@ -116,16 +123,17 @@ static void cores_fill(const struct core *c, const struct resv *r, struct arena 
 	res->node_bitmap = r->nodes;
 }
 
-static void resv_fill(const struct core *c, const struct resv *r, struct arena *mem,
-		      struct saved_resv *s)
+static void resv_fill(struct export *x, const struct resv *r, struct saved_resv *s)
 {
-	uint32_t cpus = 0;
+	const struct core *c = x->core;
+	struct arena *mem = &x->eff.mem;
+	uint32_t cpus;
 
 	*s = (struct saved_resv){
 		.accounts = r->accounts, .burst_buffer = r->burst_buffer, .comment = r->comment,
 		.end_time = r->end, .features = r->features, .flags = r->flags,
 		.licenses = r->licenses, .max_start_delay = r->max_start_delay, .name = r->name,
-		.node_cnt = bitset_count(r->nodes), .node_list = r->node_text,
+		.node_cnt = r->nodes ? bitset_count(r->nodes) : 0, .node_list = r->node_text,
 		.partition = r->partition, .purge_comp_time = r->purge_comp_time,
 		.watts = r->watts, .start_time_first = r->start, .users = r->users,
 		.groups = r->groups, .qos = r->qos, .allowed_parts = r->allowed_parts,
@@ -135,19 +143,16 @@ static void resv_fill(const struct core *c, const struct resv *r, struct arena *
 		.ctld_flags = (r->account_not ? RESV_ACCOUNT_NOT : 0) |
 			      (r->user_not ? RESV_USER_NOT : 0) |
 			      (r->phase != PHASE_AHEAD ? RESV_PROLOG_RAN : 0) | (r->phase == PHASE_OVER ? RESV_EPILOG_RAN : 0) |
+			      (r->qos && *r->qos == '-' ? RESV_QOS_NOT : 0) | (r->allowed_parts && *r->allowed_parts == '-' ? RESV_PARTS_NOT : 0) |
 			      (r->core_text ? 0 : RESV_FULL_NODES),
 	};
-	bitset_foreach(i, r->nodes) {
-		cpus += c->node[i]->cpus;
-		s->core_cnt += c->node[i]->cores;
-	}
-	if (r->core_text) {
+	resv_count_cores(c, r, &s->core_cnt, &cpus);
+	if (r->core_text && r->nodes) {
 		cores_fill(c, r, mem, &s->cores);
-		s->core_cnt = bitset_count(s->cores.core_bitmap);
-		cpus = s->cores.ncpus;
+		export_resv_gres(x, r, s);
 	}
-	s->tres_fmt_str = arena_printf(mem, "cpu=%u", cpus);
-	s->tres_str = arena_printf(mem, "1=%u", cpus);
+	s->tres_fmt_str = resv_tres_text(c, r, mem);
+	s->tres_str = dbd_adapt_tres(&x->names, s->tres_fmt_str, mem);
 }
 
 enum err export_resvs(struct export *x, struct err_text *why)
@@ -159,7 +164,7 @@ enum err export_resvs(struct export *x, struct err_text *why)
 	for (const struct resv *r = x->core->resv_first; r; r = r->next) {
 		struct saved_resv s;
 
-		resv_fill(x->core, r, &x->eff.mem, &s);
+		resv_fill(x, r, &s);
 		wire_pack(&x->file, &saved_resv_desc, &s, x->release);
 		effects_reset(&x->eff);
 	}

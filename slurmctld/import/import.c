@@ -17,6 +17,7 @@
 #include "daemon/clock.h"
 #include "daemon/process.h"
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/state/past.h"
 #include "slurmctld/import/export_i.h"
 #include "slurmctld/import/import_i.h"
 #include "slurmctld/import/made.h"
@@ -177,6 +178,8 @@ static enum err all_write(struct import *im, struct store *st, struct effects *r
 		image_put_crontab(c, &eff, t);
 	for (const struct sackd *s = c->sackd_first; s; s = s->next)
 		image_put_sackd(c, &eff, s);
+	for (const struct past *p; (p = past_next_dirty(c));)
+		image_put_past(c, &eff, p);
 	accounts_put_sums(c, &eff);
 	if (!e)
 		e = effects_write(st, &eff, why);
@@ -349,6 +352,7 @@ int stock_import(struct conf *conf, const char *dir, const struct import_options
 	else
 		rc = import_end(&im, opt, &rows);
 	effects_fini(&rows);
+	dbd_names_fini(&im.names);
 	core_free(im.core);
 	return rc;
 }

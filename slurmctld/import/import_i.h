@@ -8,14 +8,18 @@
 #include <stdio.h>
 
 #include "slurmctld/core/core_i.h"
+#include "slurmctld/dbd/adapt.h"
 #include "slurmctld/import/saved.h"
 
 struct job_record;
+struct saved_resv;
+struct step_record;
 
 struct import {
 	const char *dir;                /* the StateSaveLocation that is read */
 	struct core *core;
 	enum wire_version release;      /* of the slurmctld that wrote it */
+	struct dbd_names names;
 	int64_t saved;                  /* when it did */
 	bool leave_out;                 /* what cannot be taken does not stop the rest */
 	uint32_t left_out;              /* things that cannot be taken */
@@ -29,6 +33,16 @@ void import_refuse(struct import *im, const char *fmt, ...) __attribute__((forma
 bool import_job(struct import *im, const struct job_record *m);
 /* An address, or a name that this host knows; else *out stays as it is.  Without its port. */
 void import_address(const char *host, struct wire_addr *out);
+
+/* ---- gres.c: `at` is a node's place in the lists of the record ---------------------- */
+void import_share_gres(const struct core *c, const struct job_record *m, uint32_t at, struct arena *mem, struct job_share *s);
+/* Of the step's i-th node. */
+void import_step_gres(const struct core *c, const struct step_record *r, uint32_t at, struct step *s, uint32_t i);
+/* Devices of the node have numbers, and no job gets one until the node has told which it has. */
+void import_node_gres(struct core *c, const struct node_record *r, struct node *n);
+/* A reservation's lists have all nodes of the cluster: the place of its next one, from `at` on. */
+uint32_t import_resv_place(const struct saved_resv *s, uint32_t at);
+void import_resv_gres(const struct core *c, const struct saved_resv *s, uint32_t at, struct resv *r, const struct node *n);
 
 /* ---- script.c ------------------------------------------------------------------ */
 /* Is the job's script there?  *why says what is wrong. */

@@ -11,12 +11,13 @@
 #include "auth/rpc.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
+#include "slurmctld/core/state/past.h"
 #include "slurmctld/core/state/stock_job.h"
 #include "slurmctld/import/import_i.h"
+#include "slurmctld/import/notes.h"
 #include "wire/identity.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/base.h"
-#include "wire/proto/cred.h"
 #include "wire/proto/stepmgr.h"
 
 #define OWN_BATCH 1u                    /* job->own_steps: their start was told */
@@ -108,76 +109,6 @@ static struct bitset *cores_here(const struct held *h, const struct bitset *thei
 	return b;
 }
 
-/* ---- gres ---------------------------------------------------------------------- */
-
-/* The type here of a record's gres on that node: the one it names, else the one whose devices
- * these are, else the first of its name that the node has. */
-static uint32_t type_here(const struct core *c, const struct node *n, uint32_t plugin,
-			  const char *type, uint64_t devs)
-{
-	uint32_t any = UINT32_MAX;
-
-	for (uint32_t t = 0; t < c->gres_type_count; t++) {
-		size_t name = strlen(c->gres_name[t]);
-		const char *own = c->gres_type[t][name] ? c->gres_type[t] + name + 1 : "";
-
-		if (gres_id(c->gres_name[t]) != plugin)
-			continue;
-		if (type && *type && streq(own, type))
-			return t;
-		if (!n->gres[t].total)
-			continue;
-		if (devs & n->gres[t].devs)
-			return t;
-		if (any == UINT32_MAX)
-			any = t;
-	}
-	return any;
-}
-
-static uint64_t devices_of(const struct bitset *b)
-{
-	uint64_t v = 0;
-
-	if (b && b->bits <= GRES_DEVICES_MAX)
-		bitset_foreach(i, b)
-			v |= UINT64_C(1) << i;
-	return v;
-}
-
-static void split_add(const struct gres_job_rec *g, uint32_t at, struct arena *mem,
-		      struct job_share *s)
-{
-	const struct gres_bit_counts *k = g->gres_per_bit_alloc ? &g->gres_per_bit_alloc[at] : NULL;
-
-	if (!s->split)
-		s->split = arena_zalloc(mem, GRES_DEVICES_MAX * sizeof *s->split);
-	for (uint32_t b = 0; k && b < k->v_count && b < GRES_DEVICES_MAX; b++)
-		s->split[b] += k->v[b];
-}
-
-static void share_gres(const struct core *c, const struct job_record *m, uint32_t at,
-		       struct arena *mem, struct job_share *s)
-{
-	if (!c->gres_type_count || !m->gres_alloc_count)
-		return;
-	s->gres = arena_zalloc(mem, c->gres_type_count * sizeof *s->gres);
-	s->devs = arena_zalloc(mem, c->gres_type_count * sizeof *s->devs);
-	for (uint32_t i = 0; i < m->gres_alloc_count; i++) {
-		const struct gres_job_rec *g = &m->gres_alloc[i];
-		uint64_t devs = g->has_bit_alloc && at < g->node_cnt ?
-				devices_of(g->gres_bit_alloc[at]) : 0;
-		uint32_t t = type_here(c, c->node[s->node], g->plugin_id, g->type_name, devs);
-
-		if (t == UINT32_MAX || at >= g->gres_cnt_node_alloc_count)
-			continue;
-		s->gres[t] += g->gres_cnt_node_alloc[at];
-		s->devs[t] |= devs;
-		if (conf_gres_shared(c->gres_name[t]) && devs & (devs - 1))
-			split_add(g, at, mem, s);
-	}
-}
-
 /* ---- what it holds -------------------------------------------------------------- */
 
 static struct bitset *nodes_named(const struct core *c, const char *list)
@@ -189,11 +120,12 @@ static struct bitset *nodes_named(const struct core *c, const char *list)
 	return set;
 }
 
-static void alloc_take(struct core *c, struct job *j, const struct job_record *m,
+static void alloc_take(struct import *im, struct job *j, const struct job_record *m,
 		       const struct held *h, struct arena *mem)
 {
 	const struct job_resources *r = &m->resources;
 	struct placement p = { .node_count = h->count };
+	struct core *c = im->core;
 	struct job_alloc *a;
 	uint32_t off = 0;
 
@@ -209,11 +141,11 @@ static void alloc_take(struct core *c, struct job *j, const struct job_record *m
 		s->core_off = off;
 		s->cores = (uint16_t)at->cores;
 		s->mem_mb = r->memory_allocated_count ? r->memory_allocated[at->at] : 0;
-		share_gres(c, m, at->at, mem, s);
+		import_share_gres(c, m, at->at, mem, s);
 		off += s->cores;
 		p.total_cpus += s->cpus;
 	}
-	p.whole_node = r->whole_node == 1;
+	p.whole_node = notes_whole_read(r->whole_node, im->release) & WHOLE_REQUIRED;
 	j->alloc = a = alloc_from_placement(c, &p);
 	bitset_free(p.cores);
 	a->shares = job_shares(j);
@@ -262,30 +194,6 @@ static void step_nodes(const struct core *c, struct step *s, const struct step_l
 	s->node_list = mem_strdup(l->node_list);
 	s->num_tasks = l->task_cnt;
 	s->task_dist = l->task_dist;
-}
-
-static void step_gres(const struct core *c, struct step *s, const struct step_record *r)
-{
-	if (!r->gres_alloc_count || !c->gres_type_count)
-		return;
-	s->gres = mem_zalloc(s->node_count * sizeof *s->gres + 1);
-	s->devs = mem_zalloc(s->node_count * sizeof *s->devs + 1);
-	for (uint32_t i = 0; i < s->node_count; i++) {
-		s->gres[i] = gres_units_new(c);
-		s->devs[i] = gres_units_new(c);
-		for (uint32_t k = 0; k < r->gres_alloc_count; k++) {
-			const struct gres_step_rec *g = &r->gres_alloc[k];
-			uint64_t devs = g->has_bit_alloc && i < g->node_cnt ?
-					devices_of(g->gres_bit_alloc[i]) : 0;
-			uint32_t t = type_here(c, c->node[s->node[i]], g->plugin_id, g->type_name,
-					       devs);
-
-			if (t == UINT32_MAX || i >= g->gres_cnt_node_alloc_count)
-				continue;
-			s->gres[i][t] += g->gres_cnt_node_alloc[i];
-			s->devs[i][t] |= devs;
-		}
-	}
 }
 
 void import_address(const char *host, struct wire_addr *out)
@@ -344,7 +252,11 @@ static void step_take(struct import *im, struct job *j, const struct step_record
 		s->kill_time = s->start_time + s->tot_sus_sec + (int64_t)s->time_limit_min * 60;
 	step_texts(s, r);
 	step_nodes(c, s, &r->layout, mem);
-	step_gres(c, s, r);
+	for (uint32_t i = 0; i < s->node_count; i++) {
+		uint32_t k = alloc_find(j->alloc, s->node[i]);
+
+		import_step_gres(c, r, k < h->count ? h->place[k].at : UINT32_MAX, s, i);
+	}
 	if (r->memory_allocated_count >= s->node_count && s->node_count)
 		s->mem_mb = memcpy(mem_alloc(s->node_count * sizeof *s->mem_mb),
 				   r->memory_allocated, s->node_count * sizeof *s->mem_mb);
@@ -436,6 +348,8 @@ static void array_text(struct job *j, const struct job_record *m)
 		snprintf(text, sizeof text, "%u-%u:%u", min, max, step);
 	else
 		snprintf(text, sizeof text, "%u-%u,%u", min, min + n - 2, max);
+	if (m->task_id_size != NO_VAL && m->max_run_tasks)      /* it still holds when each task has a record */
+		snprintf(text + strlen(text), sizeof text - strlen(text), "%%%u", m->max_run_tasks);
 	job_str_set(j, JS_ARRAY_INX, text);
 }
 
@@ -488,6 +402,8 @@ static void qos_name(const struct core *c, struct job *j)
 		job_str_set(j, JS_QOS_LIST, asked);
 	if (q && (several || !asked))
 		job_str_set(j, JS_QOS, q->rec->name);
+	if (!c->records)
+		job_str_set(j, JS_QOS, NULL);
 }
 
 static bool is_held(const struct job *j)
@@ -507,8 +423,9 @@ static bool holdings_take(struct import *im, struct job *j, const struct job_rec
 		err_set(why, E_FAIL, "the record does not say what it holds");
 	good = good && held_find(im->core, &m->resources, &mem, &h, why);
 	if (good) {
-		alloc_take(im->core, j, m, &h, &mem);
-		steps_take(im, j, m, &h, &mem);
+		alloc_take(im, j, m, &h, &mem);
+		if (is_held(j))
+			steps_take(im, j, m, &h, &mem);
 	}
 	arena_fini(&mem);
 	return good;
@@ -577,6 +494,7 @@ bool import_job(struct import *im, const struct job_record *m)
 	delays_drop(j, JS_ORIG_DEPENDENCY);
 	qos_name(c, j);
 	(void)part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL);
+	notes_read(c, j, m, im->release);
 	if (!j->id || j->id == NO_VAL || job_find(c, j->id) ||
 	    (j->state & JOB_STATE_BASE) >= JOB_STATE_END || !array_take(j, m))
 		err_set(&why, E_FAIL, "its record is damaged");
@@ -584,6 +502,8 @@ bool import_job(struct import *im, const struct job_record *m)
 		(void)holdings_take(im, j, m, &why);
 	else if (job_is_pending(j))
 		(void)waiting_fits(im, j, &why);
+	else            /* what it had is only shown */
+		(void)holdings_take(im, j, m, NULL);
 	if (why.text[0]) {
 		char name[64];
 
@@ -592,6 +512,8 @@ bool import_job(struct import *im, const struct job_record *m)
 		job_free(j);
 		return false;
 	}
+	if (j->array_job_id && m->task_id_size != NO_VAL && m->max_exit_code)
+		past_array_failed(c, j);
 	job_count(im, j);
 	job_add(c, j);
 	return true;

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "slurmctld/core/resv/resv_i.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/trigger.h"
 #include "slurmctld/import/import_i.h"
-#include "wire/base/strbuf.h"
 #include "wire/proto/base.h"
 #include "wire/proto/saved.h"
 #include "wire/proto/stepmgr.h"
@@ -56,6 +56,8 @@ static void node_take(struct core *c, const struct node_record *r)
 	n->power_time = n->state & NODE_STATE_POWERING_UP ? r->boot_req_time : r->power_save_req_time;
 	n->last_busy = r->last_busy;
 	n->version_known = wire_version_find(r->protocol_version, &n->version);
+	if (!(n->state & NODE_POWER_AWAY))
+		import_node_gres(c, r, n);
 }
 
 enum err import_nodes(struct import *im, struct err_text *why)
@@ -180,37 +182,37 @@ enum err import_parts(struct import *im, struct err_text *why)
 
 /* ---- reservations ------------------------------------------------------------------ */
 
-/* "c1:0-1;c2:3": the cores that it has of each node; NULL: whole nodes. */
-static char *cores_text(const struct core *c, const struct saved_resv *r)
+/* The cores and gres that it has of each node, unless it has whole nodes. */
+static void cores_take(const struct core *c, const struct saved_resv *s, struct resv *r)
 {
-	const struct job_resources *res = &r->cores;
-	struct strbuf b = { 0 };
+	const struct job_resources *res = &s->cores;
 	struct arena mem = { 0 };
 	char **names = NULL;
-	uint32_t n = 0, off = 0;
+	uint32_t n = 0, off = 0, at = UINT32_MAX;       /* stock's number of the node */
 
-	if (r->ctld_flags & RESV_FULL_NODES || res->nhosts == NO_VAL || !res->core_bitmap ||
-	    hostlist_expand(res->nodes, &mem, &names, &n, NULL))
+	if (s->ctld_flags & RESV_FULL_NODES || res->nhosts == NO_VAL || !res->core_bitmap)
+		return;
+	if (hostlist_expand(res->nodes, &mem, &names, &n, NULL))
 		n = 0;
+	r->nodes = bitset_new(c->node_count);
+	resv_cores_alloc(r, c->node_count);
 	for (uint32_t i = 0; i < n; i++) {
 		const struct node *nd = node_find(c, names[i]);
-		struct bitset *own = nd ? bitset_new(nd->cores) : NULL;
-		char *text;
 
-		for (uint32_t k = 0; own && k < nd->cores && off + k < res->core_bitmap->bits; k++)
+		at = import_resv_place(s, at + 1);
+		if (!nd || r->cores[nd->index])
+			continue;
+		bitset_set(r->nodes, nd->index);
+		r->cores[nd->index] = bitset_new(nd->cores);
+		for (uint32_t k = 0; k < nd->cores && off + k < res->core_bitmap->bits; k++)
 			if (bitset_test(res->core_bitmap, off + k))
-				bitset_set(own, k);
-		text = own ? bitset_to_ranges(own) : NULL;
-		if (text && *text) {
-			strbuf_sep(&b, ";");
-			strbuf_printf(&b, "%s:%s", names[i], text);
-		}
-		off += nd ? nd->cores : 0;
-		free(text);
-		bitset_free(own);
+				bitset_set(r->cores[nd->index], k);
+		off += nd->cores;
+		import_resv_gres(c, s, at, r, nd);
 	}
+	if (off)
+		resv_texts_make(c, r);
 	arena_fini(&mem);
-	return b.s;
 }
 
 /* Groups are looked up when slurmctld runs. */
@@ -248,7 +250,7 @@ static void resv_take(struct import *im, const struct saved_resv *s)
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
 		node_set_str(all[i].to, all[i].v);
 	r->id = s->id;
-	r->flags = s->flags;
+	r->flags = s->flags & ~RESV_HAS_GRES;
 	r->start = s->start_time;
 	r->end = s->end_time;
 	r->duration_min = s->duration;
@@ -260,7 +262,7 @@ static void resv_take(struct import *im, const struct saved_resv *s)
 	r->phase = s->ctld_flags & RESV_EPILOG_RAN ? PHASE_OVER : s->ctld_flags & RESV_PROLOG_RAN ? PHASE_BEGUN : PHASE_AHEAD;
 	r->idle_since = s->idle_start_time;
 	r->recorded = s->start_time;
-	r->core_text = cores_text(c, s);
+	cores_take(c, s, r);
 	r->utc_offset = resv_utc_offset(c, r->start);
 	uids_find(r);
 	while (*at && (*at)->id < r->id)
@@ -277,8 +279,10 @@ enum err import_resvs(struct import *im, struct err_text *why)
 	struct saved_resv r;
 	enum err e = saved_open(im->dir, "resv_state", SAVED_HEAD, &f, why);
 
-	if (!e && f.bytes)
+	if (!e && f.bytes) {
 		wire_unpack(&f.in, &saved_resvs_desc, &head, f.release);
+		im->core->next_resv_id = head.last_suffix + 1;
+	}
 	while (saved_next(&f, &saved_resv_desc, &r, &e, why)) {
 		if (r.name && r.id && !resv_find(im->core, r.name))
 			resv_take(im, &r);

@@ -11,6 +11,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/tres.h"
+#include "slurmctld/dbd/accounts.h"
 #include "slurmctld/import/import_i.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/base.h"
@@ -37,7 +38,7 @@ static uint32_t uid_of(const struct accounts_lists *l, const char *name)
 	return u ? u->uid : NO_VAL;
 }
 
-static void uids_find(struct accounts_lists *l)
+static void users_find(struct accounts_lists *l)
 {
 	if (l->users)
 		qsort(l->user, l->users, sizeof *l->user, user_compare);
@@ -83,6 +84,19 @@ static void list_take(struct saved_file *f, uint16_t type, struct accounts_lists
 	}
 }
 
+/* Which gres or license has which number in the accounts. */
+static enum err names_read(struct import *im, struct err_text *why)
+{
+	struct dbd_tres_list l;
+	struct saved_file f;
+	enum err e = saved_open(im->dir, "last_tres", SAVED_SHORT_HEAD, &f, why);
+
+	if (saved_next(&f, &dbd_tres_list_desc, &l, &e, why))
+		dbd_names_tres(&im->names, l.list, l.count == NO_VAL ? 0 : l.count);
+	saved_close(&f);
+	return e;
+}
+
 enum err import_accounts(struct import *im, struct effects *rows, struct err_text *why)
 {
 	struct accounts_lists l = { 0 };
@@ -93,8 +107,11 @@ enum err import_accounts(struct import *im, struct effects *rows, struct err_tex
 		list_take(&f, (uint16_t)wire_get(&f.in, 2), &l);
 	if (!e && f.in.failed)
 		e = err_set(why, E_FAIL, "%s: cut or damaged", f.path);
+	if (!e)
+		e = names_read(im, why);
 	if (!e && l.assocs) {
-		uids_find(&l);
+		users_find(&l);
+		accounts_name_tres(&im->names, &f.mem, &l);
 		accounts_load(im->core, &l, rows);
 	}
 	saved_close(&f);
@@ -103,48 +120,22 @@ enum err import_accounts(struct import *im, struct effects *rows, struct err_tex
 
 /* ---- usage ------------------------------------------------------------------------- */
 
-/* Which of our resources has which number there; those after the fixed ones are named in a file. */
-struct numbers {
-	struct saved_file f;
-	struct dbd_tres_list list;
-};
-
-static uint32_t tres_here(const struct core *c, const struct numbers *n, uint32_t id)
-{
-	char name[300];
-
-	if (id && id <= TRES_FIXED)
-		return id - 1;
-	for (uint32_t i = 0; i < n->list.count && n->list.count != NO_VAL; i++) {
-		const struct slurmdb_tres_rec *t = &n->list.list[i];
-
-		if (t->id != id || !t->type)
-			continue;
-		snprintf(name, sizeof name, "%s%s%.200s", t->type, t->name && *t->name ? "/" : "",
-			 t->name ? t->name : "");
-		return tres_find(c, name, strlen(name));
-	}
-	return NO_VAL;
-}
-
-/* "1=120.000000,4=60.000000" */
-static void usage_read(const struct core *c, const struct numbers *n, const struct saved_usage *u,
-		       struct usage_sum *s)
+/* "1=120.000000,gres/gpu=60.000000" */
+static void usage_read(const struct core *c, const struct saved_usage *u, struct usage_sum *s)
 {
 	s->raw = u->raw;
 	s->wall = u->wall;
 	s->tres = mem_zalloc((c->tres_count + 1) * sizeof *s->tres);
 	for (const char *p = u->tres; p && *p; p += strcspn(p, ","), p += *p == ',') {
-		char *end;
-		uint32_t t = tres_here(c, n, (uint32_t)strtoul(p, &end, 10));
+		const char *end = p + strcspn(p, "=,");
+		uint32_t t = tres_find(c, p, (size_t)(end - p));
 
 		if (*end == '=' && t < c->tres_count)
 			s->tres[t] = strtold(end + 1, NULL);
 	}
 }
 
-static enum err usage_file(struct import *im, const struct numbers *n, const char *name, bool qos,
-			   struct err_text *why)
+static enum err usage_file(struct import *im, const char *name, bool qos, struct err_text *why)
 {
 	struct core *c = im->core;
 	struct saved_file f;
@@ -156,7 +147,8 @@ static enum err usage_file(struct import *im, const struct numbers *n, const cha
 		struct qos *q = qos ? qos_find(c, u.id) : NULL;
 		struct usage_sum s = { 0 };
 
-		usage_read(c, n, &u, &s);
+		u.tres = dbd_tres_by_name(&im->names, u.tres, &f.mem);
+		usage_read(c, &u, &s);
 		/* stock keeps what was used by each alone; ours is with all below it */
 		for (; a; a = a->parent) {
 			sum_shift(c, &a->sum, &s, 1);
@@ -174,21 +166,14 @@ static enum err usage_file(struct import *im, const struct numbers *n, const cha
 
 enum err import_usage(struct import *im, struct err_text *why)
 {
-	struct numbers n = { 0 };
 	struct saved_decay d = { 0 };
 	struct saved_file f;
-	enum err e = saved_open(im->dir, "last_tres", SAVED_SHORT_HEAD, &n.f, why);
+	enum err e = E_OK;
 
-	if (!e && n.f.bytes) {
-		wire_unpack(&n.f.in, &dbd_tres_list_desc, &n.list, n.f.release);
-		if (n.f.in.failed)
-			e = err_set(why, E_FAIL, "%s: cut or damaged", n.f.path);
-	}
+	if (im->core->accounts)
+		e = usage_file(im, "assoc_usage", false, why);
 	if (!e && im->core->accounts)
-		e = usage_file(im, &n, "assoc_usage", false, why);
-	if (!e && im->core->accounts)
-		e = usage_file(im, &n, "qos_usage", true, why);
-	saved_close(&n.f);
+		e = usage_file(im, "qos_usage", true, why);
 	if (e)
 		return e;
 	e = saved_open(im->dir, "priority_last_decay_ran", SAVED_NO_HEAD, &f, why);
@@ -262,6 +247,10 @@ enum err import_records(struct import *im, struct effects *rows, struct err_text
 		memcpy(row + 2, bytes, len);
 		record_loaded(im->core, im->records);
 	}
+	for (struct job *j = im->core->job_first; j && !e; j = j->next)
+		if (j->updated)
+			record_job_untold(im->core, j);
+	record_flush(im->core, rows);
 	saved_close(&f);
 	return e;
 }

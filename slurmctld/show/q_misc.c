@@ -48,9 +48,9 @@ void rpc_q_build(struct ctld *c, struct request *r)
 		m.slurmctld_debug = (uint16_t)c->log_level;
 	m.sched_log_level = c->sched_log_level;
 	m.debug_flags = c->debug_flags;
-	m.suspend_exc_nodes = c->core->power.exc_nodes;
-	m.suspend_exc_parts = c->core->power.exc_parts;
-	m.suspend_exc_states = c->core->power.exc_states;
+	m.suspend_exc_nodes = c->core->power.exc[EXC_NODES];
+	m.suspend_exc_parts = c->core->power.exc[EXC_PARTS];
+	m.suspend_exc_states = c->core->power.exc[EXC_STATES];
 	if (c->core->dampening)
 		m.fs_dampening_factor = c->core->dampening;
 	rpc_answer(c, r, RESPONSE_BUILD_INFO, &m);

@@ -17,20 +17,6 @@
 
 /* ---- showing ----------------------------------------------------------- */
 
-/* CPUs, and the gres and licences of AccountingStorageTRES. */
-static char *tres_text(const struct core *c, struct request *r, const struct resv *v)
-{
-	uint64_t *units = arena_alloc(&r->mem, c->tres_count * sizeof(*units));
-	char *t = NULL;
-
-	resv_tres(c, v, units);
-	for (uint32_t i = 0; i < c->tres_count; i++)
-		if (units[i])
-			t = arena_printf(&r->mem, "%s%s%s=%llu", t ? t : "", t ? "," : "", c->tres[i],
-					 (unsigned long long)units[i]);
-	return t;
-}
-
 /* Which cores of each node. */
 static void fill_cores(struct ctld *c, struct request *r, const struct resv *v,
 		       struct reserve_info_members *m)
@@ -80,7 +66,7 @@ void fill_resv(struct ctld *c, struct request *r, const struct resv *v,
 	resv_count_cores(c->core, v, &m->core_cnt, &cpus);
 	if (v->core_text)
 		fill_cores(c, r, v, m);
-	m->tres_str = tres_text(c->core, r, v);
+	m->tres_str = resv_tres_text(c->core, v, &r->mem);
 }
 
 void rpc_q_resv(struct ctld *c, struct request *r)

@@ -48,6 +48,7 @@ static const uint64_t sums[] = {
 	0xf9ce2465330a3b66,
 	0xc00f0a3ec4c55fa2,
 	0x9f032f518ca44365,
+	0xba364d4ce496ccd2,
 };
 
 static const struct { const struct wire_desc *row; enum wire_version since; } rows[] = {

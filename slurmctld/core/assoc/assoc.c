@@ -671,6 +671,17 @@ static void accounts_put(struct core *c, struct effects *out, uint64_t key,
 	e->image_len = c->pack.len;
 }
 
+static void tres_ids_note(struct core *c, const char *all)
+{
+	uint64_t *ids = arena_alloc(&c->scratch, c->tres_count * sizeof(*ids));
+	const char *own;
+
+	tres_parse(c, all, 0, ids);
+	own = tres_numbers(c, ids, false, &c->scratch);
+	c->dirty_meta |= !streq(own, c->tres_ids);
+	node_set_str(&c->tres_ids, own);
+}
+
 void accounts_load(struct core *c, const struct accounts_lists *l, struct effects *out)
 {
 	struct dbd_user_list u = { .list = l->user, .count = l->users };
@@ -680,6 +691,8 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	struct dbd_res_list r = { .list = l->res, .count = l->resources };
 	uint64_t *hash, of_qos, of_res;
 
+	if (l->tres_ids)
+		tres_ids_note(c, l->tres_ids);
 	accounts_build(c, l);
 	assoc_recount(c);
 	hash = c->accounts->hash;

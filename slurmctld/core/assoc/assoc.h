@@ -132,6 +132,7 @@ struct accounts_lists {
 	uint32_t users, assocs, qoses, wckeys;
 	struct slurmdb_res_rec *res;    /* resources of which this cluster has a part */
 	uint32_t resources;
+	const char *tres_ids;           /* as core->tres_ids, of all clusters; NULL: as before */
 };
 
 /* ---- assoc.c ----------------------------------------------------------- */

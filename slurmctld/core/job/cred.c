@@ -98,8 +98,7 @@ static uint32_t gres_types_used(const struct core *c, const struct job_alloc *a)
 	return n;
 }
 
-/* "tesla" of "gpu:tesla", NULL of "qpu". */
-static const char *gres_type_name(const struct core *c, uint32_t t)
+const char *gres_type_name(const struct core *c, uint32_t t)
 {
 	const char *colon = strchr(c->gres_type[t], ':');
 
@@ -200,16 +199,16 @@ void job_gres_fill(struct core *c, struct effects *out, const struct job *j,
 	}
 }
 
-static void step_gres(struct core *c, struct effects *out, const struct job *j,
-		      const struct step *s, struct cred *cr)
+void step_gres_fill(struct core *c, struct effects *out, const struct job *j,
+		    const struct step *s, struct gres_step_rec **list, uint32_t *count)
 {
 	const struct job_alloc *a = j->alloc;
 
 	if (!s->gres)
 		return;
-	cr->step_gres = arena_alloc(&out->mem, c->gres_type_count * sizeof(*cr->step_gres));
+	*list = arena_alloc(&out->mem, c->gres_type_count * sizeof(**list));
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
-		struct gres_step_rec *g = &cr->step_gres[cr->step_gres_count];
+		struct gres_step_rec *g = &(*list)[*count];
 		uint64_t total = 0, *v = arena_zalloc(&out->mem, a->node_count * sizeof(*v));
 		struct bitset **bits = arena_zalloc(&out->mem, a->node_count * sizeof(*bits));
 		struct gres_bit_counts *parts = arena_zalloc(&out->mem, a->node_count *
@@ -230,7 +229,7 @@ static void step_gres(struct core *c, struct effects *out, const struct job *j,
 		if (!total)
 			continue;
 		wire_init(&gres_step_rec_desc, g);
-		cr->step_gres_count++;
+		(*count)++;
 		g->magic = GRES_MAGIC;
 		g->plugin_id = gres_id(c->gres_name[t]);
 		g->total_gres = total;
@@ -348,5 +347,5 @@ void cred_fill_step(struct core *c, struct effects *out, const struct job *j,
 			      &cr->step_mem_alloc, &cr->step_mem_alloc_rep_count);
 		cr->step_mem_alloc_count = cr->step_mem_alloc_reps = cr->step_mem_alloc_size;
 	}
-	step_gres(c, out, j, s, cr);
+	step_gres_fill(c, out, j, s, &cr->step_gres, &cr->step_gres_count);
 }

@@ -62,6 +62,7 @@ static void step_abort(struct core *c, struct job *j, uint32_t id, struct effect
 			step_tell_over(k, s, out);
 			step_signal(c, k, s, SIG_ABORT, 0, NULL, out);
 			s->terminated = true;
+			step_dirty(c, k, s);
 		}
 }
 

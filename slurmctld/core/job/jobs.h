@@ -121,6 +121,12 @@ uint32_t cpu_groups(struct effects *out, const struct job *j, uint16_t **value,
 /* The job's gres as credentials and step managers get them. */
 void job_gres_fill(struct core *c, struct effects *out, const struct job *j,
 		   struct gres_job_rec **list, uint32_t *count);
+/* Those of a step, with a place for each node of its job. */
+struct gres_step_rec;
+void step_gres_fill(struct core *c, struct effects *out, const struct job *j,
+		    const struct step *s, struct gres_step_rec **list, uint32_t *count);
+/* "tesla" of "gpu:tesla", NULL of "qpu". */
+const char *gres_type_name(const struct core *c, uint32_t t);
 /* The job's gres as prologs and epilogs get them. */
 void gres_prep_fill(struct core *c, struct effects *out, const struct job *j,
 		    struct gres_prep **list, uint32_t *count);

@@ -264,7 +264,10 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 			step_dirty(c, j, s);
 			step_tell_over(j, s, out);
 		}
-		s->terminated |= m->signal == SIG_TERM_KILL;
+		if (m->signal == SIG_TERM_KILL && !s->terminated) {
+			s->terminated = true;
+			step_dirty(c, j, s);
+		}
 		if (s->node_count)
 			step_signal(c, j, s, m->signal, m->flags, NULL, out);
 		else                    /* waits for room */

@@ -55,8 +55,7 @@ static int word_cmp(const void *a, const void *b)
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* A step's list of TRES, sorted by name as scontrol shows it: "cpu=2,gres/gpu=1,mem=1G,node=1". */
-static const char *tres_by_name(const char *tres, struct arena *mem)
+const char *tres_by_name(const char *tres, struct arena *mem)
 {
 	char *rest, *text, **word, *at;
 	size_t n = 0;

@@ -18,5 +18,7 @@ void show_step(const struct core *c, const struct job *j, const struct step *s,
 /* What the job holds; it has an allocation. */
 void show_resources(const struct core *c, const struct job *j, struct job_resources *r,
 		    struct arena *mem);
+/* A step's list of TRES, sorted by name as scontrol shows it: "cpu=2,gres/gpu=1,mem=1G,node=1". */
+const char *tres_by_name(const char *tres, struct arena *mem);
 
 #endif

@@ -24,7 +24,6 @@ void job_record_resources(struct core *c, struct effects *out, const struct job 
 
 	wire_init(&job_resources_desc, &m->resources);
 	show_resources(c, j, &m->resources, &out->mem);
-	m->resources.node_req = a->whole_node ? 64 : 1;         /* stock: reserved, one row */
 	m->resources.node_ranks = job_node_ranks(c, j, &out->mem);
 	m->resources.node_ranks_count = m->resources.node_ranks ? a->node_count : 0;
 	/* The core changes its sets; the message goes out later. */

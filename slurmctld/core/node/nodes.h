@@ -75,7 +75,12 @@ bool power_enabled(const struct core *c);
 /* ResumeTimeout or SuspendTimeout of a node, in seconds. */
 int64_t power_timeout(const struct core *c, const struct node *n, bool resume);
 /* After the configuration, or a partition, changed. */
-void power_setup(struct core *c, bool keep);    /* keep: SuspendExc* stay as scontrol set them */
+void power_setup(struct core *c);
+/* SuspendExc*: become what slurm.conf says; was one changed by scontrol; a start finds such a change. */
+void power_exc_reset(struct core *c);
+bool power_exc_changed(const struct core *c, enum power_exclusion which);
+void power_exc_recover(struct core *c, enum power_exclusion which, const char *text);
+enum { KEEP_PART_INFO = 1, KEEP_PART_STATE = 2, KEEP_POWER_SAVE = 4 };  /* ReconfigFlags */
 void power_free(struct core *c);
 /* Switch nodes on and off, as far as it is due. */
 void power_run(struct core *c, struct effects *out);

@@ -139,7 +139,7 @@ static bool state_is(const char *p, size_t len, const char *name)
 
 static bool state_excluded(const struct core *c, const struct node *n)
 {
-	for (const char *p = c->power.exc_states; p && *p; p += strcspn(p, ","), p += *p == ',') {
+	for (const char *p = c->power.exc[EXC_STATES]; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		size_t len = strcspn(p, ",");
 
 		if (state_is(p, len, "DOWN") && (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
@@ -215,7 +215,7 @@ static void nodes_or_sets(struct core *c, const char *text, struct bitset *out)
 
 static void keep_nodes(struct core *c, struct bitset *keep)
 {
-	const char *p = c->power.exc_nodes;
+	const char *p = c->power.exc[EXC_NODES];
 
 	while (p && *p) {
 		size_t len = item_len(p);
@@ -238,7 +238,7 @@ static void keep_nodes(struct core *c, struct bitset *keep)
 
 static void keep_parts(struct core *c, struct bitset *keep)
 {
-	for (const char *p = c->power.exc_parts; p && *p; p += strcspn(p, ","), p += *p == ',') {
+	for (const char *p = c->power.exc[EXC_PARTS]; p && *p; p += strcspn(p, ","), p += *p == ',') {
 		const struct part *part =
 			part_find(c, arena_printf(&c->scratch, "%.*s", (int)strcspn(p, ","), p));
 
@@ -531,15 +531,35 @@ static void set(char **where, const char *value)
 	*where = value && *value ? mem_strdup(value) : NULL;
 }
 
-void power_setup(struct core *c, bool keep)
+static const char *power_exc_configured(const struct conf *f, enum power_exclusion which)
+{
+	return which == EXC_NODES ? f->suspendexcnodes : which == EXC_PARTS ? f->suspendexcparts : f->suspendexcstates;
+}
+
+bool power_exc_changed(const struct core *c, enum power_exclusion which)
+{
+	return name_key(c->power.exc[which]) != c->power.exc_line[which];
+}
+
+void power_exc_reset(struct core *c)
+{
+	for (enum power_exclusion i = 0; i < EXC_COUNT; i++) {
+		c->dirty_meta |= c->started && power_exc_changed(c, i);
+		set(&c->power.exc[i], power_exc_configured(c->conf, i));
+		c->power.exc_line[i] = name_key(c->power.exc[i]);
+	}
+}
+
+void power_exc_recover(struct core *c, enum power_exclusion which, const char *text)
+{
+	if (c->conf->control_count > 1 || c->conf->reconfigflags & KEEP_POWER_SAVE)
+		set(&c->power.exc[which], text);
+}
+
+void power_setup(struct core *c)
 {
 	bool enabled = power_enabled(c);
 
-	if (!keep) {
-		set(&c->power.exc_nodes, c->conf->suspendexcnodes);
-		set(&c->power.exc_parts, c->conf->suspendexcparts);
-		set(&c->power.exc_states, c->conf->suspendexcstates);
-	}
 	c->power.at = enabled ? c->now : NEVER;
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
@@ -555,9 +575,8 @@ void power_setup(struct core *c, bool keep)
 
 void power_free(struct core *c)
 {
-	free(c->power.exc_nodes);
-	free(c->power.exc_parts);
-	free(c->power.exc_states);
+	for (int i = 0; i < EXC_COUNT; i++)
+		free(c->power.exc[i]);
 }
 
 /* ---- requests ------------------------------------------------------------- */
@@ -632,8 +651,7 @@ void rpc_suspend_exc(struct core *c, const struct core_event *ev, struct effects
 	const struct suspend_exc_update_msg *m = ev->body;
 	bool nodes = ev->type == REQUEST_SET_SUSPEND_EXC_NODES;
 	bool parts = ev->type == REQUEST_SET_SUSPEND_EXC_PARTS;
-	char **where = nodes ? &c->power.exc_nodes : parts ? &c->power.exc_parts :
-		&c->power.exc_states;
+	char **where = &c->power.exc[nodes ? EXC_NODES : parts ? EXC_PARTS : EXC_STATES];
 	const char *text = m->update_str ? m->update_str : "";
 
 	if (nodes && m->mode != UPDATE_SET &&
@@ -654,6 +672,7 @@ void rpc_suspend_exc(struct core *c, const struct core_event *ev, struct effects
 	effect_log(out, 3, "Setting %s to '%s'", nodes ? "SuspendExcNodes" :
 		   parts ? "SuspendExcParts" : "SuspendExcStates", *where ? *where : "(null)");
 	c->last_conf_update = c->now;
+	c->dirty_meta = true;
 	power_wanted(c);
 	effect_reply_rc(out, ev, E_OK);
 }

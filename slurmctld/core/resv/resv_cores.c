@@ -44,7 +44,7 @@ static void devs_add(const struct core *c, const char *name, const uint64_t *dev
 	bitset_free(set);
 }
 
-static void text_make(const struct core *c, struct resv *r)
+void resv_texts_make(const struct core *c, struct resv *r)
 {
 	struct strbuf cores = {0}, devs = {0};
 
@@ -97,7 +97,7 @@ void resv_number_devices(struct core *c, struct resv *r)
 		}
 	if (!any)
 		return;
-	text_make(c, r);
+	resv_texts_make(c, r);
 	resv_dirty(c, r);
 }
 
@@ -323,6 +323,6 @@ enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bi
 				rc = cores_fit(k, p, named, &t);
 	bitset_free(from);
 	if (rc == E_OK)
-		text_make(k->c, k->r);
+		resv_texts_make(k->c, k->r);
 	return rc;
 }

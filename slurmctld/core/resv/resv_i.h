@@ -72,6 +72,8 @@ enum err resv_pick_cores(struct change *k, struct bitset *named, const struct bi
 bool resv_shares_cores(const struct change *k, const struct resv *o, uint32_t node);
 /* The gres of a reservation on one node, "gpu:tesla:2,qpu:1"; heap, "" for none. */
 char *resv_gres_text(const struct core *c, const uint64_t *units);
+/* core_text and dev_text, of the cores and gres that it has. */
+void resv_texts_make(const struct core *c, struct resv *r);
 /* It has gres of nodes whose devices were not known then: choose them now. */
 void resv_number_devices(struct core *c, struct resv *r);
 /* Add so many whole nodes of these, as a job would get them: by weight and network.  False: no such job fits. */

@@ -238,6 +238,8 @@ static struct job *copy_of(struct core *c, const struct job *head)
 	j->timer = NEVER;
 	j->id = job_next_id(c);
 	j->sluid = job_next_sluid(c);
+	if (j->run->db_index)           /* of an array that was imported */
+		job_run(j)->db_index = 0;
 	return j;
 }
 

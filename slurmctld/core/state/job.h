@@ -191,7 +191,6 @@ struct job {
 	struct job_charge *charge;      /* what limits count for it, in one block; assoc/used.c */
 	uint64_t record_hash;           /* of the last JOB_START record; 0 none */
 	uint64_t spec_hash;             /* of what it asks for: the scheduler groups equal jobs */
-	uint32_t reason_prev;           /* what it last waited for but room */
 
 	struct job_strings *strings;    /* packed; see job_str */
 	struct job_alloc *alloc;        /* NULL unless it holds resources */
@@ -307,7 +306,7 @@ struct step {
 	int64_t start_time, pre_sus_sec, tot_sus_sec, kill_time;
 	uint32_t exit_code;
 	uint32_t req_uid;               /* who killed it alone; UINT32_MAX nobody */
-	bool terminated;                /* it was sent SIG_TERM_KILL, as by srun -K; not stored */
+	bool terminated;                /* it was sent SIG_TERM_KILL, as by srun -K */
 	char *name, *host, *network, *tres_per_step, *tres_per_node, *tres_per_socket,
 	     *tres_per_task, *cpus_per_tres, *mem_per_tres, *tres_bind, *tres_freq,
 	     *submit_line, *container, *container_id, *cwd, *std_in, *std_out, *std_err,

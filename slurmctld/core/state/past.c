@@ -163,24 +163,33 @@ static void tasks_grow(struct bitset **set, uint32_t task)
 	bitset_free(was);
 }
 
-void past_task_cancelled(struct core *c, const struct job *j, uint32_t task)
+/* task: NO_VAL if it is not known which. */
+static void failure_note(struct core *c, const struct job *j, uint32_t task)
 {
-	struct past *p;
-	size_t size;
+	struct past *p = past_get(c, j->array_job_id);
+	size_t size = past_size(p);
 
-	if (task == NO_VAL || task > array_room_of(c))
-		return;
-	p = past_get(c, j->array_job_id);
-	size = past_size(p);
 	if (p->uid != j->uid) {
 		bitset_free(p->failed);
 		p->failed = NULL;
 	}
 	p->uid = j->uid;
 	p->array_id = j->array_job_id;
-	tasks_grow(&p->failed, task);
-	bitset_set(p->failed, task);
+	tasks_grow(&p->failed, task == NO_VAL ? 0 : task);
+	if (task != NO_VAL)
+		bitset_set(p->failed, task);
 	past_changed(c, p, size);
+}
+
+void past_task_cancelled(struct core *c, const struct job *j, uint32_t task)
+{
+	if (task != NO_VAL && task <= array_room_of(c))
+		failure_note(c, j, task);
+}
+
+void past_array_failed(struct core *c, const struct job *j)
+{
+	failure_note(c, j, NO_VAL);
 }
 
 void past_array_forget(struct core *c, uint32_t array_id)

@@ -33,6 +33,8 @@ void past_job_ran(struct core *c, const struct job *j);
 void past_task_failed(struct core *c, const struct job *j);
 /* A task that had no record of its own was cancelled; j: that of its array. */
 void past_task_cancelled(struct core *c, const struct job *j, uint32_t task);
+/* Some task of its array has failed: the state of Slurm says no more. */
+void past_array_failed(struct core *c, const struct job *j);
 /* Ids have gone round: this one is another array's now. */
 void past_array_forget(struct core *c, uint32_t array_id);
 

@@ -247,7 +247,7 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	m->qos_id = j->qos_id;
 	m->uid = j->uid;
 	m->gid = j->gid;
-	m->db_flags = j->run->db_flags;
+	m->db_flags = j->run->db_flags & DB_STARTED_MASK;      /* an imported job has one more, with which Slurm's service adds no record */
 	m->db_index = record_index(j);
 	m->sluid = j->sluid;
 	m->eligible_time = j->run->resize_time ? j->run->resize_time : j->eligible_time;
@@ -345,6 +345,14 @@ void record_job_end_again(struct core *c, struct job *j)
 {
 	if (c->records)
 		record_job_end(c, j, job_base(j), j->run->end_time);
+}
+
+void record_job_untold(struct core *c, struct job *j)
+{
+	if (c->records)
+		record_job_start(c, j);
+	if (job_is_finished(j))
+		record_job_end_again(c, j);
 }
 
 static void record_suspend(struct core *c, struct job *j)

@@ -23,6 +23,8 @@ void record_job_moved(struct core *c, struct job *j, uint32_t from);
 void record_back(struct core *c, struct job *j);
 /* A finished job has got another comment. */
 void record_job_end_again(struct core *c, struct job *j);
+/* A job that was imported before the service had heard of it, or of its start. */
+void record_job_untold(struct core *c, struct job *j);
 /* All that the service takes for waiting or running end now. */
 void record_jobs_forgotten(struct core *c);
 /* The state in which a run has ended whose job is back in the queue. */

@@ -240,6 +240,19 @@ void resv_free_all(struct core *c)
 	}
 }
 
+char *resv_tres_text(const struct core *c, const struct resv *v, struct arena *mem)
+{
+	uint64_t *units = arena_alloc(mem, c->tres_count * sizeof(*units));
+	char *t = NULL;
+
+	resv_tres(c, v, units);
+	for (uint32_t i = 0; i < c->tres_count; i++)
+		if (units[i])
+			t = arena_printf(mem, "%s%s%s=%llu", t ? t : "", t ? "," : "", c->tres[i],
+					 (unsigned long long)units[i]);
+	return t;
+}
+
 void resv_tres(const struct core *c, const struct resv *r, uint64_t *v)
 {
 	struct license_text t;

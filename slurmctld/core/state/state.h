@@ -44,9 +44,11 @@ struct power_rate {
 	int64_t since;                  /* microseconds */
 	uint32_t count;
 };
+enum power_exclusion { EXC_NODES, EXC_PARTS, EXC_STATES, EXC_COUNT };     /* the journal has these numbers */
 struct core_power {
 	int64_t at;                     /* next look at all nodes */
-	char *exc_nodes, *exc_parts, *exc_states;       /* as configured or changed since */
+	char *exc[EXC_COUNT];           /* as configured or changed since */
+	uint64_t exc_line[EXC_COUNT];   /* name_key() of what was configured then */
 	struct power_rate suspend, resume;
 };
 
@@ -120,6 +122,7 @@ struct core {
 	bool devices_away;              /* some are, or were: it is worth looking */
 	char **tres;                    /* names of what is accounted for; state/tres.h */
 	uint32_t tres_count;
+	char *tres_ids;                 /* "gres/gpu=1001": their numbers in the accounts, for --export; NULL: not known */
 
 	struct job **job_hash;          /* by id */
 	const struct job_rare *rare_known[JOBS_KNOWN];  /* for other jobs that ask the same */

@@ -20,12 +20,9 @@
 
 static uint16_t shared_from(const struct job_details_record *d)
 {
-	static const uint16_t of[] = {
-		0, JOB_SHARED_NONE, JOB_SHARED_USER, JOB_SHARED_MCS, JOB_SHARED_TOPO
-	};
-
-	if (d->whole_node && d->whole_node < sizeof(of) / sizeof(*of))
-		return of[d->whole_node];
+	if (d->whole_node)      /* beside another WHOLE_REQUIRED is the partition's */
+		return d->whole_node & WHOLE_USER ? JOB_SHARED_USER : d->whole_node & WHOLE_MCS ? JOB_SHARED_MCS :
+			d->whole_node & WHOLE_TOPO ? JOB_SHARED_TOPO : JOB_SHARED_NONE;
 	return d->share_res == 1 ? JOB_SHARED_OK : NO_VAL16;
 }
 
@@ -35,7 +32,7 @@ static void shared_to(const struct job *j, struct job_details_record *d)
 	switch (j->shared) {
 	case JOB_SHARED_NONE:
 		d->share_res = 0;
-		d->whole_node = 1;
+		d->whole_node = WHOLE_REQUIRED;
 		break;
 	case JOB_SHARED_OK:
 		d->share_res = 1;
@@ -43,7 +40,7 @@ static void shared_to(const struct job *j, struct job_details_record *d)
 	case JOB_SHARED_USER:
 	case JOB_SHARED_MCS:
 	case JOB_SHARED_TOPO:
-		d->whole_node = (uint8_t)j->shared;
+		d->whole_node = j->shared == JOB_SHARED_USER ? WHOLE_USER : j->shared == JOB_SHARED_MCS ? WHOLE_MCS : WHOLE_TOPO;
 	}
 }
 
@@ -140,11 +137,13 @@ void job_from_record(struct job *j, const struct job_record *m, int64_t saved)
 #undef STOCK_JOB_SHAPE
 #undef SHAPE
 	j->id = m->step_id.job_id;
-	j->sluid = m->step_id.sluid ? m->step_id.sluid : m->db_index;
+	if (m->db_index == NO_VAL64)    /* it was being asked for */
+		job_run(j)->db_index = 0;
+	j->sluid = m->step_id.sluid ? m->step_id.sluid : j->run->db_index;
 	j->state = m->job_state;
 	j->batch = m->batch_flag != 0;
 	job_rare(j)->het_job_offset = m->het_job_id ? m->het_job_offset : NO_VAL;
-	j->bitflags = m->bit_flags & ~OWN_NOTES;
+	j->bitflags = m->bit_flags & ~(OWN_NOTES | JOB_NOTES);
 	job_rare(j)->warn_flags = m->warn_flags & (uint16_t)~WARN_SENT;
 	job_run(j)->warned = (m->warn_flags & WARN_SENT) != 0;
 	j->shared = shared_from(d);
@@ -210,7 +209,6 @@ void job_to_record(const struct job *j, struct job_record *m, struct arena *mem)
 	m->het_job_offset = j->rare->het_job_id ? j->rare->het_job_offset : 0;
 	m->bit_flags = j->bitflags & ~JOB_NOTES;
 	m->warn_flags = j->rare->warn_flags | (uint16_t)(j->run->warned ? WARN_SENT : 0);
-	m->state_reason_prev_db = j->reason;
 	m->time_min = j->rare->time_min_min == NO_VAL ? 0 : j->rare->time_min_min;
 	m->end_time_exp = j->run->end_time;
 	m->cpu_cnt = j->run->total_cpus;
@@ -220,7 +218,7 @@ void job_to_record(const struct job *j, struct job_record *m, struct arena *mem)
 	d->mem_update_margin = j->rare->mem_update_margin == NO_VAL16 ? 0 : j->rare->mem_update_margin;
 	d->cpus_per_task = j->cpus_per_task;
 	d->begin_time = j->rare->begin_time ? j->rare->begin_time : j->eligible_time;
-	d->features_use = 1;
+	d->features_use = FEATURES_ASKED;
 	d->plane_size = j->rare->plane_size;
 	d->orig_min_cpus = d->min_cpus;
 	d->orig_max_cpus = d->max_cpus;

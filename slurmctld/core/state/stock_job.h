@@ -10,6 +10,9 @@
 
 struct job_record;
 
+enum { WHOLE_REQUIRED = 1, WHOLE_USER = 2, WHOLE_MCS = 4, WHOLE_TOPO = 8 };     /* whole_node, from 24.05 on */
+enum { FEATURES_ASKED = 1, FEATURES_PREFERRED };                                /* features_use */
+
 /* j: new.  saved: when the record was made; what begins later has not begun. */
 void job_from_record(struct job *j, const struct job_record *m, int64_t saved);
 /* m: initialised; its texts are copies in mem. */

@@ -182,18 +182,18 @@ static void excluding(void)
 	ok(reply_rc(&w) == E_INVALID_NODE_NAME, "a count can only be assigned");
 	m = (struct suspend_exc_update_msg){ .update_str = "c[1-3]", .mode = 0 };
 	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_NODES, &m);
-	ok(reply_rc(&w) == 0 && streq(w.c->power.exc_nodes, "c[1-3]"), "assigned");
+	ok(reply_rc(&w) == 0 && streq(w.c->power.exc[EXC_NODES], "c[1-3]"), "assigned");
 	m = (struct suspend_exc_update_msg){ .update_str = "c2", .mode = 2 };
 	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_NODES, &m);
-	ok(streq(w.c->power.exc_nodes, "c[1,3]"), "one less");
+	ok(streq(w.c->power.exc[EXC_NODES], "c[1,3]"), "one less");
 	tick(&w, 1);
 	ok(streq(given(&w, "/s"), "c2,q1"), "takes effect: %s", given(&w, "/s"));
 	m = (struct suspend_exc_update_msg){ .update_str = "quantum,normal", .mode = 1 };
 	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_PARTS, &m);
-	ok(streq(w.c->power.exc_parts, "normal,quantum"), "partitions are added");
+	ok(streq(w.c->power.exc[EXC_PARTS], "normal,quantum"), "partitions are added");
 	m = (struct suspend_exc_update_msg){ .update_str = "normal", .mode = 2 };
 	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_PARTS, &m);
-	ok(streq(w.c->power.exc_parts, "quantum"), "and removed");
+	ok(streq(w.c->power.exc[EXC_PARTS], "quantum"), "and removed");
 	m = (struct suspend_exc_update_msg){ .update_str = "drain", .mode = 0 };
 	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_STATES, &m);
 	ask(&w, "c1", NODE_STATE_DRAIN);
@@ -214,7 +214,7 @@ static void excluded_after_reconfigure(const char *keys, const char *want)
 	rpc_as(&w, 0, REQUEST_SET_SUSPEND_EXC_NODES, &m);
 	ev.conf = w.conf;
 	step(&w, &ev);
-	ok(streq(w.c->power.exc_nodes, want), "a reconfigure leaves %s excluded", want);
+	ok(streq(w.c->power.exc[EXC_NODES], want), "a reconfigure leaves %s excluded", want);
 	world_end(&w);
 }
 
