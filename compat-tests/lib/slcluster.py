@@ -600,6 +600,12 @@ class Cluster:
                    [self.program(rel, "slurmctld"), "-D", *(flags or ("-i",))],
                    user="slurm", env=env)
 
+    def ctld_command(self, *args: str) -> tuple[int, str]:
+        """Our slurmctld with these arguments where the daemon runs, as root: its exit code, and what it has printed."""
+        with open(self.path("out", "move"), "w+", errors="replace") as said:
+            _, status = os.waitpid(self.spawn("move", "ours", "a", "slurmctld", [self.program("ours", "slurmctld"), *args]), 0)
+            return os.waitstatus_to_exitcode(status), said.read()
+
     def confinement(self):
         """What stands before a command that shall run as in a container of Docker, on an old kernel."""
         path = self.path("slconfine")

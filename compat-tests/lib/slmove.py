@@ -114,12 +114,7 @@ class Site:
     # ------------------------------------------------------------ moving
 
     def command(self, *args):
-        """Our slurmctld with these arguments where the daemon runs, as root."""
-        open(self.c.path("out", "move"), "w").close()
-        pid = self.c.spawn("move", "ours", "a", "slurmctld",
-                           [self.c.program("ours", "slurmctld"), *args])
-        _, status = os.waitpid(pid, 0)
-        return os.waitstatus_to_exitcode(status), slurp(self.c.path("out", "move"))
+        return self.c.ctld_command(*args)
 
     def state(self):
         return self.c.meta["conf"].get("StateSaveLocation", "{dir}/state").replace("{dir}", self.c.dir)

@@ -72,6 +72,7 @@ class Half(slcluster.Cluster):
         self.sight = sight.Sight(self.dir, self.environment)
         self.processes = traces.Processes(self.path("shared"))
         self.refused: set[str] = set()
+        self.moves = False              # its slurmctld is swapped where others are only restarted
         self.others = False             # the accounts may have other people than at first
 
     # ------------------------------------------------------------ daemons
@@ -81,7 +82,7 @@ class Half(slcluster.Cluster):
 
     def spawn(self, name: str, *where: Any, env: dict[str, str] | None = None, **how: Any) -> int:
         """Slurm's daemons have the cluster's clock."""
-        if name in (*site.NAMES, "slurmctld", "slurmdbd"):
+        if name in (*site.NAMES, "slurmctld", "slurmdbd", "move"):
             env = {**(env or {}), **self.clock.env, "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
         return super().spawn(name, *where, env=env, **how)
 
@@ -256,12 +257,32 @@ class Half(slcluster.Cluster):
         said = self.run(self.clients, ["scontrol", "reconfigure"], timeout=30)
         return Said(said.returncode, said.stdout, said.stderr)
 
+    def move(self) -> str:
+        """The state of a slurmctld that has ended goes from ours to stock's, or back.  Returns why it does not."""
+        state, other, leaves = self.path("state"), self.path("moved"), self.meta["ctld"] == "ours"
+        if not os.path.exists(self.program("ours", "slurmctld")):
+            self.install()
+        if not leaves:
+            os.rename(state, other)
+        status, said = self.ctld_command(*(("--export", self.release) if leaves else ("--import",)), other)
+        if leaves == (status == 0):
+            shutil.rmtree(state, ignore_errors=True)
+            os.rename(other, state)
+        shutil.rmtree(other, ignore_errors=True)
+        if status:
+            return said or f"status {status}"
+        self.meta["ctld"] = self.release if leaves else "ours"
+        return ""
+
     def restart(self, name: str, *flags: str) -> Said:
         """A daemon ends as its service is stopped, and starts again."""
         if not self.kill(name, wait=20):
             return Said(1, "", f"{name} does not end")
         if name == "slurmctld":
-            self.start_ctld()
+            moves = [self.move() for word in flags if word == "moved" and self.moves]
+            self.start_ctld(*["-R"] * bool(flags))
+            if any(moves):
+                return Said(1, "", "".join(moves))
         elif name == "slurmdbd":
             self.dbd.start_dbd()
             self.dbd.wait()
@@ -302,7 +323,7 @@ class Half(slcluster.Cluster):
         self.refused.clear()
         if changed or len(self.sight.old) > OLD_MAX:        # every answer has them
             self.kill("slurmctld", wait=20) or self.kill("slurmctld", signal.SIGKILL)
-            self.meta.update(conf or {})
+            self.meta.update(conf or {}, ctld=self.daemons)
             self.files = {} if conf else self.files
             self.write_conf(FirstJobId=str(self.last_id + 20))
             shutil.rmtree(self.path("state"))

@@ -11,8 +11,8 @@ from known import Differences
 from pair import QUIET, SOON, Pair, either, whole
 from site_of_both import NAMES
 
-JOLTS = ("crash", "restart", "reconfigure", "nodes", "accounts")
-OF_CONTROLLER = "crash restart reconfigure"
+JOLTS = ("crash", "restart", "reconfigure", "nodes", "accounts", "move")
+OF_CONTROLLER = "crash restart reconfigure move"
 # After such a line these jolts are meant to show, so the round has no more of them: (jolts, line, why)
 NOTICED = (
     ("reconfigure", r"scontrol (update|create|delete) ?(part|node\S+ .*(features|weight|gres|cpubind|topology)=)", "slurm.conf is read again"),
@@ -22,10 +22,11 @@ NOTICED = (
     (OF_CONTROLLER, "^kill |state=noresp", "every node is asked at once"),
     (OF_CONTROLLER, "GrpTRESMins|GrpWall", "usage is reckoned at once, not after PriorityCalcPeriod"),
     (f"{OF_CONTROLLER} nodes", "^conf ReturnToService=2| -k ", "a node that was set down registers"),
-    ("crash restart", r"--comment=\S*log_slurmctld", "a program that was running is run again"),
+    ("crash restart move", r"--comment=\S*log_slurmctld", "a program that was running is run again"),
+    ("move", r"scontrol (update|create) ?(node|part).*(weight|gres|mem\w+)=", "stock's state does not have it"),
     ("nodes", r"--comment=\S*log_slurmd", "the same"),
 )
-FORGOTTEN = "jobcomp STATEREASONPREV"       # the journal does not keep what a job has waited for earlier
+FORGOTTEN = "jobcomp STATEREASONPREV"       # a new reason alone is not written to the journal
 ASKED = {
     "triggers": "strigger --get | cut -c9-",
     "priorities": "sprio -h -o '%i %r %Y %J %P %Q %T %N %S'",
@@ -36,8 +37,10 @@ ASKED = {
 }
 
 
-def jolt(half: Half, how: str) -> None:
-    """One of JOLTS; it is over when the daemons answer again."""
+def jolt(half: Half, how: str) -> str:
+    """One of JOLTS; it is over when the daemons answer again.  Returns what was refused."""
+    if how == "move":
+        return half.restart("slurmctld", "moved", "moved").err
     if how == "reconfigure":
         half.type("root# scontrol reconfigure")
     elif how == "accounts":
@@ -52,6 +55,7 @@ def jolt(half: Half, how: str) -> None:
         if how == "crash":
             half.kill("slurmctld", signal.SIGKILL)
         half.restart("slurmctld")
+    return ""
 
 
 def other_nodes(found: Differences) -> bool:
@@ -83,8 +87,9 @@ class Jolted(Pair):
             return self.settle()
         if found or any(re.search(what, told, re.I) for jolts, what, _ in NOTICED if self.how in jolts for told in self.told()):
             return seen, found
-        jolt(self.halves[1], self.how)
-        return self.settle(quiet, 0)
+        refusal = jolt(self.halves[1], self.how)
+        self.changed |= bool(refusal)
+        return (seen, {("command", "err"): ("", refusal)}) if refusal else self.settle(quiet, 0)
 
     def books(self) -> Differences:
         def asked(half: Half) -> sight.Seen:

@@ -165,7 +165,7 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE, "edit": rarer.EDITS,
          "pass": later.PASS, "away": later.AWAY, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
          "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES, "move": dials.MOVES, "rebook": dials.REBOOK,
-         "joiner": ways.JOINERS, "nested": around.NESTED, "turn": dials.TURNS, **composed.POOLS}
+         "joiner": ways.JOINERS, "nested": around.NESTED, "turn": dials.TURNS, "swap": ["restart slurmctld moved"], **composed.POOLS}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
@@ -175,7 +175,7 @@ TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps":
           "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# ",
           "move": TYPED["update"], "rebook": TYPED["reserve"], "nested": "in {R}: ",
           "claim": TYPED["reserve"], "shift": TYPED["update"], "tree": "root# sacctmgr -i ",
-          "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes", "joiner", "turn"), "")}
+          "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes", "joiner", "turn", "swap"), "")}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
           "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh")}
@@ -274,6 +274,7 @@ AREAS = {
     "shifts": area("sbatch=34 shift=56 cancel=10", "cpu=.5 time=.5 when=.8"),
     "contests": area("sbatch=52 end=36 turn=12", "anyqos=.6 anywhere=.55", 0)._replace(panels=dials.CONTESTS),
     "trees": area("tree=100", ""),
+    "swaps": area("sbatch=40 end=12 swap=14 step=4 update=4 order=4 cancel=2", "cpu=.6 mem=.3 time=.2", .1),
     "bookless": area("sbatch=44 end=14 step=4 update=8 rareupdate=5 order=5 cancel=4 reserve=6 partition=5 node=3 tool=2",
                      "cpu=.6 mem=.2 time=.2 who=.5 when=.2 rare=.2 reserved=.1 license=.1 array=.1", .2, **rarer.BOOKLESS)._replace(
         sites=1, lines=rarer.rows("PriorityType=priority/basic PriorityType=priority/multifactor EnforcePartLimits=ALL")),
