@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A site with GPUs and accounts swaps its controller, in and back.  Its nodes and slurmdbd stay stock's."""
+"""A site with GPUs and accounts swaps its controller, in and back, and then its slurmdbd.  Its nodes stay stock's."""
 # own
 # takes 150
 # limit 1200
@@ -12,6 +12,7 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(HERE / "lib"), str(HERE / "twin.d")]
+import sldbd  # noqa: E402
 from half import Half  # noqa: E402
 from sltest import DAEMONS, REL, main, same, skip, wait_for  # noqa: E402
 
@@ -57,6 +58,24 @@ def accounts(site):
     shows("sacct -anP -o alloctres | grep -o gpu=.", ["gpu=2"] * 4, "and the GPUs of jobs and their scripts")
 
 
+def database(site):
+    def books():
+        return site.type("root# sacct -aP -o ALL; sacct -a --json | grep -A3 memory_per; sacctmgr -P list assoc; sacctmgr -P list qos").out.splitlines()
+
+    site.type("root# scancel -t PD -u alice; scancel -u alice")
+    wait_for(lambda: not site.type("root# squeue -h; sacct -an -o state | grep ING").out, 30, .5)
+    site.kill("slurmctld")
+    before = books()
+    site.kill("slurmdbd")
+    dump, ours = site.path("dump.sql"), sldbd.Dbd(site, "ours")
+    subprocess.run(["mariadb-dump", "--no-defaults", f"--socket={site.dbd.sock}", f"--result-file={dump}", "slurm_acct_db"], check=True)
+    ours.write_conf()
+    os.waitpid(site.spawn("import", "ours", "a", "slurmctld", [site.program("ours", "slurmdbd"), "--import", dump], user="slurm"), 0)
+    ours.start_dbd()
+    ours.wait()
+    same(books(), before, "our slurmdbd shows every field of stock's dump", site.said("import"))
+
+
 def swaps():
     if DAEMONS != "ours":
         return skip("a move", "it is made with our slurmctld")
@@ -67,6 +86,7 @@ def swaps():
         try:
             site.up()
             accounts(site)
+            database(site)
         finally:
             site.stop()
     if REL == "26.05":

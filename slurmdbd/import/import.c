@@ -131,7 +131,7 @@ static void value_bind(struct import *m, struct query *q, const char *text, cons
 	} else if (v.text && v.number && strpbrk(v.text, ".eE")) {
 		query_real(q, text, strtod(v.text, NULL));
 	} else if (v.text && v.number) {
-		query_int(q, text, strtoll(v.text, NULL, 10));
+		query_int(q, text, (int64_t)strtoull(v.text, NULL, 10));       /* SLUIDs and memory for each CPU use all 64 bits */
 	} else {
 		query_str(q, text, v.text);
 	}
