@@ -11,6 +11,7 @@
 #include "slurmctld/core/job/show.h"
 #include "slurmctld/core/state/depend_list.h"
 #include "slurmctld/core/state/past.h"
+#include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/state/stock_job.h"
 #include "slurmctld/core/state/tres.h"
 #include "slurmctld/import/export_i.h"
@@ -357,6 +358,7 @@ static void holdings_fill(struct export *x, const struct job *j, struct job_reco
 
 static void record_fill(struct export *x, const struct job *j, struct job_record *m)
 {
+	const struct resv *resv = resv_of_job(x->core, j);
 	struct arena *mem = &x->eff.mem;
 
 	wire_init(&job_record_desc, m);
@@ -370,6 +372,7 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 	m->db_index = j->run->db_index ? j->run->db_index : j->sluid;
 	if (wire_version_in(x->release, NUMBERS_JOBS) && m->db_index > UINT32_MAX)
 		m->db_index = 0;
+	m->resv_id = resv ? resv->id : 0;
 	m->billable_tres = job_billing(j);
 	m->tres_alloc_str = tres_text(x, job_str(j, JS_TRES_ALLOC));
 	m->tres_req_str = tres_text(x, job_str(j, JS_TRES_REQ));
