@@ -106,18 +106,18 @@ void import_step_gres(const struct core *c, const struct step_record *r, uint32_
 void import_node_gres(struct core *c, const struct node_record *r, struct node *n)
 {
 	struct gres_conf_rec *told = mem_alloc((r->gres_list_count + 1) * sizeof *told);
-	uint32_t count = 0;
+	uint32_t names = 0;
 
 	for (uint32_t i = 0; i < r->gres_list_count; i++) {
 		const struct gres_node_rec *g = &r->gres_list[i];
 		uint32_t t = type_of(c, g->plugin_id, NULL);
 
 		if (t != UINT32_MAX && g->gres_bitmap_size && !conf_gres_shared(c->gres_name[t]))
-			told[count++] = (struct gres_conf_rec){ .magic = GRES_MAGIC, .plugin_id = g->plugin_id, .name = c->gres_name[t],
+			told[names++] = (struct gres_conf_rec){ .magic = GRES_MAGIC, .plugin_id = g->plugin_id, .name = c->gres_name[t],
 								.count = g->gres_bitmap_size, .config_flags = CONF_GRES_FILE };
 	}
-	if (count) {
-		node_gres_note(c, n, told, count);
+	if (names) {
+		node_gres_note(c, n, told, names);
 		n->devices->outdated = true;
 	}
 	free(told);
