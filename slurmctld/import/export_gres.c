@@ -193,7 +193,7 @@ static uint64_t reserved_add(struct export *x, const struct resv *r, uint32_t t,
 }
 
 /* Stock shows a job only the record of the very type that it names.  So that of the bare name repeats the devices
- * of all types, without counting them. */
+ * of all types, and asks for none. */
 void export_resv_gres(struct export *x, const struct resv *r, struct saved_resv *s)
 {
 	const struct core *c = x->core;
@@ -201,14 +201,13 @@ void export_resv_gres(struct export *x, const struct resv *r, struct saved_resv 
 	s->gres = arena_alloc(&x->eff.mem, (c->gres_type_count + 1) * sizeof *s->gres);
 	for (uint32_t t = 0; r->gres && t < r->gres_types; t++) {
 		struct gres_job_rec *g = &s->gres[s->gres_count];
-		uint64_t repeated = 0;
 
 		reserved_begin(x, t, g);
 		g->total_gres = g->gres_per_job = reserved_add(x, r, t, g);
-		for (uint32_t k = 0; k < r->gres_types && !g->type_name && !g->total_gres; k++)
+		for (uint32_t k = 0; k < r->gres_types && !g->type_name && !g->gres_per_job; k++)
 			if (streq(c->gres_name[k], c->gres_name[t]))
-				repeated += reserved_add(x, r, k, g);
-		s->gres_count += g->total_gres || repeated;
+				g->total_gres += reserved_add(x, r, k, g);
+		s->gres_count += g->total_gres != 0;
 	}
 	if (s->gres_count)
 		s->flags |= RESV_HAS_GRES;

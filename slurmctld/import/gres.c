@@ -139,8 +139,9 @@ void import_resv_gres(const struct core *c, const struct saved_resv *s, uint32_t
 		const struct gres_job_rec *g = &s->gres[i];
 		uint32_t t = type_of(c, g->plugin_id, g->type_name);
 
-		/* without total_gres it repeats others: see export_resv_gres() */
-		if (t == UINT32_MAX || !g->total_gres || at >= g->gres_cnt_node_alloc_count || !g->gres_cnt_node_alloc[at])
+		if (!g->gres_per_job && !g->gres_per_node)      /* it repeats others: see export_resv_gres() */
+			continue;
+		if (t == UINT32_MAX || at >= g->gres_cnt_node_alloc_count || !g->gres_cnt_node_alloc[at])
 			continue;
 		if (!resv_gres_of(r, n->index))
 			resv_gres_alloc(c, r, n->index);
