@@ -68,6 +68,7 @@ def add(name, args, ends, run=None, **kw):
 
 DONE, STEP = ("COMPLETED", "0:0"), "srun --overlap bash -c '" + WAIT + "'"
 held, runs = [], []
+at = int(time.time())           # stock's sshare lacks what running jobs have used since its last PriorityCalcPeriod
 for i in range(SETS):
     user = ("alice", "bob")[i % 2]
     a = add(f"step{i}", "-p normal -n1 --mem=20", DONE, STEP, user=user)
@@ -93,7 +94,7 @@ check("scontrol create reservation reservationname=days start=now+2days duration
       "nodes=c1,c2 partition=normal flags=daily", "a reservation", out=None, c=c)
 wait_for(lambda: len(s.steps()) >= 8, 20, 1)
 
-at, used = int(time.time()), shares()        # usage grows by whole seconds of the clock
+used = shares()
 c.kill("slurmdbd")              # what ends now is told later
 early = next(j for j, w in want.items() if w[0] == "FAILED" and job(j, c).get("JobState") == "RUNNING")
 run(f"scancel {early}", c=c)

@@ -102,6 +102,7 @@ static enum err all_read(struct import *im, struct effects *rows, struct err_tex
 		e = import_resvs(im, why);
 	if (!e)
 		e = jobs_read(im, &jobs, why);
+	assoc_take_back_ended(im->core);
 	if (!e)
 		e = import_triggers(im, why);
 	if (!e)

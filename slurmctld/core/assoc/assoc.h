@@ -227,6 +227,8 @@ void assoc_parts_follow(struct core *c);
 void assoc_recount(struct core *c);
 /* At a start: the saved sums are of the last PriorityCalcPeriod, and jobs have run since. */
 void assoc_catch_up(struct core *c);
+/* Sums of Slurm have the jobs that have ended since share_last, which assoc_catch_up() would add again. */
+void assoc_take_back_ended(struct core *c);
 /* The clock is set back: minutes that are left are counted from now. */
 void assoc_clock_back(struct core *c, int64_t now);
 /* Resource seconds that running jobs may still use. */

@@ -479,7 +479,7 @@ static void charge_until(struct core *c, const struct job *j, int64_t until)
 	struct qos *q, *p;
 
 	k->counted = c->now;
-	if (sec <= 0 || j->state & JOB_POWER_UP_NODE)
+	if (sec * k->factor <= 0 || j->state & JOB_POWER_UP_NODE)      /* the factor is negative to take back */
 		return;
 	q = qos_find(c, k->qos_id);
 	p = k->part_qos_id != k->qos_id ? qos_find(c, k->part_qos_id) : NULL;
@@ -504,17 +504,30 @@ void share_count_job(struct core *c, struct job *j)
 		charge_count(c, j, true);
 }
 
+static void charge_ended(struct core *c, struct job *j, int sign)
+{
+	if (j->run->end_time <= c->share_last || !job_str(j, JS_TRES_ALLOC))
+		return;
+	charge_new(c, j);
+	charge_price(c, j, j->charge);
+	j->charge->counted = c->share_last;
+	j->charge->factor *= sign;
+	charge_until(c, j, j->run->end_time);
+	charge_drop(j);
+}
+
 void assoc_catch_up(struct core *c)
 {
-	for (struct job *j = c->job_first; j && c->share_last; j = j->next) {
-		if (j->charge) {
+	for (struct job *j = c->job_first; j && c->share_last; j = j->next)
+		if (j->charge)
 			j->charge->counted = c->share_last;
-		} else if (j->run->end_time > c->share_last && job_str(j, JS_TRES_ALLOC)) {
-			charge_new(c, j);
-			charge_price(c, j, j->charge);
-			j->charge->counted = c->share_last;
-			charge_until(c, j, j->run->end_time);
-			charge_drop(j);
-		}
-	}
+		else
+			charge_ended(c, j, 1);
+}
+
+void assoc_take_back_ended(struct core *c)
+{
+	for (struct job *j = c->job_first; j && c->accounts && c->share_last; j = j->next)
+		if (job_is_finished(j) && !j->charge)
+			charge_ended(c, j, -1);
 }
