@@ -35,7 +35,7 @@ void uids_fini(struct uids *u);
 
 /* Limits of "1001=2" are made "gres/gpu=2": the service numbers what a cluster counts. */
 void accounts_name_tres(const struct dbd_names *names, struct arena *mem, struct accounts_lists *l);
-/* And back. */
+/* Limits of "gres/gpu=2" are made "1001=2" again, for --export. */
 void accounts_number_tres(const struct dbd_names *names, struct arena *mem, struct accounts_lists *l);
 /* All of them, in mem, with the uids that this host has for their names.  Blocks. */
 enum err accounts_read(struct dbd_conn *k, const struct conf *conf, struct uids *known,

@@ -26,7 +26,7 @@ static void parts_add(struct export *x, struct gres_bit_counts *to, const struct
 		to->v[b] += more->v[b];
 }
 
-/* For so many nodes, with nothing yet. */
+/* Gives a record empty lists for n nodes. */
 static void places_make(struct export *x, uint32_t n, struct gres_job_rec *g)
 {
 	struct arena *mem = &x->eff.mem;

@@ -33,7 +33,7 @@ enum err export_file(struct export *x, const char *name, struct err_text *why);
 enum err export_jobs(struct export *x, struct err_text *why);
 
 /* ---- export_gres.c ---------------------------------------------------------------- */
-/* Both when m has what the job holds. */
+/* The gres of a job's request and of its steps; m must have the job's own gres already. */
 void export_gres_asked(struct export *x, const struct job *j, struct job_record *m);
 void export_step_gres(struct export *x, const struct job *j, const struct step *s, struct job_record *m, struct step_record *r);
 void export_resv_gres(struct export *x, const struct resv *r, struct saved_resv *s);

@@ -36,7 +36,7 @@ void import_address(const char *host, struct wire_addr *out);
 
 /* ---- gres.c: `at` is a node's place in the lists of the record ---------------------- */
 void import_share_gres(const struct core *c, const struct job_record *m, uint32_t at, struct arena *mem, struct job_share *s);
-/* Of the step's i-th node. */
+/* Takes the gres that a step has on its i-th node. */
 void import_step_gres(const struct core *c, const struct step_record *r, uint32_t at, struct step *s, uint32_t i);
 /* Devices of the node have numbers, and no job gets one until the node has told which it has. */
 void import_node_gres(struct core *c, const struct node_record *r, struct node *n);

@@ -42,7 +42,7 @@ static void limits_read(struct job *j, const struct acct_limits_set *l)
 		j->bitflags |= JOB_QOS_GRANTED;
 }
 
-/* By MaxMemPerCPU. */
+/* What the job had asked for before MaxMemPerCPU raised its CPUs. */
 static void raised_read(struct job *j, const struct job_details_record *d)
 {
 	uint16_t task_cpus = d->orig_cpus_per_task && d->orig_cpus_per_task != NO_VAL16 ? d->orig_cpus_per_task : 1;
@@ -120,7 +120,7 @@ static void limits_write(const struct job *j, struct acct_limits_set *l, struct 
 		l->tres[l->tres_count] = j->bitflags & lift_of[l->tres_count] ? SET_BY_ADMIN : 0;
 }
 
-/* The one in which it runs comes first. */
+/* A job's partitions, with the one in which it runs first. */
 static const char *partitions_text(const char *own, const char *all, struct arena *mem)
 {
 	const char *text = own;

@@ -121,7 +121,7 @@ uint32_t cpu_groups(struct effects *out, const struct job *j, uint16_t **value,
 /* The job's gres as credentials and step managers get them. */
 void job_gres_fill(struct core *c, struct effects *out, const struct job *j,
 		   struct gres_job_rec **list, uint32_t *count);
-/* Those of a step, with a place for each node of its job. */
+/* A step's gres as credentials and --export have them, with a place for each node of its job. */
 struct gres_step_rec;
 void step_gres_fill(struct core *c, struct effects *out, const struct job *j,
 		    const struct step *s, struct gres_step_rec **list, uint32_t *count);

@@ -124,7 +124,7 @@ void resv_count_cores(const struct core *c, const struct resv *r, uint32_t *core
 		      uint32_t *cpus);
 /* Its CPUs, gres and licenses, by core->tres. */
 void resv_tres(const struct core *c, const struct resv *r, uint64_t *v);
-/* The same as "cpu=4,gres/gpu=1"; NULL for nothing. */
+/* What a reservation holds, as "cpu=4,gres/gpu=1"; NULL for nothing. */
 char *resv_tres_text(const struct core *c, const struct resv *v, struct arena *mem);
 /* From core_text and dev_text, for the nodes as they are now. */
 void resv_cores_settle(const struct core *c, struct resv *r);
