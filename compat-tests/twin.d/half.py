@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One of the two clusters: stock daemons of a release, or ours.  What jobs find on their nodes is of that
+"""One of the two clusters: stock daemons of a release, ours, or some of each.  What jobs find on their nodes is of that
 release on both, and so are the clients, unless older ones are asked for."""
 import errno
 import glob
@@ -43,6 +43,16 @@ def with_options(lines: str, first: str, options: list[str]) -> str:
     return "".join(changed)
 
 
+def of_each(daemons: str) -> dict[str, str]:
+    """Whose "ctld", "dbd" and node daemons are, by words such as "ours,dbd=26.05,a1=26.05"; "slurmd" is all nodes."""
+    rest, *words = daemons.split(",")
+    named = dict(word.partition("=")[::2] for word in words)
+    each = {"ctld": rest, "dbd": rest} | dict.fromkeys(site.NAMES, named.pop("slurmd", rest))
+    if named.keys() - each.keys():
+        raise slcluster.ClusterError(f"no such daemon: {', '.join(named.keys() - each.keys())}")
+    return each | named
+
+
 class Half(slcluster.Cluster):
     """A cluster with accounting on which lines of a stream are typed."""
 
@@ -50,15 +60,16 @@ class Half(slcluster.Cluster):
         os.makedirs(directory, 0o755)
         super().__init__(directory)
         self.daemons, self.release, self.clients = daemons, release, clients
+        self.whose = of_each(daemons)
         self.files: dict[str, str] = {}
         self.clock = Clock(self.path("clock"))
         for n in range(4):
             os.makedirs(self.path("dev"), exist_ok=True)
             os.symlink("/dev/null", self.path("dev", f"x{n}"))
-        self.create(daemons, node_lines=site.node_lines(slcluster.ADDR), part_lines=site.partitions(release),
+        self.create(self.whose["ctld"], node_lines=site.node_lines(slcluster.ADDR), part_lines=site.partitions(release),
                     gres=site.GRES, conf={**slcluster.QUICK, **sldbd.ACCT, **site.CONF, "FirstJobId": str(site.FIRST_ID)})
-        self.last_id, self.dbd = site.FIRST_ID, sldbd.Dbd(self, daemons)
-        self.meta["nodes"] = dict.fromkeys(site.NAMES, daemons)
+        self.last_id, self.dbd = site.FIRST_ID, sldbd.Dbd(self, self.whose["dbd"])
+        self.meta["nodes"] = {n: self.whose[n] for n in site.NAMES}
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
         for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV),
@@ -67,7 +78,8 @@ class Half(slcluster.Cluster):
             with open(self.path("shared", name), "w") as f:
                 f.write(text)
             os.chmod(self.path("shared", name), 0o755)
-        if daemons == "ours":
+        if "ours" in self.whose.values():
+            self.install()
             self.libraries(self.release)
         self.sight = sight.Sight(self.dir, self.environment)
         self.processes = traces.Processes(self.path("shared"))
@@ -96,7 +108,7 @@ class Half(slcluster.Cluster):
         files = {name: site.FILES[name, conf.pop(name)] for name in list(conf) if name.endswith((".conf", ".yaml"))}
         self.files = self.files | files
         super().write_conf(**changes)
-        for release in {"ours", self.release, self.clients}:
+        for release in {"ours", self.release, self.clients, *self.whose.values()}:
             for path in glob.glob(self.path("etc", release, "*.yaml")):     # no key switches these off
                 os.unlink(path)
             for name, text in self.files.items():
@@ -105,8 +117,8 @@ class Half(slcluster.Cluster):
 
     def start_node(self, node: str, *flags: str, release: str | None = None) -> None:
         """Our node daemons see the file tree of the release, so that jobs find the same srun."""
-        if self.daemons != "ours":
-            super().start_node(node, *flags)
+        if (release or self.meta["nodes"][node]) != "ours":
+            super().start_node(node, *flags, release=release)
         else:
             self.start_node_in(self.release, node, *flags)
 
@@ -274,6 +286,26 @@ class Half(slcluster.Cluster):
         self.meta["ctld"] = self.release if leaves else "ours"
         return ""
 
+    def restore(self) -> str:
+        """slurmctld goes on from a backup that was taken while it ran.  Returns why it does not."""
+        saved = self.path("run", "backup")
+        status, said = self.ctld_command("--backup", saved)
+        if not status:
+            self.kill("slurmctld", signal.SIGKILL)
+            self.empty_state()
+            status, said = self.ctld_command("--restore", saved)
+            os.unlink(saved)
+            self.restart("slurmctld")
+        return said or f"status {status}" if status else ""
+
+    def empty_state(self) -> None:
+        """StateSaveLocation, as on the first day."""
+        shutil.rmtree(self.path("state"))
+        os.mkdir(self.path("state"))
+        shutil.copystat(self.path("log"), self.path("state"))
+        owner = os.stat(self.path("log"))
+        os.chown(self.path("state"), owner.st_uid, owner.st_gid)
+
     def restart(self, name: str, *flags: str) -> Said:
         """A daemon ends as its service is stopped, and starts again."""
         if not self.kill(name, wait=20):
@@ -323,14 +355,10 @@ class Half(slcluster.Cluster):
         self.refused.clear()
         if changed or len(self.sight.old) > OLD_MAX:        # every answer has them
             self.kill("slurmctld", wait=20) or self.kill("slurmctld", signal.SIGKILL)
-            self.meta.update(conf or {}, ctld=self.daemons)
+            self.meta.update(conf or {}, ctld=self.whose["ctld"])
             self.files = {} if conf else self.files
             self.write_conf(FirstJobId=str(self.last_id + 20))
-            shutil.rmtree(self.path("state"))
-            os.mkdir(self.path("state"))
-            shutil.copystat(self.path("log"), self.path("state"))
-            owner = os.stat(self.path("log"))
-            os.chown(self.path("state"), owner.st_uid, owner.st_gid)
+            self.empty_state()
             for name in site.NAMES if nodes_too else ():
                 self.kill(name, signal.SIGKILL)
             self.start_ctld()

@@ -11,20 +11,20 @@ from known import Differences
 from pair import QUIET, SOON, Pair, either, whole
 from site_of_both import NAMES
 
-JOLTS = ("crash", "restart", "reconfigure", "nodes", "accounts", "move")
-OF_CONTROLLER = "crash restart reconfigure move"
+JOLTS = ("crash", "restart", "reconfigure", "nodes", "accounts", "move", "backup", "hands", "none")
+OF_CONTROLLER = "crash restart reconfigure move backup"
 # After such a line these jolts are meant to show, so the round has no more of them: (jolts, line, why)
 NOTICED = (
     ("reconfigure", r"scontrol (update|create|delete) ?(part|node\S+ .*(features|weight|gres|cpubind|topology)=)", "slurm.conf is read again"),
     ("reconfigure", "strigger .*--reconfig", "the trigger goes off"),
-    ("reconfigure nodes", "^conf SuspendTime", "the daemon of a node that was powered down is still there, and registers"),
+    ("reconfigure nodes hands", "^conf SuspendTime", "the daemon of a node that was powered down is still there, and registers"),
     (OF_CONTROLLER, "scontrol update suspend|state=future", "slurm.conf is read again"),
     (OF_CONTROLLER, "^kill |state=noresp", "every node is asked at once"),
     (OF_CONTROLLER, "GrpTRESMins|GrpWall", "usage is reckoned at once, not after PriorityCalcPeriod"),
-    (f"{OF_CONTROLLER} nodes", "^conf ReturnToService=2| -k ", "a node that was set down registers"),
-    ("crash restart move", r"--comment=\S*log_slurmctld", "a program that was running is run again"),
+    (f"{OF_CONTROLLER} nodes hands", "^conf ReturnToService=2| -k ", "a node that was set down registers"),
+    ("crash restart move backup", r"--comment=\S*log_slurmctld", "a program that was running is run again"),
     ("move", r"scontrol (update|create) ?(node|part).*(weight|gres|mem\w+)=", "stock's state does not have it"),
-    ("nodes", r"--comment=\S*log_slurmd", "the same"),
+    ("nodes hands", r"--comment=\S*log_slurmd", "the same"),
 )
 FORGOTTEN = "jobcomp STATEREASONPREV"       # a new reason alone is not written to the journal
 ASKED = {
@@ -41,17 +41,21 @@ def jolt(half: Half, how: str) -> str:
     """One of JOLTS; it is over when the daemons answer again.  Returns what was refused."""
     if how == "move":
         return half.restart("slurmctld", "moved", "moved").err
+    if how == "backup":
+        return half.restore()
     if how == "reconfigure":
         half.type("root# scontrol reconfigure")
     elif how == "accounts":
         half.kill("slurmdbd", signal.SIGKILL)
         half.restart("slurmdbd")
-    elif how == "nodes":
+    elif how in ("nodes", "hands"):
         for node in filter(half.pid, NAMES):
             half.kill(node, signal.SIGKILL)
+            if how == "hands":
+                half.meta["nodes"][node] = half.release if half.meta["nodes"][node] == "ours" else "ours"
             half.start_node(node)
         time.sleep(.5)
-    else:
+    elif how != "none":
         if how == "crash":
             half.kill("slurmctld", signal.SIGKILL)
         half.restart("slurmctld")

@@ -59,7 +59,7 @@ class Pair:
         self.halves = [Half(f"{directory}/{name}", daemons, release, clients)
                        for name, daemons in (("stock", self.reference or release), ("other", other))]
         self.halves[1].moves = True
-        if other == "ours" and not self.reference and release != newest.RELEASE:
+        if self.halves[1].whose["ctld"] == "ours" and not self.reference and release != newest.RELEASE:
             self.halves.append(Half(f"{directory}/newest", newest.RELEASE, newest.RELEASE, newest.RELEASE))
         self.of_newest: sight.Seen = {}                 # what the newest release showed last where the two others differed
         self.as_newest: Differences = {}                # what differed at the last look as the newest release does
