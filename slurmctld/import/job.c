@@ -148,6 +148,7 @@ static void alloc_take(struct import *im, struct job *j, const struct job_record
 	p.whole_node = notes_whole_read(r->whole_node, im->release) & WHOLE_REQUIRED;
 	j->alloc = a = alloc_from_placement(c, &p);
 	bitset_free(p.cores);
+	alloc_threads_drop(c, j);
 	a->shares = job_shares(j);
 	a->charged = true;
 	a->yields_cores = job_base(j) == JOB_SUSPENDED;

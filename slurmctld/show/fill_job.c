@@ -190,20 +190,20 @@ static void fill_node_counts(const struct core *c, const struct job *j,
 		m->max_nodes = at_least(m->max_nodes, m->num_nodes);
 }
 
-static uint32_t completing_cpus(const struct job *j)
+static uint32_t completing_cpus(const struct core *c, const struct job *j)
 {
 	uint32_t n = 0;
 
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		if (bitset_test(j->alloc->completing, j->alloc->share[i].node))
-			n += j->alloc->share[i].cpus;
+			n += share_cpus_charged(c, j, &j->alloc->share[i]);
 	return n;
 }
 
-static void fill_cpu_counts(const struct job *j, struct job_info_members *m)
+static void fill_cpu_counts(const struct core *c, const struct job *j, struct job_info_members *m)
 {
-	if (job_is_completing(j) && job_is_pending(j) && j->alloc && completing_cpus(j)) {
-		m->num_cpus = completing_cpus(j);
+	if (job_is_completing(j) && job_is_pending(j) && j->alloc && completing_cpus(c, j)) {
+		m->num_cpus = completing_cpus(c, j);
 		return;
 	}
 	if (!job_is_pending(j) && j->run->total_cpus) {
@@ -342,7 +342,7 @@ static void fill_priorities(const struct core *c, const struct job *j, struct jo
 	struct part *part[JOB_PARTS_MAX];
 	struct job there;
 
-	if (!job_is_pending(j) || !j->priority || !list || !strchr(list, ','))
+	if (!job_is_pending(j) || !list || !strchr(list, ','))
 		return;
 	there = *j;
 	m->priority_array_count = job_parts(c, j, part, JOB_PARTS_MAX);
@@ -427,7 +427,7 @@ static void fill_requirements(const struct core *c, const struct job *j,
 	m->mem_update_delay = j->rare->mem_update_delay == NO_VAL16 ? 0 : j->rare->mem_update_delay;
 	m->mem_update_margin = j->rare->mem_update_margin == NO_VAL16 ? 0 : j->rare->mem_update_margin;
 	fill_shape(c, j, &m->mc_ptr);
-	fill_cpu_counts(j, m);
+	fill_cpu_counts(c, j, m);
 	fill_node_counts(c, j, m);
 }
 

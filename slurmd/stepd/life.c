@@ -833,7 +833,8 @@ static void manager_start(struct step *s)
 	const struct stepmgr_records *r = &s->prolog->stepmgr_records;
 	struct manage_config m = {
 		.base = s->base, .conf = s->conf, .records = r,
-		.cred = s->cred, .node_name = s->start.node_name,
+		.cred = s->cred, .node_name = s->start.node_name, .tres = s->start.tres,
+		.ctld_version = s->ctld.version_known ? s->ctld.version : WIRE_VERSION_KEPT,
 	};
 	struct err_text why = {""};
 

@@ -21,6 +21,7 @@
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/step/stepmgr.h"
 #include "slurmd/stepd/report/courier.h"
+#include "slurmd/stepd/report/relay.h"
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
 #include "wire/proto/cred.h"
@@ -207,22 +208,6 @@ static void stepmgr_server_answer(struct manage *m, const struct effect *e, enum
 	r->body = (struct wire_mem){ o->base, (uint32_t)o->len };
 }
 
-/* A record of a step for the accounting service: the controller passes it on.  After two bytes
- * with its release and two with its type comes the body. */
-static void to_accounting(struct manage *m, const struct effect *e)
-{
-	const struct conf *conf = m->cfg.conf;
-	struct dbd_relay relay;
-
-	if (e->table != TAB_RECORD || e->image_len < 4 || !conf_caller_count(conf))
-		return;
-	wire_init(&dbd_relay_desc, &relay);
-	relay.msg_type = (uint16_t)(e->image[2] << 8 | e->image[3]);
-	relay.data = (struct wire_mem){ e->image + 4, (uint32_t)e->image_len - 4 };
-	courier_send(m->records, &(struct courier_to){ .addr.port = conf->slurmctldport }, 1,
-		     WIRE_VERSION_KEPT, conf->slurm_uid, REQUEST_DBD_RELAY, &relay);
-}
-
 /* Replies go to r, when there is one. */
 static void carry_out(struct manage *m, const struct effects *out, enum wire_version v,
 		      struct stepd_reply *r, struct arena *mem, struct wire_out *o)
@@ -249,7 +234,8 @@ static void carry_out(struct manage *m, const struct effects *out, enum wire_ver
 			log_info("%s", e->text);
 			break;
 		case EFF_PUT:
-			to_accounting(m, e);
+			if (e->table == TAB_RECORD && conf_caller_count(m->cfg.conf))
+				relay_record(m->records, &m->cfg, e->image, e->image_len);
 			break;
 		default:        /* nothing is stored */
 			break;

@@ -24,6 +24,8 @@ struct manage_config {
 	const struct stepmgr_records *records;
 	const struct cred *cred;        /* of the extern step: who the user is */
 	const char *node_name;
+	const char *tres;               /* stepd_start.tres */
+	enum wire_version ctld_version;
 };
 
 /* E_FAIL: the records are of no use; requests are then refused with the reason. */

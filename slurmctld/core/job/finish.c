@@ -46,7 +46,8 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 
 	m->has_cred = 1;
 	cred_fill_job(c, out, j, &m->cred.cred);
-	m->details = arena_strdup(&out->mem, job_str(j, JS_STATE_DESC));
+	/* why a requeued job waits now is not why its run has ended */
+	m->details = job_is_pending(j) ? NULL : arena_strdup(&out->mem, job_str(j, JS_STATE_DESC));
 	m->derived_ec = j->run->derived_ec;
 	m->exit_code = j->run->exit_code;
 	gres_prep_fill(c, out, j, &m->job_gres_prep, &m->job_gres_prep_count);

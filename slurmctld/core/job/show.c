@@ -142,14 +142,14 @@ static uint32_t node_use(const struct job *j)
 
 /* CPUs of the cores that steps have for themselves. */
 static uint16_t cpus_in_steps(const struct job_alloc *a, const struct job_share *s,
-			      const struct node *n)
+			      const struct node *n, uint16_t held)
 {
 	uint32_t cores = 0, cpus;
 
 	for (uint32_t k = 0; a->cores_step && k < s->cores; k++)
 		cores += bitset_test(a->cores_step, s->core_off + k);
 	cpus = cores * (n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1);
-	return (uint16_t)(cpus < s->cpus ? cpus : s->cpus);
+	return (uint16_t)(cpus < held ? cpus : held);
 }
 
 void show_resources(const struct core *c, const struct job *j, struct job_resources *r,
@@ -165,7 +165,7 @@ void show_resources(const struct core *c, const struct job *j, struct job_resour
 	r->whole_node = a->whole_node;
 	r->node_req = node_use(j);
 	r->threads_per_core = j->rare->threads_per_core;
-	r->cr_type = c->conf->selecttypeparameters;
+	r->cr_type = part_cr_type(c, j->part);
 	r->cpus = arena_zalloc(mem, n * sizeof *r->cpus + 1);
 	r->cpus_used = arena_zalloc(mem, n * sizeof *r->cpus_used + 1);
 	r->memory_allocated = arena_zalloc(mem, n * sizeof *r->memory_allocated + 1);
@@ -181,8 +181,8 @@ void show_resources(const struct core *c, const struct job *j, struct job_resour
 		const struct job_share *s = &a->share[i];
 		const struct node *nd = c->node[s->node];
 
-		r->cpus[i] = s->cpus;
-		r->cpus_used[i] = cpus_in_steps(a, s, nd);
+		r->cpus[i] = share_cpus_held(c, j, s);
+		r->cpus_used[i] = cpus_in_steps(a, s, nd, r->cpus[i]);
 		r->memory_allocated[i] = s->mem_mb;
 		r->memory_used[i] = s->step_mem_mb;
 		if (k && r->sockets_per_node[k - 1] == nd->sockets &&
@@ -198,10 +198,10 @@ void show_resources(const struct core *c, const struct job *j, struct job_resour
 	r->sock_core_rep_count_count = k;
 	k = 0;
 	for (uint32_t i = 0; i < n; i++) {
-		if (k && r->cpu_array_value[k - 1] == r->cpus[i]) {
+		if (k && r->cpu_array_value[k - 1] == a->share[i].cpus) {
 			r->cpu_array_reps[k - 1]++;
 		} else {
-			r->cpu_array_value[k] = r->cpus[i];
+			r->cpu_array_value[k] = a->share[i].cpus;
 			r->cpu_array_reps[k++] = 1;
 		}
 	}

@@ -76,7 +76,9 @@ static void job_fill(struct core *c, struct effects *out, const struct job *j,
 	m->resv_port_cnt = m->details.resv_port_cnt = ports_count(j);   /* stock makes room for so many */
 	m->details.mem_update_delay = m->details.mem_update_margin = 0;         /* the controller sees to that */
 	job_record_resources(c, out, j, m);
-	m->tres_alloc_str = m->tres_req_str = tres_numbers(out, j);
+	m->tres_req_str = tres_numbers(out, j);
+	/* No energy is known yet.  Managers tell earlier controllers of ours by its absence (slurmd/stepd/report/relay.c). */
+	m->tres_alloc_str = arena_printf(&out->mem, "%s,3=%llu", m->tres_req_str, (unsigned long long)NO_VAL64);
 	m->origin_cluster = c->conf->clustername;
 }
 
@@ -123,7 +125,7 @@ void node_record_fill(struct core *c, struct effects *out, const struct node *n,
 	/* a daemon of ours speaks every release: no reason to choose an older one */
 	m->protocol_version = wire_version_number(node_is_ours(n) || !n->version_known ?
 						  release : n->version);
-	m->tpc = n->threads;
+	m->tpc = (uint16_t)node_tpc(n);
 	m->weight = n->weight;
 }
 

@@ -451,7 +451,7 @@ static void tres_fill(const struct core *c, struct effects *out, struct node_reg
 {
 	static const char *const fixed[TRES_FIXED] = { "cpu", "mem", "energy", "node", "billing", "fs/disk", "vmem", "pages" };
 
-	r->tres_list = arena_alloc(&out->mem, (TRES_FIXED + (TRES_SYSFS_ID - TRES_GPU_MEM_ID + 1)) * sizeof(*r->tres_list));
+	r->tres_list = arena_alloc(&out->mem, (c->tres_count + (TRES_SYSFS_ID - TRES_GPU_MEM_ID + 1)) * sizeof(*r->tres_list));
 	r->tres_list_count = 0;
 	for (uint32_t i = 0; i < TRES_FIXED; i++)
 		tres_append(out, r, i + 1, fixed[i]);
@@ -462,6 +462,10 @@ static void tres_fill(const struct core *c, struct effects *out, struct node_reg
 		if (tres_find(c, wanted, strlen(wanted)) != NO_VAL)
 			tres_append(out, r, id, tres_node_name(id));
 	}
+	/* Step managers, which need PrologFlags=Contain, account for the gres of steps. */
+	for (uint32_t t = TRES_FIXED; c->conf->prologflags & PROLOG_FLAG_CONTAIN && t < c->tres_count; t++)
+		if (tres_gres_number(c, t))
+			tres_append(out, r, tres_gres_number(c, t), arena_strdup(&out->mem, c->tres[t]));
 }
 
 static void node_reg_answer(const struct core *c, const struct core_event *ev, const struct node *n,

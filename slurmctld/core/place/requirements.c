@@ -579,10 +579,7 @@ enum err request_build(struct core *c, const struct job *j, const struct part *p
 	r->part = p;
 	r->uid = j->uid;
 	r->own = c->resv_first ? resv_of_job_in(c, j, p) : NULL;
-	r->cr_type = c->conf->selecttypeparameters;
-	if (p->cr_type)
-		r->cr_type = (uint16_t)((r->cr_type & ~(CR_CPU | CR_CORE | CR_SOCKET)) |
-					p->cr_type);
+	r->cr_type = part_cr_type(c, p);
 	r->mem_counts = r->cr_type & CR_MEMORY;
 	if (!(r->cr_type & (CR_CPU | CR_CORE | CR_SOCKET | CR_BOARD)))
 		r->cr_type |= CR_CPU;

@@ -421,6 +421,42 @@ void alloc_release_all(struct core *c, struct job *j)
 		alloc_release_node(c, j, i);
 }
 
+/* Threads of each core that the job uses on n; all of them where CPUs are given out one by one. */
+static uint32_t threads_of_job(const struct core *c, const struct job *j, const struct node *n)
+{
+	uint32_t asked = j->rare->threads_per_core, all = node_tpc(n);
+
+	return asked && asked < all && part_cr_type(c, j->part) & (CR_CORE | CR_SOCKET) ? asked : all;
+}
+
+static uint32_t cores_held(const struct job *j, const struct job_share *s)
+{
+	return bitset_count_range((j->alloc ? j->alloc : j->run->past)->cores, s->core_off, s->cores);
+}
+
+uint16_t share_cpus_held(const struct core *c, const struct job *j, const struct job_share *s)
+{
+	const struct node *n = c->node[s->node];
+
+	return threads_of_job(c, j, n) < node_tpc(n) ? (uint16_t)(cores_held(j, s) * node_tpc(n)) : s->cpus;
+}
+
+uint16_t share_cpus_charged(const struct core *c, const struct job *j, const struct job_share *s)
+{
+	return j->alloc->whole_node ? core_spec_cpus_left(c->node[s->node]) : share_cpus_held(c, j, s);
+}
+
+void alloc_threads_drop(const struct core *c, struct job *j)
+{
+	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
+		struct job_share *s = &j->alloc->share[i];
+		uint32_t used = threads_of_job(c, j, c->node[s->node]), cpus = cores_held(j, s) * used;
+
+		if (used < node_tpc(c->node[s->node]) && cpus < s->cpus)
+			s->cpus = (uint16_t)cpus;
+	}
+}
+
 void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 {
 	struct job_alloc *a = j->alloc;
@@ -431,6 +467,7 @@ void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 	for (uint32_t i = 0; i < a->node_count; i++)
 		stay += !bitset_test(gone, a->share[i].node);
 	prolog = a->prolog ? bitset_new(stay) : NULL;
+	a->total_cpus = 0;
 	for (uint32_t i = 0; i < a->node_count; i++) {
 		struct job_share *s = &a->share[i];
 		struct node *n = c->node[s->node];
@@ -438,6 +475,7 @@ void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 		if (!bitset_test(gone, s->node)) {
 			if (prolog && bitset_test(a->prolog, i))
 				bitset_set(prolog, kept);
+			a->total_cpus += share_cpus_charged(c, j, s);
 			s->core_off = off;
 			off += s->cores;
 			a->share[kept++] = *s;
@@ -446,7 +484,6 @@ void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 		alloc_weigh(c, j, s, false);
 		if (a->shares_cores)
 			n->overlaid_jobs--;
-		a->total_cpus -= s->cpus;
 		bitset_clear(a->nodes, s->node);
 		assert(n->run_jobs);
 		n->run_jobs--;

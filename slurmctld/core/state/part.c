@@ -368,3 +368,10 @@ struct part *part_next_named(const struct core *c, const char **names)
 	}
 	return p;
 }
+
+uint16_t part_cr_type(const struct core *c, const struct part *p)
+{
+	uint16_t all = c->conf->selecttypeparameters;
+
+	return p && p->cr_type ? (uint16_t)((all & ~(CR_CPU | CR_CORE | CR_SOCKET)) | p->cr_type) : all;
+}

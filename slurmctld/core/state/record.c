@@ -97,11 +97,16 @@ bool record_relay(struct core *c, uint16_t type, enum wire_version v, const stru
 	/* its own steps are all that a job may speak of */
 	if (!c->records || !t || (type != DBD_STEP_START && type != DBD_STEP_COMPLETE))
 		return true;
-	/* Stock's step manager says the type once more, and sends the rest of its buffer after the record. */
+	/* Step managers say the type once more, but for earlier ones of ours.  Stock's send the rest of a buffer after the record. */
 	if (m->len >= 2 && (m->p[0] << 8 | m->p[1]) == type)
 		in.p += 2;
 	body = arena_alloc(&c->record_mem, t->body->size);
 	wire_unpack(&in, t->body, body, v);
+	if (!in.failed && type == DBD_STEP_START) {
+		struct dbd_step_start *start = body;
+
+		start->tres_alloc_str = tres_gres_named(c, start->tres_alloc_str, &c->record_mem);
+	}
 	if (!in.failed)
 		record_put(c, type, body);
 	arena_reset(&c->record_mem);

@@ -243,8 +243,16 @@ void depend_table_renew(struct core *c);
 
 /* ---- allocations ------------------------------------------------------- */
 
+/* SelectTypeParameters as they hold in p, which may be NULL. */
+uint16_t part_cr_type(const struct core *c, const struct part *p);
 /* What a job will hold, from the scheduler's choice; heap. */
 struct job_alloc *alloc_from_placement(struct core *c, const struct placement *p);
+/* A share's CPUs with the threads of their cores that --threads-per-core leaves unused, as Slurm's records count them. */
+uint16_t share_cpus_held(const struct core *c, const struct job *j, const struct job_share *s);
+/* What a share adds to the job's total_cpus. */
+uint16_t share_cpus_charged(const struct core *c, const struct job *j, const struct job_share *s);
+/* The allocation of j was read from a record of Slurm's: its shares keep only the threads that the job uses. */
+void alloc_threads_drop(const struct core *c, struct job *j);
 /* NULL is a no-op. */
 void alloc_free(struct job_alloc *a);
 /* Keep what the job has held, to be shown; an earlier one is freed. */

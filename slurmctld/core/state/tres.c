@@ -99,6 +99,43 @@ void tres_parse(const struct core *c, const char *text, uint64_t dflt, uint64_t 
 	}
 }
 
+#define GRES_NUMBER_FIRST 1000000000u
+#define GRES_NUMBERS 1000000007u
+
+uint32_t tres_gres_number(const struct core *c, uint32_t tres)
+{
+	const char *name = c->tres[tres];
+	uint64_t n = 0;
+
+	if (strncmp(name, "gres/", 5) || streq(name, tres_node_name(TRES_GPU_MEM_ID)) || streq(name, tres_node_name(TRES_GPU_UTIL_ID)))
+		return 0;
+	for (; *name; name++)
+		n = (n * 256 + (unsigned char)*name) % GRES_NUMBERS;
+	return GRES_NUMBER_FIRST + (uint32_t)n;
+}
+
+const char *tres_gres_named(const struct core *c, const char *list, struct arena *mem)
+{
+	struct strbuf b = { 0 };
+
+	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',') {
+		char *rest;
+		uint64_t id = strtoull(p, &rest, 10);
+
+		if (id < GRES_NUMBER_FIRST || id >= GRES_NUMBER_FIRST + GRES_NUMBERS) {
+			strbuf_sep(&b, ",");
+			strbuf_addn(&b, p, strcspn(p, ","));
+			continue;
+		}
+		for (uint32_t t = TRES_FIXED; t < c->tres_count; t++)
+			if (tres_gres_number(c, t) == id)
+				strbuf_printf(&b, "%s%s%.*s", b.len ? "," : "", c->tres[t], (int)strcspn(rest, ","), rest);
+	}
+	list = b.len ? arena_strdup(mem, b.s) : NULL;
+	strbuf_fini(&b);
+	return list;
+}
+
 const char *tres_node_name(uint32_t id)
 {
 	static const char *const names[] = { "gres/gpumem", "gres/gpuutil", "fs/lustre", "ic/ofed", "ic/sysfs" };

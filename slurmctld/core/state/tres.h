@@ -28,6 +28,11 @@ enum tres {
 enum tres_node_id { TRES_GPU_MEM_ID = 2147480001, TRES_GPU_UTIL_ID, TRES_LUSTRE_ID, TRES_OFED_ID, TRES_SYSFS_ID };
 /* "gres/gpumem" and so on; NULL for other numbers. */
 const char *tres_node_name(uint32_t id);
+/* The number by which step managers call a gres that is counted: made of its name, so that it outlasts edits of slurm.conf.
+ * 0: this kind has none. */
+uint32_t tres_gres_number(const struct core *c, uint32_t tres);
+/* A list of a step manager's with names for those numbers, in mem; without gres that are counted no more. */
+const char *tres_gres_named(const struct core *c, const char *list, struct arena *mem);
 
 /* (Re)build c->tres, the names in order, from the configuration. */
 void tres_build(struct core *c);

@@ -246,6 +246,7 @@ static struct job *job_load(struct core *c, const struct stepmgr_records *r)
 	job_run(j)->total_cpus = j->alloc->total_cpus;
 	job_run(j)->total_nodes = j->alloc->node_count;
 	j->part = part_load(c, &r->part);
+	alloc_threads_drop(c, j);
 	return j;
 }
 
