@@ -51,7 +51,7 @@ static bool wants_type_once(const struct job_record *job)
 	return streq(job->tres_req_str, job->tres_alloc_str);
 }
 
-void relay_record(struct courier *by, const struct manage_config *cfg, const uint8_t *row, size_t len)
+static void send_record(struct courier *by, const struct manage_config *cfg, const uint8_t *record, size_t len)
 {
 	const struct conf *conf = cfg->conf;
 	size_t skipped = wants_type_once(&cfg->records->job) ? TYPE_BYTES : 0;
@@ -60,7 +60,7 @@ void relay_record(struct courier *by, const struct manage_config *cfg, const uin
 	struct strbuf tres = { 0 };
 	struct arena mem = { 0 };
 	void *body;
-	bool known = len >= RELEASE_BYTES && !wire_dbd_parse(row + RELEASE_BYTES, len - RELEASE_BYTES, WIRE_VERSION_KEPT, &mem, &t, &body);
+	bool known = !wire_dbd_parse(record, len, WIRE_VERSION_KEPT, &mem, &t, &body);
 
 	if (known && t->number == DBD_STEP_START) {
 		struct dbd_step_start *start = body;
@@ -78,4 +78,13 @@ void relay_record(struct courier *by, const struct manage_config *cfg, const uin
 	wire_out_fini(&o);
 	strbuf_fini(&tres);
 	arena_fini(&mem);
+}
+
+void relay_record(struct courier *by, const struct manage_config *cfg, const uint8_t *row, size_t len)
+{
+	int type = len < RELEASE_BYTES + TYPE_BYTES ? 0 : row[RELEASE_BYTES] << 8 | row[RELEASE_BYTES + 1];
+
+	/* The job's own records are the controller's, and Slurm's would pass on whatever it gets. */
+	if (type == DBD_STEP_START || type == DBD_STEP_COMPLETE)
+		send_record(by, cfg, row + RELEASE_BYTES, len - RELEASE_BYTES);
 }
