@@ -124,18 +124,6 @@ static struct dbd_home *home_begin(const struct conf *conf, struct auth *auth, c
 	return NULL;
 }
 
-struct dbd_home *dbd_home_start(const struct conf *conf, const char *conf_path, struct auth *auth)
-{
-	const char *host = conf->accountingstoragehost ? conf->accountingstoragehost : "localhost";
-
-	if (!conf->accountingstoragetype ||
-	    strcasecmp(conf->accountingstoragetype, "accounting_storage/slurmdbd") ||
-	    dbd_home_is_apart(conf_path) || !host_is_here(host) ||
-	    somebody_answers(host, conf->accountingstorageport))
-		return NULL;
-	return home_begin(conf, auth, host, NULL, 0);
-}
-
 static char *file_of(const struct conf *conf, const char *name)
 {
 	return mem_printf("%s/%s", conf->statesavelocation, name);
@@ -148,6 +136,24 @@ static bool is_there(const struct conf *conf, const char *name)
 
 	free(path);
 	return yes;
+}
+
+struct dbd_home *dbd_home_start(const struct conf *conf, const char *conf_path, struct auth *auth)
+{
+	const char *host = conf->accountingstoragehost ? conf->accountingstoragehost : "localhost";
+
+	if (!conf->accountingstoragetype ||
+	    strcasecmp(conf->accountingstoragetype, "accounting_storage/slurmdbd") ||
+	    dbd_home_is_apart(conf_path) || !host_is_here(host) ||
+	    somebody_answers(host, conf->accountingstorageport))
+		return NULL;
+	/* A slurmdbd in another container may come up after us.  Empty accounts on its port would lock everybody out. */
+	if (conf->accountingstorageenforce && is_there(conf, ELSEWHERE) && !is_there(conf, DATABASE)) {
+		log_info("accounting: no slurmdbd answers on %s, which has the accounts of this cluster: records wait for it. "
+			 "To begin with empty accounts, remove %s/" ELSEWHERE " and restart slurmctld", host, conf->statesavelocation);
+		return NULL;
+	}
+	return home_begin(conf, auth, host, NULL, 0);
 }
 
 bool dbd_home_was(const struct conf *conf)
