@@ -166,6 +166,7 @@ static void fill_node_counts(const struct core *c, const struct job *j,
 	}
 	if (!job_is_pending(j)) {
 		m->num_nodes = j->run->total_nodes ? j->run->total_nodes : j->min_nodes;
+		m->max_nodes = j->run->total_nodes || j->max_nodes == NO_VAL ? 0 : j->max_nodes;
 		return;
 	}
 	if (j->rare->ntasks_per_node && j->rare->ntasks_per_node != NO_VAL16) {

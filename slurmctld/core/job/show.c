@@ -152,6 +152,21 @@ static uint16_t cpus_in_steps(const struct job_alloc *a, const struct job_share 
 	return (uint16_t)(cpus < held ? cpus : held);
 }
 
+/* What the request comes to on these nodes, before it is rounded up to cores or nodes. */
+static uint32_t cpus_needed(const struct core *c, const struct job *j, const struct job_alloc *a)
+{
+	uint32_t tasks = j->rare->ntasks_per_node == NO_VAL16 ? 0 : j->rare->ntasks_per_node;
+	uint32_t each = j->pn_min_cpus == NO_VAL16 || !j->pn_min_cpus ? 1 : j->pn_min_cpus;
+	uint64_t cpus = (uint64_t)a->node_count * (tasks > each ? tasks : each);
+	char buf[40];
+
+	if (!a->whole_node && job_per_gpu(c, j, false, buf))
+		return a->total_cpus;
+	if (cpus < j->min_cpus)
+		cpus = j->min_cpus;
+	return cpus < a->total_cpus ? (uint32_t)cpus : a->total_cpus;
+}
+
 void show_resources(const struct core *c, const struct job *j, struct job_resources *r,
 		    struct arena *mem)
 {
@@ -160,7 +175,7 @@ void show_resources(const struct core *c, const struct job *j, struct job_resour
 
 	r->nhosts = n;
 	/* of a whole node what was asked for */
-	r->ncpus = a->whole_node && j->min_cpus < a->total_cpus ? j->min_cpus : a->total_cpus;
+	r->ncpus = cpus_needed(c, j, a);
 	r->nodes = names_moved(node_shares_text(c, a->share, n, false), mem);
 	r->whole_node = a->whole_node;
 	r->node_req = node_use(j);
