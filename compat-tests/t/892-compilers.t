@@ -26,7 +26,7 @@ CROSS = (f"CC={ARM}-gcc AR={ARM}-ar PKG_CONFIG='env PKG_CONFIG_LIBDIR=/usr/lib/{
 
 def libraries():
     with open(f"{TOP}/contrib/debian/control") as f:
-        return re.findall(r"[\w.+-]+-dev\b", f.read())
+        return re.findall(r",\s+([\w.+-]+-dev)\b", f.read())
 
 
 def install(tree, *packages):
@@ -54,7 +54,7 @@ for release in sltree.RELEASES:
         skip(f"compilers of {release}", "there is no copy of it")
         continue
     with sltree.Tree(release) as tree:
-        if not tree.lists() or not install(tree, "make", "pkg-config", "gcc", "libc6-dev", *libraries()):
+        if not tree.lists() or not install(tree, "make", "pkg-config", "gcc", "libc6-dev", "protobuf-c-compiler", *libraries()):
             continue
         tree.source()
         if "gcc" in WANTED:
