@@ -36,7 +36,7 @@ def install(tree, *packages):
 def compiled(tree, name, words, targets="all man unit-programs"):
     rc, said = tree.sh(f"cd /src && rm -rf build && make -s -j$(nproc) {words} {targets}")
     return ok((rc, said.strip()) == (0, ""), f"{tree.release}: {name} compiles all without a word", f"exit {rc}",
-              *said.splitlines()[-20:])
+              *re.findall(r".*warning: .*", said)[:50], *said.splitlines()[-20:])
 
 
 def emulated(tree):

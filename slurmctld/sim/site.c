@@ -95,7 +95,7 @@ void site_accounts(struct vcluster *v, bool limited)
 	struct slurmdb_assoc_rec a[6];
 	struct slurmdb_qos_rec q[3];
 	struct slurmdb_user_rec u[3];
-	struct accounts_lists all = { u, a, q, NULL, 3, 6, 3, 0, NULL, 0 };
+	struct accounts_lists all = { u, a, q, NULL, 3, 6, 3, 0, NULL, 0, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 	struct bitset *below = bitset_new(4);
 

@@ -28,7 +28,7 @@ static void crowd_accounts(void)
 {
 	struct slurmdb_assoc_rec a[4];
 	struct slurmdb_qos_rec q[2];
-	struct accounts_lists all = { NULL, a, q, NULL, 0, 4, 2, 0, NULL, 0 };
+	struct accounts_lists all = { NULL, a, q, NULL, 0, 4, 2, 0, NULL, 0, NULL };
 	struct bitset *below = bitset_new(3);
 
 	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);

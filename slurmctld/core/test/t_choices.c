@@ -194,7 +194,7 @@ static void behind_a_group_limit(bool stop)
 {
 	struct slurmdb_assoc_rec a[2];
 	struct slurmdb_qos_rec q;
-	struct accounts_lists all = { NULL, a, &q, NULL, 0, 2, 1, 0, NULL, 0 };
+	struct accounts_lists all = { NULL, a, &q, NULL, 0, 2, 1, 0, NULL, 0, NULL };
 
 	site(stop ? LIMITS "\nSchedulerParameters=assoc_limit_stop" : LIMITS);
 	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);

@@ -21,7 +21,7 @@ static struct slurmdb_user_rec U[2];
 
 static void load(uint32_t qoses)
 {
-	struct accounts_lists all = { U, A, Q, NULL, 2, 4, qoses, 0, NULL, 0 };
+	struct accounts_lists all = { U, A, Q, NULL, 2, 4, qoses, 0, NULL, 0, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 
 	step(&W, &ev);

@@ -50,7 +50,7 @@ static void lists_init(struct lists *l)
 
 static void lists_load(struct world *w, struct lists *l)
 {
-	struct accounts_lists all = { l->u, l->a, l->q, NULL, 3, 6, 2, 0, NULL, 0 };
+	struct accounts_lists all = { l->u, l->a, l->q, NULL, 3, 6, 2, 0, NULL, 0, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 
 	step(w, &ev);
@@ -527,7 +527,7 @@ static void test_parts(struct world *w, struct lists *l)
 {
 	struct slurmdb_clus_res_rec part = { .cluster = "test", .allowed = 50 };
 	struct slurmdb_res_rec res;
-	struct accounts_lists all = { l->u, l->a, l->q, NULL, 3, 6, 2, 0, &res, 1 };
+	struct accounts_lists all = { l->u, l->a, l->q, NULL, 3, 6, 2, 0, &res, 1, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 	struct job_desc_msg *d;
 	uint32_t a, b;

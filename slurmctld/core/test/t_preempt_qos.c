@@ -22,7 +22,7 @@ static void begin(void)
 	struct slurmdb_assoc_rec a[3];
 	struct slurmdb_user_rec u;
 	struct slurmdb_qos_rec q[3];
-	struct accounts_lists all = { &u, a, q, NULL, 1, 3, 3, 0, NULL, 0 };
+	struct accounts_lists all = { &u, a, q, NULL, 1, 3, 3, 0, NULL, 0, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 	struct bitset *below = bitset_new(4);
 

@@ -29,7 +29,7 @@ static uint32_t kind;                   /* of the site, bit by bit: CR_CPU, weig
 static void accounts_tell(void)
 {
 	struct slurmdb_user_rec user;
-	struct accounts_lists all = { &user, A, Q, NULL, 1, 2, 2, 0, NULL, 0 };
+	struct accounts_lists all = { &user, A, Q, NULL, 1, 2, 2, 0, NULL, 0, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 
 	wire_init(&slurmdb_user_rec_desc, &user);

@@ -169,7 +169,7 @@ static struct assoc *used_up(const char *more)
 	struct slurmdb_assoc_rec a[4];
 	struct slurmdb_qos_rec q[1];
 	struct slurmdb_user_rec u[2];
-	struct accounts_lists all = { u, a, q, NULL, 2, 4, 1, 0, NULL, 0 };
+	struct accounts_lists all = { u, a, q, NULL, 2, 4, 1, 0, NULL, 0, NULL };
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 	char *keys = mem_printf("%s%s", shares, more);
 	struct job_desc_msg *d;

@@ -79,7 +79,7 @@ static void limit_jobs(uint32_t most)
 	struct slurmdb_assoc_rec a[3];
 	struct slurmdb_qos_rec q;
 	struct slurmdb_user_rec u[2];
-	struct accounts_lists all = { u, a, &q, NULL, 2, 3, 1, 0, NULL, 0 };
+	struct accounts_lists all = { u, a, &q, NULL, 2, 3, 1, 0, NULL, 0, NULL };
 
 	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
 	for (uint32_t i = 0; i < 2; i++) {
