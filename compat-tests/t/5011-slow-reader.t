@@ -2,12 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tasks end while srun still has their output to take, and input to give; or their file takes none."""
 # own
-# takes 15
+# takes 25
 import os
 import sys
+import threading
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import DAEMONS, check, main, new_cluster, run, same, shared, skip, slurp  # noqa: E402
+from slmachines import node_kill  # noqa: E402
+from sltest import DAEMONS, check, main, new_cluster, ok, run, same, shared, skip, slurp, wait_for  # noqa: E402
 
 
 def slow_reader():
@@ -19,6 +21,21 @@ def slow_reader():
               out=f"{2 * size}\n", err=None, c=c)
 
 
+def node_fails():
+    c = new_cluster(nodes=["c1"], conf={"EioTimeout": "10"})
+    line = "(timeout -s KILL 40 srun -p normal sh -c 'head -c 3000000 /dev/zero; touch wrote'; echo $? >status) | " \
+        "(until test -e go; do sleep .1; done; cat >/dev/null)"
+    user = threading.Thread(target=run, args=(["sh", "-c", line],), kwargs={"c": c, "timeout": 100})
+    user.start()
+    wait_for(lambda: os.path.exists(shared("wrote", c)), 10)
+    user.join(2)
+    node_kill(c, "c1")
+    check("scontrol update node=c1 state=down reason=off", c=c)
+    check("touch go", c=c)
+    user.join()
+    ok(int(slurp(shared("status", c))) != 137, "srun ends when a node fails that had only output left")
+
+
 def full_disk():
     if "ours" not in DAEMONS.split(",")[-1]:
         return skip("a full disk", "only our nodes' log is looked at")
@@ -28,4 +45,4 @@ def full_disk():
     same(slurp(c.path("log", "slurmd-c1.log")).count("output of the tasks is lost"), 1, "the log says once that labelled output is lost")
 
 
-main(slow_reader, full_disk)
+main(slow_reader, node_fails, full_disk)

@@ -7,7 +7,7 @@
  *   PROFILE   the file of --profile is closed; at most PROFILE_WAIT_SEC
  *   DRAIN     output on its way to srun; at most IO_WAIT_SEC
  *   SETTLE    srun prints it; so that "task exited" follows the task's words.  An srun that is
- *             behind gets IO_WAIT_SEC more
+ *             behind is told all the same, and gets IO_WAIT_SEC more to read
  *   CHILDREN  step daemons below us in the tree have to report
  *   MANAGED   a step manager hears how the job's steps have ended; at most KillWait
  *   REPORT    srun and the controller are told
@@ -610,8 +610,11 @@ static bool profile_over(void)
 
 static bool settle_over(struct step *s)
 {
-	if (life.phase_over && !life.terminating && life.settles++ < IO_WAIT_SEC * 1000 / SETTLE_MS && io_is_owed(s->io))
+	if (life.phase_over && !life.terminating && life.settles++ < IO_WAIT_SEC * 1000 / SETTLE_MS && io_is_owed(s->io)) {
+		/* The controller may have forgotten the step: should this node fail now, nobody would end srun's wait. */
+		report_exits(s);
 		life.phase_over = false;
+	}
 	if (!s->io || s->setup_rc || life.phase_over || io_hung_up(s->io) ||
 	    !(io_stream_count(s->io, IO_STDOUT) + io_stream_count(s->io, IO_STDERR)))
 		return true;
