@@ -453,6 +453,8 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	power_setup(c);
 	sched_nodes_changed(c);
 	queue_again(c);
+	if (bitset_count(fresh))        /* jobs may have named a dynamic node that is back */
+		jobs_release_impossible(c);
 	if (!ev->quiet || !streq(old->licenses, c->conf->licenses))
 		jobs_hold_unlicensed(c, out);
 	nodes_taken_out(c, old, out);
