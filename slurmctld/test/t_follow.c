@@ -171,7 +171,7 @@ static bool reaches(struct follow *f, const struct leader *l)
 static int file_number(int i, const char *query)
 {
 	char path[128];
-	sqlite3_stmt *s;
+	sqlite3_stmt *s = NULL;
 	sqlite3 *db;
 	int n = -1;
 
