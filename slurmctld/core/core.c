@@ -181,7 +181,7 @@ static void job_settle(struct core *c, struct job *j)
 		if (!job_is_finished(j))
 			job_past(j, NULL);
 	}
-	if (job_memory_follow(c, j) | job_tres_complete(c, j)) {        /* slurm.conf was edited */
+	if ((int)job_memory_follow(c, j) | job_tres_complete(c, j)) {   /* slurm.conf was edited */
 		j->updated = true;
 		job_dirty(c, j);
 	}

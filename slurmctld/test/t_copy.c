@@ -231,7 +231,7 @@ static void refusals(void)
 static int user_version(const char *where)
 {
 	char path[128];
-	sqlite3_stmt *s;
+	sqlite3_stmt *s = NULL;
 	sqlite3 *db;
 	int v = -1;
 

@@ -260,7 +260,7 @@ static void etcd(char *dir)
 {
 	char path[64], command[64];
 	struct engine_term now;
-	struct engine *a, *b;
+	struct engine *a, *b = NULL;
 	pid_t pid;
 
 	if (system("command -v etcd >/dev/null")) {
@@ -309,7 +309,7 @@ static void fences(void)
 int main(void)
 {
 	char dir[] = "/tmp/sluice-engine-XXXXXX", path[64];
-	struct engine *a, *b;
+	struct engine *a, *b = NULL;
 
 	if (!mkdtemp(dir))
 		return 1;

@@ -596,7 +596,7 @@ static bool counters_empty(const struct core *c)
 
 		empty &= !u->jobs && !u->submitted;
 		for (uint32_t t = 0; u->tres && t < c->tres_count; t++)
-			empty &= !u->tres[t] && !u->until[t] && !u->rate[t];
+			empty &= u->tres[t] == 0 && u->until[t] == 0 && u->rate[t] == 0;
 	}
 	for (uint32_t i = 0; i < c->accounts->qos_count; i++)
 		for (const struct used_by *b = c->accounts->qos[i].by; b; b = b->next)
