@@ -235,7 +235,8 @@ static void carry_out(struct manage *m, const struct effects *out, enum wire_ver
 			break;
 		case EFF_PUT:
 			if (e->table == TAB_RECORD && conf_caller_count(m->cfg.conf))
-				relay_record(m->records, &m->cfg, e->image, e->image_len);
+				relay_record(m->records, &(struct relay_to){ m->cfg.conf, &m->cfg.records->job, m->cfg.tres, m->cfg.ctld_version },
+					     e->image, e->image_len);
 			break;
 		default:        /* nothing is stored */
 			break;

@@ -7,13 +7,11 @@
 #include <strings.h>
 
 #include "slurmd/stepd/report/courier.h"
-#include "slurmd/stepd/stepmgr_server.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
 #include "wire/frame.h"
 #include "wire/proto/dbd.h"
 #include "wire/proto/misc.h"
-#include "wire/proto/stepmgr.h"
 
 #define RELEASE_BYTES 2
 #define TYPE_BYTES 2
@@ -51,10 +49,10 @@ static bool wants_type_once(const struct job_record *job)
 	return streq(job->tres_req_str, job->tres_alloc_str);
 }
 
-static void send_record(struct courier *by, const struct manage_config *cfg, const uint8_t *record, size_t len)
+static void send_record(struct courier *by, const struct relay_to *to, const uint8_t *record, size_t len)
 {
-	const struct conf *conf = cfg->conf;
-	size_t skipped = wants_type_once(&cfg->records->job) ? TYPE_BYTES : 0;
+	const struct conf *conf = to->conf;
+	size_t skipped = wants_type_once(to->job) ? TYPE_BYTES : 0;
 	const struct wire_type *t;
 	struct wire_out o = { 0 };
 	struct strbuf tres = { 0 };
@@ -65,26 +63,26 @@ static void send_record(struct courier *by, const struct manage_config *cfg, con
 	if (known && t->number == DBD_STEP_START) {
 		struct dbd_step_start *start = body;
 
-		start->tres_alloc_str = numbered(start->tres_alloc_str, cfg->tres, &tres);
+		start->tres_alloc_str = numbered(start->tres_alloc_str, to->tres, &tres);
 	}
-	if (known && wire_dbd_build(&o, t->number, body, cfg->ctld_version, false)) {
+	if (known && wire_dbd_build(&o, t->number, body, to->version, false)) {
 		struct dbd_relay m = { .msg_type = t->number, .data = { o.base + skipped, (uint32_t)(o.len - skipped) } };
 
-		courier_send(by, &(struct courier_to){ .addr.port = conf->slurmctldport }, 1, cfg->ctld_version, conf->slurm_uid,
+		courier_send(by, &(struct courier_to){ .addr.port = conf->slurmctldport }, 1, to->version, conf->slurm_uid,
 			     REQUEST_DBD_RELAY, &m);
 	} else {
-		log_error("a step's record cannot be packed for Slurm %s: the accounts lack it", wire_version_name(cfg->ctld_version));
+		log_error("a step's record cannot be packed for Slurm %s: the accounts lack it", wire_version_name(to->version));
 	}
 	wire_out_fini(&o);
 	strbuf_fini(&tres);
 	arena_fini(&mem);
 }
 
-void relay_record(struct courier *by, const struct manage_config *cfg, const uint8_t *row, size_t len)
+void relay_record(struct courier *by, const struct relay_to *to, const uint8_t *row, size_t len)
 {
 	int type = len < RELEASE_BYTES + TYPE_BYTES ? 0 : row[RELEASE_BYTES] << 8 | row[RELEASE_BYTES + 1];
 
 	/* The job's own records are the controller's, and Slurm's would pass on whatever it gets. */
 	if (type == DBD_STEP_START || type == DBD_STEP_COMPLETE)
-		send_record(by, cfg, row + RELEASE_BYTES, len - RELEASE_BYTES);
+		send_record(by, to, row + RELEASE_BYTES, len - RELEASE_BYTES);
 }
