@@ -46,7 +46,7 @@ def emulated(tree):
     programs = said.split()
     ok(len(programs) > 40, "the unit tests are there", said)
     for p in programs:
-        t = sltap.run_program(["chroot", tree.path, "sh", "-c", f"cd /src && exec qemu-aarch64-static {p}"], p, limit=600)
+        t = sltap.run_program(["chroot", tree.path, "sh", "-c", f"cd /src && SLUICE_EMULATED=1 exec qemu-aarch64-static {p}"], p, limit=600)
         ok(not t.failed, f"{tree.release}: ARM: {p}")
 
 

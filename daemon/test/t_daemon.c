@@ -227,6 +227,7 @@ int main(void)
 	one_holds_the_file();
 	ok(background_exit(true) == 0, "the caller is told that the daemon serves");
 	ok(background_exit(false) == 7, "... or the exit code of one that does not");
-	small_at_rest();
+	if (!getenv("SLUICE_EMULATED"))         /* most pages would be the emulator's */
+		small_at_rest();
 	return tap_done();
 }
