@@ -174,7 +174,6 @@ void show_resources(const struct core *c, const struct job *j, struct job_resour
 	uint32_t n = a->node_count, k = 0;
 
 	r->nhosts = n;
-	/* of a whole node what was asked for */
 	r->ncpus = cpus_needed(c, j, a);
 	r->nodes = names_moved(node_shares_text(c, a->share, n, false), mem);
 	r->whole_node = a->whole_node;

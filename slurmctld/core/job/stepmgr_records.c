@@ -77,7 +77,7 @@ static void job_fill(struct core *c, struct effects *out, const struct job *j,
 	m->details.mem_update_delay = m->details.mem_update_margin = 0;         /* the controller sees to that */
 	job_record_resources(c, out, j, m);
 	m->tres_req_str = tres_numbers(out, j);
-	/* No energy is known yet.  Managers tell earlier controllers of ours by its absence (slurmd/stepd/report/relay.c). */
+	/* Energy (3) is not known yet.  Keep the item: without it, wants_type_once() in slurmstepd takes us for an older version. */
 	m->tres_alloc_str = arena_printf(&out->mem, "%s,3=%llu", m->tres_req_str, (unsigned long long)NO_VAL64);
 	m->origin_cluster = c->conf->clustername;
 }

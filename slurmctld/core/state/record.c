@@ -97,7 +97,7 @@ bool record_relay(struct core *c, uint16_t type, enum wire_version v, const stru
 	/* its own steps are all that a job may speak of */
 	if (!c->records || !t || (type != DBD_STEP_START && type != DBD_STEP_COMPLETE))
 		return true;
-	/* Step managers say the type once more, but for earlier ones of ours.  Stock's send the rest of a buffer after the record. */
+	/* Step managers repeat the type; older ones of ours do not.  Stock's also send the rest of a buffer after the record. */
 	if (m->len >= 2 && (m->p[0] << 8 | m->p[1]) == type)
 		in.p += 2;
 	body = arena_alloc(&c->record_mem, t->body->size);

@@ -31,7 +31,7 @@ const char *tres_node_name(uint32_t id);
 /* The number by which step managers call a gres that is counted: made of its name, so that it outlasts edits of slurm.conf.
  * 0: this kind has none. */
 uint32_t tres_gres_number(const struct core *c, uint32_t tres);
-/* A list of a step manager's with names for those numbers, in mem; without gres that are counted no more. */
+/* A copy of list in mem, with names in place of those numbers.  Gres that are no longer counted are left out. */
 const char *tres_gres_named(const struct core *c, const char *list, struct arena *mem);
 
 /* (Re)build c->tres, the names in order, from the configuration. */
