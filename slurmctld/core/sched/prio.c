@@ -229,11 +229,11 @@ uint32_t sched_request_there(const struct core *c, const struct job *j)
 /* The CPUs that a job has, or will have as far as that is known, or has asked for. */
 static uint32_t cpus_weighed(const struct core *c, const struct job *j)
 {
-	if (j->alloc)
+	if (j->alloc && !job_is_pending(j))
 		return j->alloc->total_cpus;
 	if (j->wait && j->wait->cpus && j->wait->cpus_request == sched_request_there(c, j))
 		return j->wait->cpus;
-	return j->min_cpus ? j->min_cpus : 1;
+	return j->min_cpus ? mem_limit_cpus_asked(j) : 1;
 }
 
 static double factor_size(const struct core *c, const struct job *j)
