@@ -423,6 +423,8 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	none = plan_job(c, &b->plan, j, q->part, q->part_count, promise, must, &a) != E_OK;
 	/* The nodes that are free may be more than it may have. */
 	group_note_wait(c, ops, e->group, told ? told : b->plan.refused);
+	if (e == group_head(e->group) && !queue_is_withheld(q) && (promise || !promises_of(&b->plan, j, 1)))
+		group_note_refused(c, ops, e->group, none && promise && !told ? b->plan.refused : 0);
 	if (none && !told && !b->plan.refused && start_by_exchange(c, b, ops, out, e))
 		return BF_STARTED;
 	if (none) {

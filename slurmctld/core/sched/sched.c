@@ -218,6 +218,18 @@ void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_g
 	note_all(c, ops, g->jobs, wait ? wait : WAIT_PRIORITY, NULL);
 }
 
+/* Where nodes are busy the main pass does not know what the job would get of them. */
+void group_note_refused(struct core *c, const struct sched_ops *ops, struct sched_group *g, uint32_t limit)
+{
+	struct sched_entry *e = group_head(g);
+	uint32_t told = g->refused ? g->refused : WAIT_RESOURCES;
+
+	if (limit != g->refused && g->pass == c->sched->pass && e->job->reason == told)
+		note_head(c, ops, e, limit ? limit : WAIT_RESOURCES, NULL, false);
+	g->refused = limit;
+	g->refused_gen = c->placer->holders_gen;
+}
+
 static void hold_back_unreserved(struct core *c, const struct part *p)
 {
 	struct bitset *set = bitset_dup(p->nodes);
@@ -464,6 +476,17 @@ static enum err main_start(struct core *c, const struct sched_ops *ops, struct e
 	return err;
 }
 
+/* Nodes are busy, and backfill has found that the job may not have them anyway: it waits for that limit.  It still holds
+ * others back if a job has ended or started since, which may have changed that. */
+static enum err heed_refusal(const struct core *c, const struct sched_group *g, enum err err, struct gate_ask *t)
+{
+	if (t->reason != WAIT_RESOURCES || !g->refused)
+		return err;
+	t->reason = g->refused;
+	t->desc->text[0] = '\0';
+	return g->refused_gen == c->placer->holders_gen ? E_ACCOUNTING_POLICY : err;
+}
+
 /* Try the best job of a group.  True: it has left that, as a rule because it started. */
 static bool main_try(struct core *c, const struct sched_ops *ops, struct effects *out,
 		     struct sched_group *g)
@@ -488,6 +511,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	err = main_start(c, ops, out, q, j, j, &t);
 	if (err == E_OK || !group_of_job(j))
 		return true;
+	err = heed_refusal(c, group_of_job(j), err, &t);
 	if (t.reason == WAIT_RESOURCES && is_behind(c, q, j))
 		note_head(c, ops, j->queued, WAIT_PRIORITY, NULL, false);
 	else

@@ -102,6 +102,8 @@ struct sched_group {
 	uint32_t common;                /* reason of all of them (partition down...), or 0 */
 	char *desc;                     /* its words, or NULL */
 	uint32_t node_gen;              /* looked at for nodes that are down */
+	uint32_t refused;               /* the limit that the nodes which backfill found for it would break, or 0 */
+	uint32_t refused_gen;           /* placer->holders_gen then */
 	uint32_t pass;                  /* the main pass that told its reason last */
 	uint32_t starts;                /* how many jobs had been started then */
 	uint32_t first_at;              /* its place in sched->first and 1, or 0 */
@@ -334,6 +336,8 @@ bool preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *
 		   const struct job *before, uint32_t tier);
 void preempt_free(struct sched *s);
 
+/* Backfill has looked for a start of the group's best job.  limit: what refuses it the nodes that were found, or 0. */
+void group_note_refused(struct core *c, const struct sched_ops *ops, struct sched_group *g, uint32_t limit);
 /* The main pass did not come to the group: all of its jobs wait for this, or (0) for their turn. */
 void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_group *g,
 		     uint32_t wait);
