@@ -18,6 +18,7 @@
 #include "slurmctld/burst/burst.h"
 #include "slurmctld/check.h"
 #include "slurmctld/ctld.h"
+#include "slurmctld/dbd/home.h"
 #include "slurmctld/import/import.h"
 #include "slurmctld/journal/backup.h"
 #include "slurmctld/site/dynamic.h"
@@ -49,6 +50,7 @@ static const char usage_text[] =
 	"  --export release dir  Write all state for a stock slurmctld of that release.\n"
 	"  --found        Begin the log that controllers share with the state of this host.\n"
 	"  --import dir   Take over the whole state of a stock slurmctld, which must not run.\n"
+	"  --keep-accounts  Wait for no slurmdbd: keep the accounts here from the next start on.\n"
 	"  --layout n     Rewrite the saved state for an older slurmctld, which said n.\n"
 	"  --members      Print the controllers that share a log, and exit.\n"
 	"  --restore file Take all state from such a file; slurmctld must not run.\n"
@@ -63,7 +65,7 @@ struct args {
 	bool found, members;            /* of a log that controllers share */
 	const char *import, *export;    /* a directory; a release */
 	const char *export_dir;
-	bool look_only;
+	bool look_only, keep_accounts;
 	int nice;
 	bool set_nice;
 };
@@ -87,6 +89,7 @@ static const struct option long_options[] = {
 	{ "found", no_argument, NULL, 'f' + 256 },
 	{ "help", no_argument, NULL, 'h' },
 	{ "import", required_argument, NULL, 'i' + 256 },
+	{ "keep-accounts", no_argument, NULL, 'k' + 256 },
 	{ "layout", required_argument, NULL, 'l' + 256 },
 	{ "members", no_argument, NULL, 'm' + 256 },
 	{ "restore", required_argument, NULL, 'B' + 256 },
@@ -143,6 +146,9 @@ static void slurmctld_parse(int argc, char **argv, struct args *a)
 			break;
 		case 'm' + 256:
 			a->members = true;
+			break;
+		case 'k' + 256:
+			a->keep_accounts = true;
 			break;
 		case 'l' + 256:
 			a->layout = optarg;
@@ -215,6 +221,23 @@ static struct conf *slurmctld_load(const char *path)
 	return conf;
 }
 
+static int keep_accounts(const struct conf *conf, const char *conf_path)
+{
+	struct err_text why = { "" };
+
+	if (lead_wanted(conf))
+		log_fatal("--keep-accounts is for one controller: take replicate away, and use --found afterwards");
+	if (process_own_dir("StateSaveLocation", conf->statesavelocation, conf->slurm_uid, &why))
+		log_fatal("%s", why.text);
+	process_become(conf->slurmuser, conf->slurm_uid);
+	if (dbd_home_claim(conf, conf_path, &why))
+		log_fatal("nothing was changed: %s", why.text);
+	printf("slurmctld keeps the accounts from its next start on, without those that slurmdbd had: restart it\n");
+	if (conf->accountingstorageenforce)
+		printf("AccountingStorageEnforce is set: only users that sacctmgr knows then can run jobs\n");
+	return 0;
+}
+
 static void on_ready(void *arg)
 {
 	(void)arg;
@@ -267,7 +290,7 @@ int main(int argc, char **argv)
 		a.opt.conf_path = mem_printf("%s/%s", here, a.opt.conf_path);
 	if (a.check)
 		return check_print(a.opt.conf_path, stdout) ? 1 : 0;
-	if (!a.backup && !a.restore && !a.layout && !a.import && !a.export && !a.members && !a.found) {
+	if (!a.backup && !a.restore && !a.layout && !a.import && !a.export && !a.members && !a.found && !a.keep_accounts) {
 		process_end_early();
 		ctld_signals_hold(false);
 	}
@@ -286,6 +309,8 @@ int main(int argc, char **argv)
 		return stock_export(conf, a.export, a.export_dir);
 	if (a.members)
 		return history_members(conf);
+	if (a.keep_accounts)
+		return keep_accounts(conf, a.opt.conf_path);
 	index = standby_index(conf);
 	if (a.found)
 		return history_found(conf, a.opt.conf_path, index);

@@ -90,6 +90,22 @@ def gone():
     ok(said(e, "what it should know waits for it"), "so is one with limits that count")
     for p in names:
         p.kill()
+    like(slurp(b.path("log", "slurmctld.log")), "gone for good, run slurmctld --keep-accounts", "the log tells the way out")
+    claimed(b)
+
+
+def claimed(c):
+    """An administrator knows that the service is gone."""
+    j = sbatch("-p normal -o /dev/null", c=c, user="alice", wrap="true")
+    wait_end(j, c=c)
+    status, text = c.ctld_command("--keep-accounts")
+    same(status, 0, "slurmctld --keep-accounts", text)
+    c.kill("slurmctld")
+    c.start_ctld()
+    answers(c)
+    check(f"sacct -n -X -P -o state -j {j}", "and the job whose record has waited", out="COMPLETED\n", c=c)
+    status, text = c.ctld_command("--keep-accounts")
+    ok(status and "an accounting service answers" in text, "it is refused while a service answers", text)
 
 
 main(kept, gone)

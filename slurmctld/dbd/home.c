@@ -4,6 +4,7 @@
 #include "slurmctld/dbd/home.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -173,6 +174,31 @@ void dbd_home_is_elsewhere(const struct conf *conf, const char *host)
 	free(path);
 }
 
+enum err dbd_home_claim(const struct conf *conf, const char *conf_path, struct err_text *why)
+{
+	const char *host = conf->accountingstoragehost ? conf->accountingstoragehost : "localhost";
+	char *database, *mark;
+	enum err rc = E_OK;
+	int fd;
+
+	if (!streq(conf->accountingstoragetype, "accounting_storage/slurmdbd"))
+		return err_set(why, E_FAIL, "AccountingStorageType is not accounting_storage/slurmdbd");
+	if (somebody_answers(host, conf->accountingstorageport))
+		return err_set(why, E_FAIL, "an accounting service answers on %s:%u", host, conf->accountingstorageport);
+	if (dbd_home_is_apart(conf_path) && host_is_here(host))
+		return err_set(why, E_FAIL, "a slurmdbd.conf is beside slurm.conf, and slurmctld waits for its slurmdbd: remove it");
+	database = file_of(conf, DATABASE);
+	mark = file_of(conf, ELSEWHERE);
+	fd = open(database, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);      /* an empty file is an empty database */
+	if (fd < 0 || close(fd))
+		rc = err_set(why, E_FAIL, "%s: %s", database, strerror(errno));
+	else if (unlink(mark) && errno != ENOENT)
+		rc = err_set(why, E_FAIL, "%s: %s", mark, strerror(errno));
+	free(database);
+	free(mark);
+	return rc;
+}
+
 /* Does the name service say that nobody has this name?  It does not for a machine that is down. */
 static bool name_is_gone(const char *host)
 {
@@ -207,6 +233,7 @@ static bool home_is_free(const struct conf *conf, const char *conf_path, const c
 		return true;
 	log_info("accounting: no slurmdbd answers on %s, which has the accounts of this cluster: what it "
 		 "should know waits for it", host);
+	log_info("accounting: if that slurmdbd is gone for good, run slurmctld --keep-accounts and restart slurmctld");
 	return false;
 }
 

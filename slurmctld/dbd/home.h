@@ -23,6 +23,9 @@ struct dbd_home *dbd_home_start_away(const struct conf *conf, const char *conf_p
 bool dbd_home_was(const struct conf *conf);
 /* Another service has them. */
 void dbd_home_is_elsewhere(const struct conf *conf, const char *host);
+/* slurmctld --keep-accounts: the other service is gone for good, and the next start waits for none.  Blocks. */
+enum err dbd_home_claim(const struct conf *conf, const char *conf_path, struct err_text *why);
+
 /* ---- with SlurmctldParameters=replicate: the controllers keep them together ------------ */
 
 struct ledger;
