@@ -6,7 +6,7 @@
 #                      what is missing (make setup does only that)
 #   make check T=NAME  one test: T=t_life (a unit program), T=50-srun, T="t_life 50-srun"
 #   make check-long    what takes longer, or needs a browser: the page, packages
-#                      in clean trees and in machines that boot, other compilers
+#                      in clean trees and in machines that boot, Docker, other compilers
 #                      and ARM, and check-laws; SLUICE_DEBIAN=bookworm: on that only
 #   make check-laws    the laws of the core over a million random events (SEED, LAWS=1800 runs)
 #   make check-stock   the same black-box tests against stock daemons

@@ -14,6 +14,8 @@ x-common: &common
   restart: unless-stopped
   logging: { driver: local }    # rotated, which Docker's default is not
   network_mode: host
+  # From .env beside this file.  Without it Open MPI also tries docker0, which has one address on both hosts, and hangs.
+  environment: [OMPI_MCA_btl_tcp_if_include]
   # what jobs write is there, on the host where they run
   working_dir: /data
   volumes: ["munge:/etc/munge", ".:/etc/slurm:ro", "data:/data"]
