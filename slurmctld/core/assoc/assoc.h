@@ -173,7 +173,11 @@ bool assoc_allows_qos(const struct assoc *a, uint32_t qos_id);
 /* Find the association and QOS of a job (new, or changed by its owner or an admin), fill in the
  * defaults, and refuse what may not be: E_INVALID_ACCOUNT, E_INVALID_QOS, E_INVALID_WCKEY.
  * A job that keeps its QOS waits (InvalidQOS) in an association that lacks it. */
-enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, bool keeps_qos);
+enum {
+	ENTER_KEEPS_QOS = 1,
+	ENTER_MAY_WAIT = 2,     /* in a partition that denies its account or QOS, whatever EnforcePartLimits says */
+};
+enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, unsigned how);
 /* Do the limits of its association and QOS take the job, in each of its partitions?  E_ACCOUNTING_POLICY. */
 enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_text *why);
 /* A waiting job whose time nobody chose has what its account and QOS allow.  True: that is another now. */

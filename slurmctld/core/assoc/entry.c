@@ -371,7 +371,7 @@ enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_
 	return E_OK;
 }
 
-enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, bool keeps_qos)
+enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, unsigned how)
 {
 	const char *part = j->part ? j->part->name : NULL;
 	struct assoc *a;
@@ -391,8 +391,8 @@ enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job
 	j->assoc_id = a ? a->rec->id : 0;
 	if (a)
 		job_str_set(j, JS_ACCOUNT, a->rec->acct);
-	rc = keeps_qos ? E_OK : enter_qos(c, ev, j, a);
-	if (rc == E_OK)
+	rc = how & ENTER_KEEPS_QOS ? E_OK : enter_qos(c, ev, j, a);
+	if (rc == E_OK && !(how & ENTER_MAY_WAIT))
 		rc = enter_parts(c, j);
 	if (rc == E_OK)
 		rc = enter_wckey(c, j);

@@ -340,9 +340,14 @@ void assoc_job_age(struct core *c, struct job *j)
 {
 	bool limited = c->accounts && c->accounts->limits_aging;
 
-	if (!job_is_pending(j) || c->conf->priorityflags & ACCRUE_ALWAYS ||
-	    !(limited || c->conf->accountingstorageenforce & ENFORCE_LIMITS))
+	if (!job_is_pending(j) || c->conf->priorityflags & ACCRUE_ALWAYS)
 		return;
+	/* Without limits a job ages from when it was first eligible, whatever holds it later. */
+	if (!limited && !(c->conf->accountingstorageenforce & ENFORCE_LIMITS)) {
+		if (!j->accrue_time && !kept_back(j))
+			j->accrue_time = j->eligible_time;
+		return;
+	}
 	if (kept_back(j))
 		j->accrue_time = 0;
 	else if (j->rare->begin_time > c->now)

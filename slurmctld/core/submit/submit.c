@@ -679,7 +679,7 @@ static enum err check_record(struct core *c, struct job *j, struct draft *t)
 	enum err rc;
 
 	j->array = t->array;            /* its tasks count */
-	rc = assoc_job_enter(c, t->ev, j, false);
+	rc = assoc_job_enter(c, t->ev, j, 0);
 	if (rc == E_OK)
 		rc = assoc_job_limits(c, j, t->why);
 	j->array = NULL;

@@ -76,6 +76,8 @@ enum err submit_parts(struct core *c, struct draft *t);
 /* Its first half: fills in part with those that are named (or what stands for them) and
  * fails unless t's user may use them all and the request fits one. */
 enum err submit_parts_choose(struct core *c, struct draft *t);
+/* The same without asking what the partitions allow. */
+enum err submit_parts_find(struct core *c, struct draft *t);
 /* The job goes to the partitions of t. */
 void submit_parts_set(struct job *j, const struct draft *t);
 /* Without a word of the user mail goes to the job's owner, if the name is known. */

@@ -147,7 +147,7 @@ static enum err parts_access(struct core *c, struct draft *t)
 	return enforce == ENFORCE_ANY && any ? E_OK : fail;
 }
 
-enum err submit_parts_choose(struct core *c, struct draft *t)
+enum err submit_parts_find(struct core *c, struct draft *t)
 {
 	enum err rc = find_parts(c, t);
 
@@ -157,6 +157,13 @@ enum err submit_parts_choose(struct core *c, struct draft *t)
 		rc = E_INVALID_ACCOUNT;
 	if (rc == E_OK && !assoc_knows_qos(c, t->d->qos))
 		rc = E_INVALID_QOS;
+	return rc;
+}
+
+enum err submit_parts_choose(struct core *c, struct draft *t)
+{
+	enum err rc = submit_parts_find(c, t);
+
 	return rc != E_OK ? rc : parts_access(c, t);
 }
 

@@ -176,12 +176,12 @@ static bool names_own_parts(const struct core *c, const struct job *j, const cha
 	return !names || !*names;
 }
 
-/* With another account or QOS of its user's choice a job has to meet EnforcePartLimits again. */
+/* With another account or QOS of its user's choice a job is let into its partition anew. */
 static bool enters_anew(const struct core *c, const struct job *j, const struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
 
-	return !k->admin && job_is_pending(j) && c->conf->enforcepartlimits && c->conf->accountingstorageenforce & ENFORCE_LIMITS &&
+	return !k->admin && job_is_pending(j) && c->conf->accountingstorageenforce & ENFORCE_LIMITS &&
 	       ((d->qos && !streq(d->qos, job_str(j, JS_QOS))) || (d->account && !streq(d->account, job_str(j, JS_ACCOUNT))));
 }
 
@@ -210,13 +210,12 @@ static enum err change_part(struct core *c, struct job *j, const struct change *
 		d.partition = NULL;
 	if (!d.account)
 		d.account = job_str(j, JS_ACCOUNT);
-	if (k->admin)                   /* he may move it to where it has to wait */
-		t.min_nodes = t.max_nodes = t.time_limit = NO_VAL;
 	if (!d.qos)
 		d.qos = job_str(j, JS_QOS);
 	if (!d.reservation || !*d.reservation)
 		d.reservation = job_str(j, JS_RESERVATION);
-	rc = submit_parts_choose(c, &t);
+	/* an operator may move it to where it has to wait */
+	rc = k->admin ? submit_parts_find(c, &t) : submit_parts_choose(c, &t);
 	if (stays)                      /* it may wait in one that takes no more jobs */
 		return rc == E_PARTITION_NOT_AVAIL ? E_OK : rc;
 	if (rc != E_OK)
@@ -485,7 +484,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k, 
 			job_str_set(j, JS_QOS_LIST, NULL);
 			j->bitflags &= ~USE_DEFAULT_QOS;
 		}
-		rc = assoc_job_enter(c, k->ev, j, !d->qos && j->qos_id);
+		rc = assoc_job_enter(c, k->ev, j, (!d->qos && j->qos_id ? ENTER_KEEPS_QOS : 0) | (k->admin ? ENTER_MAY_WAIT : 0));
 		if (rc == E_OK && limited)
 			rc = limits_allow(c, j, k);
 	}

@@ -337,6 +337,8 @@ enum err update_fits_part(struct core *c, struct job *j)
 	for (uint32_t i = 0; i < parts; i++) {
 		uint32_t wait = part_refuses(c, j, part[i]);
 
+		if (c->conf->enforcepartlimits && (wait == WAIT_ACCOUNT || wait == WAIT_QOS))
+			wait = WAIT_PART_CONFIG;
 		if (wait != WAIT_PART_CONFIG && wait != WAIT_PART_INACTIVE && wait != WAIT_PN_MEM_LIMIT)
 			continue;
 		refuse++;
