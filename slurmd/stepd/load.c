@@ -22,6 +22,7 @@
 #include "wire/proto/alloc.h"
 #include "wire/proto/cred.h"
 #include "wire/proto/step.h"
+#include "wire/states.h"
 
 static void name_step(struct step *s)
 {
@@ -338,6 +339,16 @@ static enum err load_decode(struct step *s, struct err_text *why)
 	}
 }
 
+/* Where CPUs are given out one by one, a job with --ntasks-per-core has cores whose other threads are not its own. */
+static uint32_t step_cpus(const struct step *s, const struct cred_node_share *share)
+{
+	uint32_t cpus = cred_step_cpus(share, s->start.conf_cpus), cores = bitset_count(share->step_cores);
+	uint32_t threads = cores ? cpus / cores : cpus, most = (share->job_cpus + threads - 1) / threads * threads;
+	bool whole_cores = !(s->conf->selecttypeparameters & CR_CPU) || (s->launch->threads_per_core && s->launch->threads_per_core < threads);
+
+	return whole_cores || !most || cpus < most ? cpus : most;
+}
+
 static void load_share(struct step *s)
 {
 	struct cred_node_share share = {0};
@@ -348,7 +359,7 @@ static void load_share(struct step *s)
 		return;
 	}
 	if (s->kind == KIND_TASKS)
-		s->cpus = cred_step_cpus(&share, s->start.conf_cpus);
+		s->cpus = step_cpus(s, &share);
 	s->job_mem_mb = share.job_mem_mb;
 	s->mem_mb = share.step_mem_mb ? share.step_mem_mb : share.job_mem_mb;
 }

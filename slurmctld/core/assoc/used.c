@@ -342,10 +342,10 @@ void assoc_job_age(struct core *c, struct job *j)
 
 	if (!job_is_pending(j) || c->conf->priorityflags & ACCRUE_ALWAYS)
 		return;
-	/* Without limits a job ages from when it was first eligible, whatever holds it later. */
+	/* Without limits a job ages from its --begin, or from when it was first eligible, whatever holds it later. */
 	if (!limited && !(c->conf->accountingstorageenforce & ENFORCE_LIMITS)) {
-		if (!j->accrue_time && !kept_back(j))
-			j->accrue_time = j->eligible_time;
+		if (!j->accrue_time)
+			j->accrue_time = kept_back(j) ? j->rare->begin_time : j->eligible_time;
 		return;
 	}
 	if (kept_back(j))

@@ -306,6 +306,12 @@ static enum err gate_place_any(struct core *c, struct requirements *r, struct ga
 		t->busy_in_resv |= at.own && e == E_NODES_BUSY;
 	}
 	r->own = first;
+	/* The end of a reservation will not help a job for which no nodes do. */
+	if (e == E_RESERVATION_BUSY && t->reason == WAIT_NODE_NOT_AVAIL && t->desc && !t->plan &&
+	    (streq(t->desc->text, NODES_MAINTAINED_TEXT) || streq(t->desc->text, NODES_KEPT_TEXT)) && fit_is_hopeless(c, r)) {
+		t->reason = FAIL_BAD_CONSTRAINTS;
+		t->desc->text[0] = '\0';
+	}
 	return e;
 }
 

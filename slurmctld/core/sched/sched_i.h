@@ -267,6 +267,8 @@ void sched_priority_seen(struct sched *s, const struct job *j);
 /* unavailable.c.  Why not now: for a request that does not fit.  *passed: others need not wait
  * behind it. */
 uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *desc, bool *passed);
+/* Is FAIL_BAD_CONSTRAINTS its reason, whatever is reserved? */
+bool fit_is_hopeless(struct core *c, const struct requirements *r);
 /* Does it wait for nodes or devices that are not there?  first: it would be its turn. */
 uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 			   struct err_text *desc, bool *by_device);

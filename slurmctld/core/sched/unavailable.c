@@ -228,13 +228,22 @@ static bool never_fits(struct core *c, const struct requirements *r)
 	return false;
 }
 
-/* Is there no node that is as the job wants it? */
-static bool no_such_node(const struct core *c, const struct requirements *r)
+/* The request never fits.  Is that the job's fault?  One for several partitions is blamed if no node is as it wants it. */
+static bool is_to_blame(const struct core *c, const struct requirements *r)
 {
+	struct part *part[JOB_PARTS_MAX];
+
+	if (job_parts(c, r->job, part, JOB_PARTS_MAX) == 1)
+		return true;
 	bitset_foreach(i, r->cand)
 		if (!node_lacks(r->job, c->node[i]))
 			return false;
 	return true;
+}
+
+bool fit_is_hopeless(struct core *c, const struct requirements *r)
+{
+	return !features_may_come(c) && never_fits(c, r) && is_to_blame(c, r);
 }
 
 /* Does the job need nodes that are kept for another partition?  Without backfill nobody would use the others meanwhile. */
@@ -247,7 +256,6 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 {
 	/* Nobody knows when a device or a node comes back: the others have work until then. */
 	uint32_t reason = sched_unavailable(c, r, true, desc, passed);
-	struct part *part[JOB_PARTS_MAX];
 
 	*passed |= reason == WAIT_NODE_NOT_AVAIL;
 	if (reason)
@@ -261,8 +269,7 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 	}
 	if (never_fits(c, r)) {
 		*passed = true;         /* nor does anybody wait behind it */
-		return job_parts(c, r->job, part, JOB_PARTS_MAX) == 1 || no_such_node(c, r) ? FAIL_BAD_CONSTRAINTS :
-			WAIT_RESOURCES;
+		return is_to_blame(c, r) ? FAIL_BAD_CONSTRAINTS : WAIT_RESOURCES;
 	}
 	return kept_by_others(c, r, true) ? nodes_are_kept(r, desc) : WAIT_RESOURCES;
 }
