@@ -793,6 +793,12 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, " -q small", r"^job \S+ Reason$", KEPT, "QOSMaxCpuPerJobLimit", TWO),
     Known(ANY, r"sbatch.* -p \w+,", "^command err$", ".*Task count specification invalid", ".*Access/permission denied",
           "the only partition that takes jobs is closed to the user: ours says so"),
+    Known(ANY, "hold jobname=", "^command (err|status)$", r"j\d+_\S+: Job has already finished.*|1", "|0", "stock keeps a record of an array that it has refused"),
+    Known(ANY, "sacctmgr", r"^job \S+ Reason$", LIMIT, "Priority", "what it would get is beyond a limit: ours looks for nodes when it is the first", "BEHIND"),
+    Known(ANY, r"--gpus-per-task=a100:", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"4,3\(x2\)", r"4\(x2\),2", "stock tells three tasks for the node with two such GPUs"),
+    Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ (CPUs/Task|MinMemory(CPU|TRES)|(Cpus|Mem)PerTres)$", r"2|1000M|gres/gpu:\d+|", r"1|\d+M|",
+          "it has left a partition with defaults for GPUs: stock goes on showing those", "PENDING"),
+    Known(ANY, r"sbatch.* -H ", r"^job \S+ Reason$", "BadConstraints", "JobHeldUser", "an update has found no nodes for it: stock forgets who holds the job"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -868,6 +874,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"update jobid=\{(j\d+)\S* (Partition|Account)=", "Resource temporarily unavailable", r"\1",
+           "without a database stock answers with the error that its thread has had last"),
     Better("26.05", r"update partitionname=(\w+) (?:\S+ )?((?:allow|deny)?qos)=(high|small)$", "Invalid qos specification",
            r"root# scontrol update partitionname=\1 \2=", "without a database ours takes any name, as 24.11 does"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task)(?=.* -n[357] ).*--ntasks-per-node=[24]", "Requested node configuration is not available", r"\1",
@@ -1007,7 +1015,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, " -k", "JobState", "RUNNING|SUSPENDED", "FAILED", "its script was on a node that it has lost, and is killed when that comes back: "
           "stock keeps the job without a script", "state=resume|^boot "),
     Apart(ANY, "--gres=shard:5|--gres=mps:101", "JobState", "PENDING", "", "no GPU has so many parts: stock takes the job, and lets it wait for ever"),
-    Apart(ANY, r"-t 0:30.* --signal=B:USR1@60", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
+    Apart(ANY, r"(?=.*-t (0:30|5 )).* --signal=B:USR1@(60|400)", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",
           "where GPUs have cores stock takes one socket of a node for it, and waits"),
     Apart(ANY, r"(?=.*shard).*--exclusive", "JobState", "PENDING", "RUNNING", "stock wants all GPUs and all their parts, and waits for ever"),
@@ -1156,6 +1164,11 @@ APART: tuple[Apart, ...] = (
           "as soon as there are enough", "nodename=ALL state=resume", WAITS),
     Apart(ANY, " -a ", "JobState", "RUNNING|", "CANCELLED|", "stock cannot cancel a task beyond a MaxArraySize that was lowered", "scancel", site="MaxArraySize="),
     Apart(ANY, r" -c(8|16) ", "NumCPUs", "4", "8|16", "after that update stock gives the job fewer CPUs than its task has asked for", updated="MinCPUsNode=4"),
+    Apart(ANY, "sbatch", "JobState|NodeList", r"PENDING|[abg]\S+", r"RUNNING|[abg]\S+",
+          "a partition has begun to share under running jobs: stock keeps other jobs from their nodes, ours only from their cores",
+          lately="oversubscribe=force:2"),
+    Apart(ANY, r"-p gpu.*--gpus-per-task", "JobState", "RUNNING", "PENDING", "stock gives its GPUs CPUs beyond MaxCPUsPerSocket",
+          site="MaxCPUsPerSocket", waits="Resources"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -1164,7 +1177,7 @@ PARTED: tuple[Known, ...] = (
           "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ Reason$", "", "ResumeTimeout reached.*",
           "when stock starts anew it forgets why a node that is powered down has failed"),
-    Known(ANY, "^restart slurmctld| away", r"^partition \S+ State$", "UP", "DOWN|DRAIN|INACTIVE|",
+    Known(ANY, "^restart slurmctld| away", r"^partition \S+ (State|PriorityTier)$", "UP|10?", "DOWN|DRAIN|INACTIVE|5|",
           "what scontrol has done to a partition outlives a start of ours, as one of stock with -R"),
     Known(ANY, "^pass ", r"^reservation \S+ Flags$", r".*PURGE_COMP.*", "", "stock counts its idle time from the next scan, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"(?!.*POWER_DOWN)\S+", r"\S+POWER_DOWN\S*",
