@@ -622,7 +622,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -p \w+,(?!.* job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
           "the record of a job that could not start at once has what was tried last", "FAILED|CANCELLED"),
     Known(ANY, r"update jobid=\S+ (Req)?NodeList=", r"^job \S+ ResizeTime$", TIME, "", "the job keeps all its nodes: ours notes no new size"),
-    Known(ANY, "-q nosuch", r"^job \S+ (QOS|env SLURM_JOB_QOS)$", "", "nosuch", "where QOS are not enforced ours keeps the name of one that is not there"),
+    Known(ANY, "-q nosuch", r"^job \S+ (QOS|\S+ SLURM_JOB_QOS)$", "", "nosuch", "where QOS are not enforced ours keeps the name of one that is not there"),
     Known(ANY, "modify user .* qos-?=", r"^job \S+ Reason$", LIMIT, "InvalidQOS", TWO),
     Known(ANY, r"--reservation=\w+,", r"^job \S+ (Ages|EligibleTime)$", "from the first|" + TIME, "no|Unknown",
           "none of its reservations has begun: stock takes that into account for a job with a single one alone"),
@@ -799,6 +799,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ (CPUs/Task|MinMemory(CPU|TRES)|(Cpus|Mem)PerTres)$", r"2|1000M|gres/gpu:\d+|", r"1|\d+M|",
           "it has left a partition with defaults for GPUs: stock goes on showing those", "PENDING"),
     Known(ANY, r"sbatch.* -H ", r"^job \S+ Reason$", "BadConstraints", "JobHeldUser", "an update has found no nodes for it: stock forgets who holds the job"),
+    Known(ANY, " : ", "^command err$", ".*Requested operation not supported on this system", "(?s).*need SchedulerType=sched/backfill",
+          "ours says why"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -874,6 +876,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+)(?!.* -N)(?=.* -n(?:[5-9]|\d\d) ).* --spread-job", "Requested partition configuration not available now", r"\1",
+           "with more tasks than MaxNodes of the partition stock takes the job for too wide"),
     Better(ANY, r"update jobid=\{(j\d+)\S* (Partition|Account)=", "Resource temporarily unavailable", r"\1",
            "without a database stock answers with the error that its thread has had last"),
     Better("26.05", r"update partitionname=(\w+) (?:\S+ )?((?:allow|deny)?qos)=(high|small)$", "Invalid qos specification",

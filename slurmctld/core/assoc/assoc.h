@@ -192,6 +192,8 @@ bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, co
 bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid);
 /* Are there these QOS ("high,normal"; NULL: the usual one), or does the site not care? */
 bool assoc_knows_qos(const struct core *c, const char *names);
+/* Are accounts kept, and is one of these names not among their QOS? */
+bool assoc_lacks_qos(const struct core *c, const char *names);
 /* Does QOS=name stand for the QOS that the job has?  The empty name stands for its user's default. */
 bool assoc_is_own_qos(const struct core *c, const struct job *j, const char *name);
 /* Has the user this wckey, or does the site not care? */

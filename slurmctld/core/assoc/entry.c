@@ -326,12 +326,16 @@ bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, co
 	return !enforces(c, ENFORCE_ASSOCS) || assoc_of_user(c, uid, label, NULL);
 }
 
-bool assoc_knows_qos(const struct core *c, const char *names)
+bool assoc_lacks_qos(const struct core *c, const char *names)
 {
 	struct qos *q = NULL;
 
-	return !c->records || !c->accounts || !enforces(c, ENFORCE_QOS) || !names || !*names ||
-		qos_asked(c, names, &q) == E_OK;
+	return c->records && c->accounts && names && *names && qos_asked(c, names, &q) != E_OK;
+}
+
+bool assoc_knows_qos(const struct core *c, const char *names)
+{
+	return !enforces(c, ENFORCE_QOS) || !assoc_lacks_qos(c, names);
 }
 
 bool assoc_is_own_qos(const struct core *c, const struct job *j, const char *name)
