@@ -4,7 +4,9 @@
 # own
 # once
 # takes 20
+import contextlib
 import os
+import signal
 import stat
 import subprocess
 import sys
@@ -50,10 +52,12 @@ def clocks():
     j = sbatch("--gres=gpu:first:1 --gpu-freq=low", wrap="srun sleep 100", c=c, user="alice")
     ok(wait_for(locked), "the steps of a batch job")
     holder = processes("slurmstepd gpu-clocks", c)[0]
+    os.kill(int(holder), signal.SIGSTOP)        # as with a driver that is slower than slurmd
     os.kill(int(slurp(f"/proc/{holder}/stat").split()[3]), 9)
-    ok(wait_for(lambda: not locked()), "the clocks are free when slurmstepd is killed")
-    run(f"scancel {j}", c=c)
     wait_end(j, c=c)
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(int(holder), signal.SIGCONT)
+    ok(wait_for(lambda: not locked()), "the clocks are free when slurmstepd is killed")
     c.write_conf(GpuFreqDef="medium,memory=high")
     run("scontrol reconfigure", c=c)
     wait_for(lambda: run("srun --gres=gpu:first:1 ls clocks", c=c).out)

@@ -156,6 +156,7 @@ int gpu_clocks_serve(char *settings, char **minors)
 	char byte;
 
 	(void)signal(SIGTERM, SIG_IGN);
+	(void)setsid();         /* slurmd kills the session of a slurmstepd that has died */
 	if (!library_open())
 		return !say(GPU_CLOCKS_NONE);
 	for (; (w.memory || w.graphics) && minors[count] && count < GPUS_MAX; count++) {
