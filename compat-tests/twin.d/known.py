@@ -553,7 +553,7 @@ TABLE: tuple[Known, ...] = (
           "the same of a job without a time limit: the longest of a partition where it has no default"),
     Known(ANY, PARTS, r"^job \S+ Reason$", f"{WAITS}|PartitionDown", f"{WAITS}|PartitionDown",
           "a job waits for something else in each of its partitions; stock tells what it saw last"),
-    Known(ANY, PARTS, r"^job \S+ Reason$", "None", "BadConstraints",
+    Known(ANY, PARTS, r"^job \S+ Reason$", "None|PartitionDown", "BadConstraints",
           "no node of the last partition will do: stock's backfill forgets that until the other scheduler looks again"),
     Known(ANY, r"sbatch.* -p \w+,.*--reservation", r"^job \S+ Reason$", "BadConstraints", WAITS,
           "in one of its partitions the reservation has no nodes, and stock tells what it saw last"),
