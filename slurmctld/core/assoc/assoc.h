@@ -170,13 +170,14 @@ const char *account_wckey(const struct core *c, uint32_t uid);
 bool assoc_allows_qos(const struct assoc *a, uint32_t qos_id);
 
 /* ---- entry.c ----------------------------------------------------------- */
+/* The bits of assoc_job_enter's `how`. */
+enum {
+	ENTER_KEEPS_QOS = 1,    /* the job's QOS is not chosen anew */
+	ENTER_MAY_WAIT = 2,     /* a partition that denies the job's account or QOS is no error, whatever EnforcePartLimits says */
+};
 /* Find the association and QOS of a job (new, or changed by its owner or an admin), fill in the
  * defaults, and refuse what may not be: E_INVALID_ACCOUNT, E_INVALID_QOS, E_INVALID_WCKEY.
  * A job that keeps its QOS waits (InvalidQOS) in an association that lacks it. */
-enum {
-	ENTER_KEEPS_QOS = 1,
-	ENTER_MAY_WAIT = 2,     /* in a partition that denies its account or QOS, whatever EnforcePartLimits says */
-};
 enum err assoc_job_enter(struct core *c, const struct core_event *ev, struct job *j, unsigned how);
 /* Do the limits of its association and QOS take the job, in each of its partitions?  E_ACCOUNTING_POLICY. */
 enum err assoc_job_limits(const struct core *c, const struct job *j, struct err_text *why);
@@ -192,8 +193,8 @@ bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, co
 bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid);
 /* Are there these QOS ("high,normal"; NULL: the usual one), or does the site not care? */
 bool assoc_knows_qos(const struct core *c, const char *names);
-/* Are accounts kept, and is one of these names not among their QOS? */
-bool assoc_lacks_qos(const struct core *c, const char *names);
+/* Is one of these names no QOS, at a site that keeps accounts and does not enforce QOS? */
+bool assoc_ignores_qos(const struct core *c, const char *names);
 /* Does QOS=name stand for the QOS that the job has?  The empty name stands for its user's default. */
 bool assoc_is_own_qos(const struct core *c, const struct job *j, const char *name);
 /* Has the user this wckey, or does the site not care? */

@@ -326,7 +326,7 @@ bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, co
 	return !enforces(c, ENFORCE_ASSOCS) || assoc_of_user(c, uid, label, NULL);
 }
 
-bool assoc_lacks_qos(const struct core *c, const char *names)
+static bool lacks_qos(const struct core *c, const char *names)
 {
 	struct qos *q = NULL;
 
@@ -335,7 +335,12 @@ bool assoc_lacks_qos(const struct core *c, const char *names)
 
 bool assoc_knows_qos(const struct core *c, const char *names)
 {
-	return !enforces(c, ENFORCE_QOS) || !assoc_lacks_qos(c, names);
+	return !enforces(c, ENFORCE_QOS) || !lacks_qos(c, names);
+}
+
+bool assoc_ignores_qos(const struct core *c, const char *names)
+{
+	return !enforces(c, ENFORCE_QOS) && lacks_qos(c, names);
 }
 
 bool assoc_is_own_qos(const struct core *c, const struct job *j, const char *name)

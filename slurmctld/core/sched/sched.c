@@ -218,7 +218,7 @@ void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_g
 	note_all(c, ops, g->jobs, wait ? wait : WAIT_PRIORITY, NULL);
 }
 
-/* Where nodes are busy the main pass does not know what the job would get of them. */
+/* Backfill tells this reason: while nodes are busy, the main pass does not know which of them the job would get. */
 void group_note_refused(struct core *c, const struct sched_ops *ops, struct sched_group *g, uint32_t limit)
 {
 	struct sched_entry *e = group_head(g);

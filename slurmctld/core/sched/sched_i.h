@@ -103,7 +103,7 @@ struct sched_group {
 	char *desc;                     /* its words, or NULL */
 	uint32_t node_gen;              /* looked at for nodes that are down */
 	uint32_t refused;               /* the limit that the nodes which backfill found for it would break, or 0 */
-	uint32_t refused_gen;           /* placer->holders_gen then */
+	uint32_t refused_gen;           /* placer->holders_gen when `refused` was set */
 	uint32_t pass;                  /* the main pass that told its reason last */
 	uint32_t starts;                /* how many jobs had been started then */
 	uint32_t first_at;              /* its place in sched->first and 1, or 0 */
@@ -267,7 +267,7 @@ void sched_priority_seen(struct sched *s, const struct job *j);
 /* unavailable.c.  Why not now: for a request that does not fit.  *passed: others need not wait
  * behind it. */
 uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *desc, bool *passed);
-/* Is FAIL_BAD_CONSTRAINTS its reason, whatever is reserved? */
+/* Would the request have the reason FAIL_BAD_CONSTRAINTS even if no node were reserved? */
 bool fit_is_hopeless(struct core *c, const struct requirements *r);
 /* Does it wait for nodes or devices that are not there?  first: it would be its turn. */
 uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,

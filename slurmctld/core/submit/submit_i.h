@@ -76,7 +76,7 @@ enum err submit_parts(struct core *c, struct draft *t);
 /* Its first half: fills in part with those that are named (or what stands for them) and
  * fails unless t's user may use them all and the request fits one. */
 enum err submit_parts_choose(struct core *c, struct draft *t);
-/* The same without asking what the partitions allow. */
+/* Fills in t's partitions and checks that its account and QOS exist; does not ask whether the partitions take the job. */
 enum err submit_parts_find(struct core *c, struct draft *t);
 /* The job goes to the partitions of t. */
 void submit_parts_set(struct job *j, const struct draft *t);

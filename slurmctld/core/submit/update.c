@@ -603,7 +603,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		return E_INVALID_WCKEY;
 	if (!c->records && (d.account || d.qos) && job_is_pending(j))
 		effect_log(out, 2, "JobId=%u: an update of Account or QOS has no effect without AccountingStorageType", j->id);
-	if (assoc_lacks_qos(c, d.qos) && assoc_knows_qos(c, d.qos)) {
+	if (assoc_ignores_qos(c, d.qos)) {
 		effect_log(out, 2, "JobId=%u keeps its QOS: the update names one that does not exist", j->id);
 		d.qos = NULL;
 	}
