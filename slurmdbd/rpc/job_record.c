@@ -152,7 +152,9 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	    " :mcs_label, :segment_size, :std_err, :std_in, :std_out, :submit_line, :work_dir,"
 	    " :env_hash, :script_hash,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?) ON CONFLICT (db_index)"
 	    " DO UPDATE SET associd=excluded.associd, uid=excluded.uid, gid=excluded.gid,"
-	    " nodes=excluded.nodes, resvid=excluded.resvid, timelimit=excluded.timelimit,"
+	    " nodes=excluded.nodes, timelimit=excluded.timelimit,"
+	    /* a job may wait for a reservation that has ended */
+	    " resvid=iif(NOT excluded.resvid AND NOT excluded.alloc_nodes AND excluded.resv_req=resv_req, resvid, excluded.resvid),"
 	    " eligible=excluded.eligible, start=excluded.start, jobname=excluded.jobname,"
 	    " qosid=excluded.qosid, state=max(state, excluded.state),"
 	    " priority=iif(excluded.start AND NOT excluded.priority, priority, excluded.priority),"     /* held while it runs */

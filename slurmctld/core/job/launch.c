@@ -415,7 +415,7 @@ static void start_alloc(struct core *c, struct job *j, const struct placement *p
 	job_str_set(j, JS_BATCH_HOST,
 		    c->node[feature_batch_node(c, job_str(j, JS_BATCH_FEATURES), j->alloc->nodes)]->name);
 	job_str_set(j, JS_SCHED_NODES, NULL);
-	licenses_take(c, j);
+	licenses_take(c, j, resv_of_id(c, p->resv_id));
 	channel_give(c, j);
 	job_tres_note(c, j);
 }

@@ -282,7 +282,7 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	c->placer->extra_counts = false;
 	c->placer->extra = NULL;
 	if (e == E_OK) {
-		t->place->resv_id = r->own && !job_str(r->job, JS_RESERVATION) ? r->own->id : 0;
+		t->place->resv_id = r->own ? r->own->id : 0;
 		if (ports_free_for(c, r->job, t->place))
 			return E_OK;
 		t->reason = WAIT_MPI_PORTS_BUSY;

@@ -221,12 +221,17 @@ char *licenses_in_full(const struct core *c, const char *text)
 	return full;
 }
 
+static bool is_choice(const char *list)
+{
+	return list && strchr(list, '|');
+}
+
 /* A choice is one of single licenses; numbers are whole. */
 static bool licenses_readable(const char *text)
 {
 	struct license_text t;
 
-	if (strchr(text, '|') && strpbrk(text, ",;("))
+	if (is_choice(text) && strpbrk(text, ",;("))
 		return false;
 	while (license_next(&text, &t)) {
 		char *end = NULL;
@@ -242,6 +247,7 @@ bool licenses_valid(const struct core *c, const char *text, unsigned allowed)
 	const char *list = text;
 	struct license_text t;
 	uint32_t per_node = 0;
+	bool one = is_choice(text);
 
 	if (!licenses_readable(text))
 		return false;
@@ -249,7 +255,7 @@ bool licenses_valid(const struct core *c, const char *text, unsigned allowed)
 		const struct layer *l = layer_of(c, &t);
 
 		per_node += l && l->of->mode == CONF_MODE_NODES;
-		if (!l)
+		if (!l && !one)
 			t.count = count_of(list, t.name, t.len);
 		if (!t.len || (t.nodes && !(l && allowed & LICENSES_OF_NODES)) || per_node > 1)
 			return false;
@@ -437,46 +443,66 @@ bool licenses_free(const struct core *c, const struct job *j)
 	return !job_str(j, JS_LICENSES) || licenses_free_without(c, j, NULL, 0);
 }
 
-uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *name)
+/* The item of "a|b" that the job would take: the first that is free.  False: none is, and *out is the first.
+ * As in Slurm an item of 0 is left out; *out has 0 only if all have. */
+static bool choice_free(const struct core *c, const struct job *j, const struct without *w, struct license_text *out)
 {
-	const char *text = job_str(j, JS_LICENSES), *p = text;
 	struct license_text t;
 
-	if (!text || !strchr(text, '|'))
-		return count_of(text, name, strlen(name));
-	while (license_next(&p, &t))
-		if (license_enough(c, j, t.name, t.len, t.count, &(struct without){ 0 }))
-			return license_is(&t, name) ? t.count : 0;
-	return license_next(&text, &t) && license_is(&t, name) ? t.count : 0;
+	*out = (struct license_text){ .name = "" };
+	for (const char *p = job_str(j, JS_LICENSES); license_next(&p, &t);) {
+		bool enough = t.count && license_enough(c, j, t.name, t.len, t.count, w);
+
+		if (enough || !out->count)
+			*out = t;
+		if (enough)
+			return true;
+	}
+	return !out->count;
 }
 
-void licenses_take(struct core *c, struct job *j)
+uint64_t licenses_wanted(const struct core *c, const struct job *j, const char *name)
+{
+	const char *text = job_str(j, JS_LICENSES);
+	struct license_text t;
+
+	if (!is_choice(text))
+		return count_of(text, name, strlen(name));
+	(void)choice_free(c, j, &(struct without){ 0 }, &t);
+	return license_is(&t, name) ? t.count : 0;
+}
+
+static void taken_add(struct strbuf *b, const struct license_text *t, const struct layer *l)
+{
+	if (!t->count)
+		return;
+	strbuf_sep(b, ";");
+	strbuf_printf(b, "%.*s", (int)t->len, t->name);
+	if (l)
+		strbuf_printf(b, "(%s)", l->conf->nodes);
+	strbuf_printf(b, ":%llu", (unsigned long long)t->count);
+}
+
+void licenses_take(struct core *c, struct job *j, const struct resv *in)
 {
 	const struct job *self = j;
-	const struct without own = { .job = &self, .count = 1 };        /* it may run, and have others */
-	const char *text = job_str(j, JS_LICENSES), *list = text;
-	bool one = text && strchr(text, '|');
+	const struct without own = { .job = &self, .count = 1, .placed = true, .own = in };     /* it may run, and have others */
+	const char *list = job_str(j, JS_LICENSES), *p = is_choice(list) ? NULL : list;
 	struct strbuf b = {0};
 	struct license_text t;
 
-	while (license_next(&text, &t)) {
+	if (is_choice(list)) {
+		(void)choice_free(c, j, &own, &t);
+		taken_add(&b, &t, layer_taken(c, j, &t, &own));
+	}
+	while (license_next(&p, &t)) {
 		const struct layer *l = layer_taken(c, j, &t, &own);
 
 		if (!l && license_named(list, t.name, t.len))
 			continue;
 		if (!l)
 			t.count = count_of(list, t.name, t.len);
-		if (!t.count)
-			continue;
-		if (one && !license_enough(c, j, t.name, t.len, t.count, &own))
-			continue;
-		strbuf_sep(&b, ";");
-		strbuf_printf(&b, "%.*s", (int)t.len, t.name);
-		if (l)
-			strbuf_printf(&b, "(%s)", l->conf->nodes);
-		strbuf_printf(&b, ":%llu", (unsigned long long)t.count);
-		if (one)
-			break;
+		taken_add(&b, &t, l);
 	}
 	job_str_set(j, JS_LICENSES_ALLOC, b.len ? b.s : NULL);
 	c->license_turn += !job_is_pending(j);
@@ -502,14 +528,10 @@ static bool all_enough(const struct core *c, const struct job *j, const struct w
 	const char *text = job_str(j, JS_LICENSES), *name;
 	uint64_t want;
 	size_t len;
+	struct license_text one;
 
-	/* "a|b": one of them is enough. */
-	if (text && strchr(text, '|')) {
-		while (license_do_item(&text, &name, &len, &want))
-			if (license_enough(c, j, name, len, want, &w))
-				return layers_suffice(c, j, &w);
-		return false;
-	}
+	if (is_choice(text))
+		return choice_free(c, j, &w, &one) && layers_suffice(c, j, &w);
 	for (const char *p = text; p && license_sum(&p, text, &name, &len, &want);)
 		if (!license_enough(c, j, name, len, want, &w))
 			return false;

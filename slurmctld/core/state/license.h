@@ -23,8 +23,8 @@ char *licenses_total(const char *list, const char *per_task, uint32_t tasks);
  * AccountingStorageTRES names.  Takes tres, gives a text to be freed. */
 char *licenses_tres(const struct core *c, const char *list, char *tres);
 /* Note which licenses it gets: all it asks for, of "a|b" the first that is free.  Before it
- * counts among the running jobs. */
-void licenses_take(struct core *c, struct job *j);
+ * counts among the running jobs.  in: the reservation where it runs, or NULL. */
+void licenses_take(struct core *c, struct job *j, const struct resv *in);
 /* Those, "a:1;b:2". */
 const char *licenses_taken(const struct job *j);
 /* Does the job still have its licenses?  A program holds its licenses until it is gone, and an epilog may be what returns them. */

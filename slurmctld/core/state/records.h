@@ -26,7 +26,7 @@ struct placement {
 	uint32_t total_cpus;
 	bool whole_node;
 	struct part *part;              /* the partition of a list that took it */
-	uint32_t resv_id;               /* the reservation it is drawn into, or 0 */
+	uint32_t resv_id;               /* the reservation in which it runs, named or magnetic; or 0 */
 	uint32_t qos_id;                /* the other QOS of its list that lets it start, or 0 */
 	uint32_t limit_min;             /* it ends sooner than it wanted, for others' sake; 0 no */
 	const uint64_t *tres;           /* of a component that could start now: what limits count; else NULL */

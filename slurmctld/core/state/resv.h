@@ -199,6 +199,7 @@ bool resv_names_parts(const struct core *c, const struct job *j);
 uint32_t resv_parts(const struct core *c, const struct job *j, struct part **part, uint32_t max);
 bool resv_leads_to(const struct core *c, const struct job *j, const struct resv *r,
 		   const struct part *p);
+const struct resv *resv_of_id(const struct core *c, uint32_t id);       /* NULL: none has it */
 /* It was drawn into this one, or runs again: then it is in none. */
 void resv_draw_in(struct core *c, struct job *j, uint32_t id);
 /* May jobs of own (NULL: of none) have what r holds? */

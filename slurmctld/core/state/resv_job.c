@@ -204,15 +204,24 @@ bool resv_next_choice(const struct core *c, const struct job *j, struct resv_cho
 	return true;
 }
 
+const struct resv *resv_of_id(const struct core *c, uint32_t id)
+{
+	const struct resv *r = id ? c->resv_first : NULL;
+
+	while (r && r->id != id)
+		r = r->next;
+	return r;
+}
+
 void resv_draw_in(struct core *c, struct job *j, uint32_t id)
 {
+	const struct resv *r = resv_of_id(c, id);
+
 	if (!id && j->bitflags & JOB_MAGNETIC) {
 		job_str_set(j, JS_RESERVATION, NULL);
 		j->bitflags &= ~JOB_MAGNETIC;
 	}
-	for (const struct resv *r = c->resv_first; id && r; r = r->next) {
-		if (r->id != id || job_str(j, JS_RESERVATION))
-			continue;
+	if (r && !job_str(j, JS_RESERVATION)) {
 		job_str_set(j, JS_RESERVATION, r->name);
 		j->bitflags |= JOB_MAGNETIC;
 	}

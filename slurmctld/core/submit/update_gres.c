@@ -6,6 +6,7 @@
 
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/submit/update_i.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/job.h"
@@ -269,5 +270,5 @@ void update_licenses(struct core *c, struct job *j, const char *text)
 		return;
 	job_str_set(j, JS_LICENSES, text);
 	if (job_is_running(j))
-		licenses_take(c, j);
+		licenses_take(c, j, resv_of_job(c, j));
 }

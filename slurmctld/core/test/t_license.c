@@ -20,7 +20,7 @@ static void written(void)
 		{ ",lic:1,,tool;", true, "license/lic=1" }, { "lic:0", true, "" }, { "lic:0,tool", true, "" },
 		{ "lic:1x", false, NULL }, { "lic:x", false, NULL }, { "lic:", false, NULL }, { "lic:-1", false, NULL },
 		{ "lic*1", false, NULL }, { ":2", false, NULL }, { "LIC", false, NULL }, { "lic :1", false, NULL },
-		{ "lic:1|tool:2", true, NULL }, { "lic:1|tool:2,lic:1", false, NULL },
+		{ "lic:1|tool:2", true, NULL }, { "lic:4|lic:3", true, NULL }, { "lic:1|tool:2,lic:1", false, NULL },
 	};
 	struct world w;
 
@@ -56,9 +56,40 @@ static void counted(void)
 	world_end(&w);
 }
 
+/* Another job has lic:2,tool:1. */
+static void chosen(void)
+{
+	static const struct {
+		const char *asked, *taken;
+		bool runs;
+	} rows[] = {
+		{ "lic:3|tool:1", "tool:1", true }, { "lic:3|lic:1", "lic:1", true }, { "lic:2|lic:2", "lic:2", true },
+		{ "lic:0|tool:1", "tool:1", true }, { "lic:0|tool:2", NULL, false }, { "lic:0|tool:0", NULL, true },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct world w;
+		struct job_desc_msg *d;
+		const struct job *j;
+
+		world_begin(&w, conf);
+		register_all(&w);
+		d = desc(&w, true);
+		d->licenses = "lic:2,tool:1";
+		submit(&w, d);
+		d->licenses = rows[i].asked;
+		j = job_find(w.c, submit(&w, d));
+		sched(&w);
+		ok(j && job_is_running(j) == rows[i].runs && streq(licenses_taken(j), rows[i].taken), "-L \"%s\" %s", rows[i].asked,
+		   !rows[i].runs ? "waits" : rows[i].taken ? rows[i].taken : "takes none");
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	written();
 	counted();
+	chosen();
 	return tap_done();
 }
