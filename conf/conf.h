@@ -276,6 +276,12 @@ struct conf_resource {
 	uint32_t amount_count;
 };
 
+/* Files as they were read. */
+struct conf_texts {
+	struct stepd_file *v;
+	uint32_t count;
+};
+
 struct conf {
 	atomic_uint refs;
 	struct arena mem;       /* owns every pointer below, or base does */
@@ -319,6 +325,7 @@ struct conf {
 	uint32_t topo_count;
 	struct conf_resource *resources;
 	uint32_t resource_count;
+	struct conf_texts texts;        /* what conf_load_with() has read, without its lines */
 };
 
 /* Parse everything at and below path (slurm.conf; gres.conf and cgroup.conf
@@ -326,11 +333,6 @@ struct conf {
  * to *problems (may be NULL), also on success (warnings).  E_FAIL when any is
  * fatal; *out is then untouched.  Problems of gres.conf (nodes_only) do not count in that. */
 enum err conf_load(const char *path, struct conf **out, struct conf_problems *problems);
-/* Files as they were read. */
-struct conf_texts {
-	struct stepd_file *v;
-	uint32_t count;
-};
 /* Before a user's name, as the path of a kept text that is his uid: a step starts while the directory service is away. */
 #define CONF_KEPT_UID "uid of "
 /* conf_load(), which leaves in mem what conf_load_step() will need. */
@@ -345,10 +347,13 @@ enum err conf_load_step(const char *path, const struct conf_texts *kept, struct 
 enum err conf_read_oci(struct conf *c, struct conf_problems *problems);
 /* Read the job_container.conf (namespace/linux: namespace.yaml) there for this node.  E_FAIL as above, also when there is none. */
 enum err conf_read_namespace(struct conf *c, const char *node, struct conf_problems *problems);
-/* The same with more lines at the end of the file. */
+/* conf_load() with more lines (may be NULL) at the end of the file. */
 enum err conf_load_with(const char *path, const char *more, struct conf **out,
 			struct conf_problems *problems);
-/* The same with this text instead of the file, and those beside it but the network's. */
+/* The same from the files as they were when *c was loaded so, whatever has become of them. */
+enum err conf_load_again(const struct conf *c, const char *more, struct conf **out,
+			 struct conf_problems *problems);
+/* conf_load() with this text instead of the file, and those beside it but the network's. */
 enum err conf_load_instead(const char *path, const char *text, struct conf **out,
 			   struct conf_problems *problems);
 /* The same from strings, without touching files (tests, configless). */

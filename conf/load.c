@@ -108,6 +108,8 @@ static bool kept_uid(void *ctx, const char *name, uid_t *uid)
 	return user_find(NULL, name, uid);
 }
 
+const struct conf_reader conf_kept = { .read = kept_read, .uid = kept_uid };
+
 enum err conf_load_step(const char *path, const struct conf_texts *kept, struct conf **out,
 			struct conf_problems *problems)
 {

@@ -8,48 +8,6 @@
 
 #include "wire/proto/local.h"
 
-struct with {
-	const char *path, *more;
-	bool alone;                     /* more stands for the whole file */
-};
-
-static enum err with_read(void *ctx, const char *path, char **text, struct err_text *why)
-{
-	const struct with *w = ctx;
-	char *both;
-	enum err e;
-
-	if (w->alone && streq(path, w->path)) {
-		*text = mem_strdup(w->more);
-		return E_OK;
-	}
-	e = conf_files.read(NULL, path, text, why);
-	if (e || !*text || !streq(path, w->path))
-		return e;
-	both = mem_printf("%s\n%s", *text, w->more);
-	free(*text);
-	*text = both;
-	return E_OK;
-}
-
-enum err conf_load_with(const char *path, const char *more, struct conf **out,
-			struct conf_problems *problems)
-{
-	struct with w = {path, more, false};
-	const struct conf_reader reader = {with_read, conf_files.uid, &w, conf_topo_read, 1 + strlen(more)};
-
-	return conf_parse_reader(&reader, path, out, problems);
-}
-
-enum err conf_load_instead(const char *path, const char *text, struct conf **out,
-			   struct conf_problems *problems)
-{
-	struct with w = {path, text, true};
-	const struct conf_reader reader = {with_read, conf_files.uid, &w, NULL, 0};
-
-	return conf_parse_reader(&reader, path, out, problems);
-}
-
 enum err conf_load(const char *path, struct conf **out,
 		   struct conf_problems *problems)
 {
@@ -62,6 +20,7 @@ struct keeper {
 	struct arena *mem;
 	struct conf_texts *kept;        /* NULL: the rest is not kept */
 	uint32_t room;
+	struct conf_texts from;         /* stand for their files */
 };
 
 static void keep(struct keeper *k, const char *path, const char *text)
@@ -80,10 +39,11 @@ static void keep(struct keeper *k, const char *path, const char *text)
 
 static enum err keeping_read(void *ctx, const char *path, char **text, struct err_text *why)
 {
-	enum err e = conf_files.read(NULL, path, text, why);
+	struct keeper *k = ctx;
+	enum err e = conf_kept.read(&k->from, path, text, why);
 
 	if (!e)
-		keep(ctx, path, *text);
+		keep(k, path, *text);
 	return e;
 }
 
@@ -91,7 +51,7 @@ static bool keeping_uid(void *ctx, const char *name, uid_t *uid)
 {
 	struct keeper *k = ctx;
 
-	if (!conf_files.uid(NULL, name, uid))
+	if (!conf_kept.uid(&k->from, name, uid))
 		return false;
 	keep(k, arena_printf(k->mem, CONF_KEPT_UID "%s", name), arena_printf(k->mem, "%u", (unsigned)*uid));
 	return true;
@@ -107,10 +67,75 @@ static void keeping_topo(struct parse *p)
 enum err conf_load_keeping(const char *path, struct arena *mem, struct conf_texts *kept, struct conf **out,
 			   struct conf_problems *problems)
 {
-	struct keeper k = {mem, kept, 0};
+	struct keeper k = {.mem = mem, .kept = kept};
 	const struct conf_reader reader = {keeping_read, keeping_uid, &k, keeping_topo, 0};
 
 	*kept = (struct conf_texts){0};
+	return conf_parse_reader(&reader, path, out, problems);
+}
+
+struct with {
+	struct keeper keeper;           /* first: keeping_uid() takes the whole for it */
+	const char *path, *more;
+	bool alone;                     /* more stands for the whole file */
+};
+
+static enum err with_read(void *ctx, const char *path, char **text, struct err_text *why)
+{
+	struct with *w = ctx;
+	char *both;
+	enum err e;
+
+	if (w->alone && streq(path, w->path)) {
+		*text = mem_strdup(w->more);
+		return E_OK;
+	}
+	e = keeping_read(&w->keeper, path, text, why);
+	if (e || !*text || !w->more || !streq(path, w->path))
+		return e;
+	both = mem_printf("%s\n%s", *text, w->more);
+	free(*text);
+	*text = both;
+	return E_OK;
+}
+
+static enum err load_with(const char *path, struct conf_texts from, const char *more, struct conf **out,
+			  struct conf_problems *problems)
+{
+	struct arena mem = {0};
+	struct conf_texts read = {0};
+	struct with w = {{.mem = &mem, .kept = &read, .from = from}, path, more, false};
+	const struct conf_reader reader = {with_read, keeping_uid, &w, conf_topo_read, more ? 1 + strlen(more) : 0};
+	enum err e = conf_parse_reader(&reader, path, out, problems);
+
+	if (!e) {
+		struct keeper own = {.mem = &(*out)->mem, .kept = &(*out)->texts};
+
+		for (uint32_t i = 0; i < read.count; i++)
+			keep(&own, read.v[i].path, read.v[i].text);
+	}
+	arena_fini(&mem);
+	return e;
+}
+
+enum err conf_load_with(const char *path, const char *more, struct conf **out,
+			struct conf_problems *problems)
+{
+	return load_with(path, (struct conf_texts){0}, more, out, problems);
+}
+
+enum err conf_load_again(const struct conf *c, const char *more, struct conf **out,
+			 struct conf_problems *problems)
+{
+	return load_with(c->path, c->texts, more, out, problems);
+}
+
+enum err conf_load_instead(const char *path, const char *text, struct conf **out,
+			   struct conf_problems *problems)
+{
+	struct with w = {.path = path, .more = text, .alone = true};
+	const struct conf_reader reader = {with_read, conf_files.uid, &w, NULL, 0};
+
 	return conf_parse_reader(&reader, path, out, problems);
 }
 

@@ -27,6 +27,8 @@ struct conf_reader {
 
 /* load.c: the files and users of this machine, without the network. */
 extern const struct conf_reader conf_files;
+/* The same, but what is in ctx, a struct conf_texts, is taken from there. */
+extern const struct conf_reader conf_kept;
 
 /* One record line: value of its first key, and of its words (NULL: not
  * given).  dflt holds what the DEFAULT lines before it gave. */

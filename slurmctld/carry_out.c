@@ -34,7 +34,7 @@ static void with_files(struct ctld *c, struct effect *e, struct commit *o)
 static void commit_reconfigure(struct ctld *c, const struct effect *e, const struct commit *o)
 {
 	struct err_text why = { "" };
-	enum err rc = ctld_reconfigure(c, false, &why);
+	enum err rc = ctld_reconfigure(c, &why);
 
 	if (rc)
 		log_error("reconfigure: %s", why.text);

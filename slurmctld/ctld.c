@@ -109,14 +109,55 @@ static void tell_problems(const struct conf_problems *p, struct err_text *why)
 	}
 }
 
-enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
+/* Takes over the reference. */
+static void conf_take(struct ctld *c, struct conf *conf, bool quiet)
+{
+	struct core_event ev = { .kind = EV_RECONFIG, .quiet = quiet, .conf = conf };
+
+	if (c->active)
+		commit_run(c, &ev, NULL);
+	conf_unref(c->conf);
+	c->conf = conf;
+	if (!quiet) {           /* a node that comes or goes takes nothing back that scontrol has set */
+		c->log_level = -1;
+		c->debug_flags = conf->debugflags;
+		sched_log_set(c, conf->slurmschedloglevel);
+		log_file_open(c);
+	}
+	conf_runtime_probe(conf, &c->runtime);
+	labels_setup(conf);
+	agent_forget_names(c->agent);
+	ctld_log_setup(c);
+}
+
+static void services_follow(struct ctld *c)
+{
+	dbd_follow_conf(c->dbd);
+	if (c->active)
+		burst_configure(c);
+	http_configure(c);
+}
+
+/* Dynamic nodes have come or gone. */
+static enum err nodes_renew(struct ctld *c, struct err_text *why)
+{
+	struct conf *conf;
+	enum err e = dynamic_conf_again(c->conf, &conf, why);
+
+	if (e)
+		return e;
+	anew_keep(c, conf);
+	conf_take(c, conf, true);
+	services_follow(c);
+	return E_OK;
+}
+
+enum err ctld_reconfigure(struct ctld *c, struct err_text *why)
 {
 	struct conf_problems problems = { 0 };
 	struct err_text keys = { "" };
-	struct core_event ev = { .kind = EV_RECONFIG, .quiet = quiet };
 	struct filter *filter = c->filter;
 	enum err plugins = E_OK;
-	bool jobcomp_renewed;
 	struct conf *conf = NULL;
 	enum err e = dynamic_conf_load(c->conf->path, c->conf->statesavelocation, &conf, &problems);
 
@@ -124,11 +165,11 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	conf_problems_fini(&problems);
 	if (e)
 		return e;
-	if (!quiet && check_refused(conf))
+	if (check_refused(conf))
 		e = err_set(why, E_FAIL, "%s", check_refused(conf));
 	else if (!streq(conf->jobsubmitplugins, c->conf->jobsubmitplugins))
 		e = filter_new(c, conf, &filter, why);
-	else if (!quiet && (plugins = filter_new(c, conf, &filter, &keys)))
+	else if ((plugins = filter_new(c, conf, &filter, &keys)))
 		log_error("JobSubmitPlugins stay as they were: %s", keys.text);
 	if (e) {
 		conf_unref(conf);
@@ -140,38 +181,17 @@ enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why)
 	anew_keep(c, conf);
 	config_files_free(c->files);
 	c->files = config_files_read(conf);
-	jobcomp_renewed = !quiet || !streq(conf->jobcomptype, c->conf->jobcomptype) || !streq(conf->jobcomploc, c->conf->jobcomploc);
-	ev.conf = conf;
-	if (c->active)
-		commit_run(c, &ev, NULL);
-	conf_unref(c->conf);
-	c->conf = conf;
-	if (!quiet) {           /* a node that comes or goes takes nothing back that scontrol has set */
-		c->log_level = -1;
-		c->debug_flags = conf->debugflags;
-		sched_log_set(c, conf->slurmschedloglevel);
-	}
-	conf_runtime_probe(conf, &c->runtime);
-	labels_setup(conf);
-	agent_forget_names(c->agent);
-	if (!quiet)
-		log_file_open(c);
-	ctld_log_setup(c);
-	if (c->active && (c->standby || c->lead) && !quiet)
+	conf_take(c, conf, false);
+	if (c->active && (c->standby || c->lead))
 		journal_beat_every(c->journal, conf->slurmctldtimeout / 4);
 	conf_auth_signing(conf);
 	if (auth_reload(c->auth, &keys))
 		log_error("the key is not taken up: %s", keys.text);
 	sackds_tell(c);
-	dbd_follow_conf(c->dbd);
-	if (jobcomp_renewed)
-		jobcomp_follow(c);
-	if (c->active)
-		burst_configure(c);
-	http_configure(c);
+	jobcomp_follow(c);
+	services_follow(c);
 	log_info("reconfigured from %s", conf->path);
-	if (!quiet)
-		anew_follow(c, !plugins);
+	anew_follow(c, !plugins);
 	return E_OK;
 }
 
@@ -196,7 +216,7 @@ static void on_hup(void *arg, short what)
 	log_info("Reconfigure signal (SIGHUP) received");
 	log_reopen();
 	systemd_reload_begins();
-	if (ctld_reconfigure(c, false, &why))
+	if (ctld_reconfigure(c, &why))
 		log_error("reconfigure failed, going on as before: %s", why.text);
 	systemd_reload_ends();
 	ctld_flush(c);
@@ -330,6 +350,7 @@ static const struct ctld_above above = {
 	.take_control = ctld_take_control,
 	.end = ctld_end,
 	.reconfigure = ctld_reconfigure,
+	.renew_nodes = nodes_renew,
 	.log_setup = ctld_log_setup,
 };
 
@@ -355,7 +376,7 @@ static enum err conf_catch_up(struct ctld *c, bool waited, struct err_text *why)
 	bool changed = false;
 	enum err e = c->opt.clean ? E_OK : dynamic_follow_journal(c, &changed, why);
 
-	if (!e && (waited || changed) && ctld_reconfigure(c, false, &bad))
+	if (!e && (waited || changed) && ctld_reconfigure(c, &bad))
 		log_error("going on with the configuration as it was read before: %s", bad.text);
 	return e;
 }

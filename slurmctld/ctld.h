@@ -82,7 +82,8 @@ struct ctld_above {
 	void (*lost)(struct ctld *c);
 	void (*take_control)(struct ctld *c);
 	void (*end)(struct ctld *c);
-	enum err (*reconfigure)(struct ctld *c, bool quiet, struct err_text *why);
+	enum err (*reconfigure)(struct ctld *c, struct err_text *why);
+	enum err (*renew_nodes)(struct ctld *c, struct err_text *why);  /* after a change of the dynamic ones */
 	void (*log_setup)(struct ctld *c);
 };
 
@@ -159,8 +160,8 @@ void ctld_take_control(struct ctld *c);
 void ctld_lost(struct ctld *c);
 /* Begin a clean end: no more requests, last records written. */
 void ctld_end(struct ctld *c);
-/* Re-read the configuration; *why says what is wrong with it.  quiet: nodes are not told. */
-enum err ctld_reconfigure(struct ctld *c, bool quiet, struct err_text *why);
+/* Re-read the configuration; *why says what is wrong with it. */
+enum err ctld_reconfigure(struct ctld *c, struct err_text *why);
 void ctld_log_setup(struct ctld *c);
 
 #endif

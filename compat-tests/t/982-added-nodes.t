@@ -5,13 +5,14 @@ tasks get the CPUs and GPUs that the job has there, also when slurmctld has star
 # own
 import os
 import re
+import shutil
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slmove  # noqa: E402
 import sltest  # noqa: E402
-from sltest import ADDR, NODES, REL, STOCK, VER, done, main, new_cluster, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
+from sltest import ADDR, NODES, REL, STOCK, VER, done, like, main, new_cluster, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
 
 CPUS = {"c1": 2, "c2": 4, "c3": 6}
 TELL = "sh -c 'echo $SLURMD_NODENAME $SLURM_CPUS_ON_NODE $SLURM_STEP_GPUS'"
@@ -93,7 +94,28 @@ def dynamic():
     there_and_back(c, each_its_own(c))
 
 
+def edits_wait():
+    """What stands in slurm.conf since it was read takes effect with a reconfigure, not when a node comes or goes."""
+    c = cluster(MaxNodeCount="20", TreeWidth="65533")
+    path, node = c.path("etc", c.meta["ctld"], "slurm.conf"), "nodename=d1 cpus=1 state=future"
+    client = ["env", f"SLURM_CONF={c.path('etc', REL, 'before.conf')}"]
+    shutil.copy(c.path("etc", REL, "slurm.conf"), c.path("etc", REL, "before.conf"))
+    with open(path) as f:
+        text = f.read()
+    for edit, what in ((re.sub(r"(?m)^NodeName=c3 .*\n", "", text), "lacks a node"), (text + "Licenses\n", "cannot be read")):
+        with open(path, "w") as f:
+            f.write(edit)
+        for order in (f"create {node}", "delete nodename=d1"):
+            said = run([*client, "scontrol", *order.split()])
+            same((said.rc, run([*client, "squeue", "-h", "-o", "%N %T", "-S", "N"]).out), (0, "c2 RUNNING\nc3 RUNNING\n"),
+                 f"slurm.conf {what}: {order}, and the jobs run on", said)
+    c.write_conf(MaxJobCount="4321")
+    run("scontrol reconfigure")
+    run(f"scontrol create {node}")
+    like(run("scontrol show config").out, r"MaxJobCount += 4321", "what a reconfigure has read stays")
+
+
 if STOCK and VER < (23, 11):
     skip("nodes that join", "this release has to be restarted for them")
     done()
-main(by_reconfigure, dynamic)
+main(by_reconfigure, dynamic, edits_wait)

@@ -455,7 +455,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	queue_again(c);
 	if (bitset_count(fresh))        /* jobs may have named a dynamic node that is back */
 		jobs_release_impossible(c);
-	if (!ev->quiet || !streq(old->licenses, c->conf->licenses))
+	if (!ev->quiet)
 		jobs_hold_unlicensed(c, out);
 	nodes_taken_out(c, old, out);
 	timers_follow(c, old);

@@ -18,7 +18,7 @@ void rpc_do_reconfigure(struct ctld *c, struct request *r)
 	enum err e;
 
 	log_info("Processing Reconfiguration Request");
-	e = c->above->reconfigure(c, false, &why);
+	e = c->above->reconfigure(c, &why);
 	if (e)
 		log_error("reconfigure: %s", why.text);
 	/* clients print a text of their own for each code: one that fits */

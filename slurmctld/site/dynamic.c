@@ -98,13 +98,13 @@ static struct conf *line_parse(const char *line, const struct conf *like, struct
 	return conf;
 }
 
-/* slurm.conf with these lines at its end, or NULL. */
-static struct conf *lines_load(const char *path, const char *lines, struct err_text *why)
+/* slurm.conf, as `of` has read it, with these lines at its end; or NULL. */
+static struct conf *lines_load(const struct conf *of, const char *lines, struct err_text *why)
 {
 	struct conf_problems problems = { 0 };
 	struct conf *conf = NULL;
 
-	return parsed(conf_load_with(path, lines, &conf, &problems), &conf, &problems, why);
+	return parsed(conf_load_again(of, lines, &conf, &problems), &conf, &problems, why);
 }
 
 /* The lines that still go with slurm.conf, which may have been edited since; heap text. */
@@ -154,16 +154,16 @@ static void lines_mark(const struct conf *without, char *lines, struct conf *bot
 }
 
 /* *conf becomes one that has the nodes of the lines, too. */
-static void lines_join(const char *path, char *lines, struct conf **conf)
+static void lines_join(char *lines, struct conf **conf)
 {
 	struct err_text why = { "" };
-	struct conf *both = lines_load(path, lines, &why);
+	struct conf *both = lines_load(*conf, lines, &why);
 	char *sound = NULL;
 
 	if (!both) {
 		lines = sound = lines_sound(*conf, lines);
 		why.text[0] = '\0';
-		both = lines_load(path, lines, &why);
+		both = lines_load(*conf, lines, &why);
 	}
 	if (both) {
 		lines_mark(*conf, lines, both);
@@ -175,10 +175,21 @@ static void lines_join(const char *path, char *lines, struct conf **conf)
 	free(sound);
 }
 
+static void kept_lines_join(const char *state_dir, struct conf **conf)
+{
+	char *lines;
+
+	if (state_dir)
+		(*conf)->statesavelocation = arena_strdup(&(*conf)->mem, state_dir);
+	lines = lines_read(*conf);
+	if (*lines)
+		lines_join(lines, conf);
+	free(lines);
+}
+
 enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out, struct conf_problems *problems)
 {
-	enum err e = conf_load(path, out, problems);
-	char *lines;
+	enum err e = conf_load_with(path, NULL, out, problems);
 
 	if (e)
 		return e;
@@ -189,19 +200,23 @@ enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf 
 		return e;
 	}
 	config_files_check(*out, problems);
-	if (state_dir)
-		(*out)->statesavelocation = arena_strdup(&(*out)->mem, state_dir);
-	lines = lines_read(*out);
-	if (*lines)
-		lines_join(path, lines, out);
-	free(lines);
+	kept_lines_join(state_dir, out);
+	return E_OK;
+}
+
+enum err dynamic_conf_again(const struct conf *conf, struct conf **out, struct err_text *why)
+{
+	*out = lines_load(conf, NULL, why);
+	if (!*out)
+		return E_FAIL;
+	kept_lines_join(conf->statesavelocation, out);
 	return E_OK;
 }
 
 struct conf *dynamic_conf_more(struct conf *conf, const char *lines)
 {
 	struct err_text why = { "" };
-	struct conf *more = lines ? lines_load(conf->path, "", &why) : NULL;
+	struct conf *more = lines ? lines_load(conf, NULL, &why) : NULL;
 	char *old, *all;
 
 	if (lines && !more)
@@ -210,7 +225,7 @@ struct conf *dynamic_conf_more(struct conf *conf, const char *lines)
 		return conf_ref(conf);
 	old = lines_read(conf);
 	all = mem_printf("%s%s", old, lines);
-	lines_join(conf->path, all, &more);
+	lines_join(all, &more);
 	free(all);
 	free(old);
 	return more;
@@ -353,7 +368,7 @@ static enum err dynamic_node_valid(const struct ctld *c, const struct conf_node 
 	return e ? err_set(why, e, "%s (%s)", err_str((int)e), n->name) : E_OK;
 }
 
-/* Write the new lines and reconfigure; if that fails, put the old lines back. */
+/* Write the new lines and take them up; if that fails, put the old lines back. */
 static enum err lines_replace(struct ctld *c, const char *old, const char *lines, struct err_text *why)
 {
 	enum err e = lines_write(c->conf, lines, why);
@@ -361,7 +376,7 @@ static enum err lines_replace(struct ctld *c, const char *old, const char *lines
 
 	if (e)
 		return e;
-	e = c->above->reconfigure(c, true, why);
+	e = c->above->renew_nodes(c, why);
 	if (e && lines_write(c->conf, old, &undo))
 		log_error("a refused change of nodes stays in the file: %s", undo.text);
 	return e;
@@ -370,7 +385,7 @@ static enum err lines_replace(struct ctld *c, const char *old, const char *lines
 /* A line that is good alone may not go with slurm.conf, and would take all others out with it. */
 static enum err lines_append(struct ctld *c, const char *more, struct err_text *why)
 {
-	struct conf *trial = lines_load(c->conf->path, more, why);
+	struct conf *trial = lines_load(c->conf, more, why);
 	char *old, *all;
 	enum err e;
 

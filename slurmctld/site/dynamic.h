@@ -15,6 +15,9 @@
 enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out,
 			   struct conf_problems *problems);
 
+/* The same for the lines of now and the other files as conf has read them: an edit waits for its reconfigure. */
+enum err dynamic_conf_again(const struct conf *conf, struct conf **out, struct err_text *why);
+
 /* conf with more nodes, for commands that move a state: a reference of its own.  lines may be NULL. */
 struct conf *dynamic_conf_more(struct conf *conf, const char *lines);
 

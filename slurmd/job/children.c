@@ -6,11 +6,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -77,13 +79,20 @@ static void set_defaults(posix_spawnattr_t *a)
 				    POSIX_SPAWN_SETSID);
 }
 
+static void child_note(struct daemon *d, pid_t pid, void (*exited)(void *arg, int status), void *arg)
+{
+	struct child *c = mem_zalloc(sizeof *c);
+
+	*c = (struct child){ .next = d->children->first, .pid = pid, .exited = exited, .arg = arg };
+	d->children->first = c;
+}
+
 pid_t children_start(struct daemon *d, const char *path, char *const argv[],
 		     char *const env[], int fd0, int out,
 		     void (*exited)(void *arg, int status), void *arg)
 {
 	posix_spawn_file_actions_t f;
 	posix_spawnattr_t a;
-	struct child *c;
 	pid_t pid;
 	int e;
 
@@ -108,10 +117,7 @@ pid_t children_start(struct daemon *d, const char *path, char *const argv[],
 		errno = e;
 		return -1;
 	}
-	c = mem_zalloc(sizeof *c);
-	*c = (struct child){ .next = d->children->first, .pid = pid, .exited = exited,
-			     .arg = arg };
-	d->children->first = c;
+	child_note(d, pid, exited, arg);
 	return pid;
 }
 
@@ -119,12 +125,14 @@ pid_t children_start(struct daemon *d, const char *path, char *const argv[],
 
 struct script {
 	struct daemon *d;
+	char *path;
 	pid_t pid;
 	int fd;                         /* its output; -1 closed */
 	struct event *read_ev, *limit_ev;
 	char output[OUTPUT_KEPT + 1];
 	size_t have;
 	bool timed_out;
+	int *exec_errno;                /* shared with the child: why it could not become the script, or 0 */
 	void (*done)(void *arg, const struct script_result *r);
 	void *arg;
 };
@@ -143,7 +151,17 @@ static void script_end(struct script *s, int status)
 		event_free(s->limit_ev);
 	if (s->fd >= 0)
 		close(s->fd);
+	if (s->exec_errno != MAP_FAILED)
+		munmap(s->exec_errno, sizeof *s->exec_errno);
+	free(s->path);
 	free(s);
+}
+
+static void script_not_run(struct script *s, int error)
+{
+	(void)snprintf(s->output, sizeof s->output, "%s: %s", s->path, strerror(error));
+	s->have = strlen(s->output);
+	script_end(s, -1);
 }
 
 static void children_drain(struct script *s)
@@ -194,7 +212,44 @@ static void script_exited(void *arg, int status)
 	struct script *s = arg;
 
 	children_drain(s);
-	script_end(s, status);
+	if (*s->exec_errno)
+		script_not_run(s, *s->exec_errno);
+	else
+		script_end(s, status);
+}
+
+/* In the copy of a process that has threads: system calls alone.  Returns why it has failed. */
+static int script_become(char *const argv[], char *const env[], int out)
+{
+	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+	sigset_t none;
+
+	if (null < 0 || setsid() < 0 || dup2(null, 0) < 0 || dup2(out, 1) < 0 || dup2(out, 2) < 0)
+		return errno;
+	closefrom(3);
+	for (int sig = 1; sig < NSIG; sig++)
+		(void)signal(sig, SIG_DFL);
+	sigemptyset(&none);
+	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+	execve(argv[0], argv, env);
+	return errno;
+}
+
+/* posix_spawn() would wait until the program has been read, and a site's scripts may lie on a file server that hangs. */
+static pid_t script_fork(const struct script *s, char *const argv[], char *const env[], int out)
+{
+	sigset_t all, before;
+	pid_t pid;
+
+	sigfillset(&all);               /* the loop's handlers are not for the child */
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	pid = fork();
+	if (!pid) {
+		*s->exec_errno = script_become(argv, env, out);
+		_exit(127);
+	}
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	return pid;
 }
 
 void script_run(struct daemon *d, const char *path, char *const env[], uint32_t limit_sec,
@@ -209,30 +264,25 @@ void script_run_args(struct daemon *d, char *const argv[], char *const env[],
 		     uint32_t limit_sec,
 		     void (*done)(void *arg, const struct script_result *r), void *arg)
 {
-	const char *path = argv[0];
 	struct script *s = mem_zalloc(sizeof *s);
 	struct timeval tv = { .tv_sec = limit_sec };
-	int p[2];
+	int p[2], error;
 
-	s->d = d;
-	s->done = done;
-	s->arg = arg;
-	s->fd = -1;
-	if (pipe2(p, O_CLOEXEC)) {
-		log_error("pipe: %m");
-		script_end(s, -1);
+	*s = (struct script){ .d = d, .path = mem_strdup(argv[0]), .fd = -1, .done = done, .arg = arg };
+	s->exec_errno = mmap(NULL, sizeof *s->exec_errno, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (s->exec_errno == MAP_FAILED || pipe2(p, O_CLOEXEC)) {
+		script_not_run(s, errno);
 		return;
 	}
-	s->pid = children_start(d, path, argv, env, -1, p[1], script_exited, s);
-	if (s->pid < 0)
-		(void)snprintf(s->output, sizeof s->output, "%s: %s", path, strerror(errno));
+	s->pid = script_fork(s, argv, env, p[1]);
+	error = errno;
 	close(p[1]);
 	s->fd = p[0];
 	if (s->pid < 0) {
-		s->have = strlen(s->output);
-		script_end(s, -1);
+		script_not_run(s, error);
 		return;
 	}
+	child_note(d, s->pid, script_exited, s);
 	(void)fcntl(s->fd, F_SETFL, O_NONBLOCK);
 	s->read_ev = event_new(d->base, s->fd, EV_READ | EV_PERSIST, on_output, s);
 	event_add(s->read_ev, NULL);
