@@ -35,6 +35,7 @@
 #include "slurmctld/journal/backup.h"
 #include "slurmctld/journal/journal.h"
 #include "slurmctld/journal/lease.h"
+#include "slurmctld/rpc/joiners.h"
 #include "slurmctld/rpc/rpc.h"
 #include "slurmctld/site/programs.h"
 #include "slurmctld/net/replier.h"
@@ -637,6 +638,7 @@ void ctld_free(struct ctld *c)
 	for (int i = 0; i < 6; i++)
 		watch_stop(&c->signals[i]);
 	watch_stop(&c->end_timer);
+	joiners_free(c->joiners);
 	sched_log_set(c, 0);
 	jobcomp_stop(c->jobcomp);
 	http_free(c);

@@ -123,6 +123,7 @@ struct ctld {
 	struct stats *stats;
 	struct http *http;              /* NULL: nobody has asked yet */
 	struct programs *programs;
+	struct joiners *joiners;        /* NULL: no node has asked to be added */
 	struct jobcomp *jobcomp;        /* NULL: JobCompType has never needed it */
 	struct calls *calls;            /* of burst_buffer.lua; NULL until we have control */
 	struct pool *lua;               /* the one thread of job_submit.lua; NULL: there never was a script */

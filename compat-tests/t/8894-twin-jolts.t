@@ -15,7 +15,7 @@ from sltest import OURS, REL, main, same, skip  # noqa: E402
 
 
 def jolts():
-    for jolt in ("crash", "reconfigure", "nodes", "accounts"):
+    for jolt in ("crash", "reconfigure", "nodes", "accounts", "joiner"):
         if OURS and REL == "26.05":
             twin = subprocess.run(["./twin", f"--jolt={jolt}", "--play=twin.d/jolts"], cwd=HERE, capture_output=True, text=True)
             same(twin.returncode, 0, f"{jolt} after every command changes nothing", twin.stdout, twin.stderr)

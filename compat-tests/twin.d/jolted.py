@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Two clusters of ours, of which one has a daemon killed, restarted or reconfigured after every line.  Users are not to
-notice that, so the table of known differences does not count here, and more is compared."""
+"""Two clusters of ours, of which one has a daemon killed, restarted or reconfigured, or a node added and deleted, after every line.
+Users are not to notice that, so the table of known differences does not count here, and more is compared."""
 import re
 import signal
 import time
@@ -11,7 +11,7 @@ from known import Differences
 from pair import QUIET, SOON, Pair, either, whole
 from site_of_both import NAMES
 
-JOLTS = ("crash", "restart", "reconfigure", "nodes", "accounts", "move", "backup", "hands", "none")
+JOLTS = ("crash", "restart", "reconfigure", "nodes", "accounts", "move", "backup", "hands", "joiner", "none")
 OF_CONTROLLER = "crash restart reconfigure move backup"
 # After such a line these jolts are meant to show, so the round has no more of them: (jolts, line, why)
 NOTICED = (
@@ -45,6 +45,8 @@ def jolt(half: Half, how: str) -> str:
         return half.restore()
     if how == "reconfigure":
         half.type("root# scontrol reconfigure")
+    elif how == "joiner":
+        return half.type("root# scontrol create nodename=d1 cpus=1 state=future && scontrol delete nodename=d1").err
     elif how == "accounts":
         half.kill("slurmdbd", signal.SIGKILL)
         half.restart("slurmdbd")
@@ -74,6 +76,9 @@ class Jolted(Pair):
     how = JOLTS[0]
     fields = [*Pair.fields, *"Priority ReqMem ReqNodes Restarts FailedNode Comment AdminComment QOSREQ Licenses Layout "
               "SubmitLine StdOut ReqReservation".split()]
+
+    def become(self, conf: dict[str, str]) -> None:
+        super().become(conf | {"MaxNodeCount": "20"} if self.how == "joiner" else conf)
 
     def unknown(self, found: Differences) -> Differences:
         return {k: v for k, v in found.items() if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[1] != FORGOTTEN}

@@ -643,7 +643,8 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_RECONFIG:
 		reconfig_apply(c, ev, out);
 		burst_settle(c, !ev->quiet, out);
-		trigger_event(c, TRIGGER_RECONFIG);
+		if (!ev->quiet)
+			trigger_event(c, TRIGGER_RECONFIG);
 		break;
 	case EV_SACKD:
 		sackd_note(c, ev, out);

@@ -25,10 +25,11 @@ static void stop_lost_work(struct core *c, const struct conf *conf, struct effec
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
-		const struct conf_node *cn = conf_node_find(conf, n->name);
+		const struct conf_node *cn;
 
 		if (!n->run_jobs && !n->comp_jobs)
 			continue;
+		cn = conf_node_find(conf, n->name);
 		if (cn && same_shape(n, cn))
 			continue;
 		effect_log(out, 2, "node %s %s: its jobs end", n->name,
@@ -140,7 +141,8 @@ static void node_follow(struct core *c, struct node *n, const struct conf_node *
 		node_ask_later(c, n, c->now + (quiet ? 0 : c->conf->messagetimeout));
 }
 
-static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bitset *fresh)
+/* The rows of the first `unchanged` nodes are not written again, unless such a node comes back. */
+static void nodes_follow(struct core *c, struct conf *old, bool quiet, uint32_t unchanged, struct bitset *fresh)
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
@@ -169,7 +171,10 @@ static void nodes_follow(struct core *c, struct conf *old, bool quiet, struct bi
 		} else if ((n->state ^ cn->state) & NODE_STATE_CLOUD && !(n->state & NODE_STATE_DYNAMIC_NORM)) {
 			node_move(c, n, n->state ^ NODE_STATE_CLOUD);
 		}
-		node_dirty(c, n);
+		if (back || i >= unchanged)
+			node_dirty(c, n);
+		else
+			node_touch(c, n);
 	}
 }
 
@@ -313,7 +318,7 @@ static void parts_follow(struct core *c, bool quiet)
 
 /* ---- jobs -------------------------------------------------------------- */
 
-static void jobs_follow(struct core *c, struct effects *out)
+static void jobs_follow(struct core *c, bool rows_stay, struct effects *out)
 {
 	struct job *next;
 
@@ -324,8 +329,9 @@ static void jobs_follow(struct core *c, struct effects *out)
 		if (j->alloc) {
 			job_gres_retype(c, j);
 			alloc_charge(c, j);
-			job_dirty(c, j);
 		}
+		if (j->alloc && !rows_stay)
+			job_dirty(c, j);
 	}
 	for (struct job *j = c->job_first; j; j = next) {
 		next = j->next;
@@ -405,6 +411,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	struct conf *old = c->conf;
 	uint32_t types = c->gres_type_count, first_new;
 	struct sched_past past;
+	bool rows_stay;
 
 	stop_lost_work(c, ev->conf, out);
 	for (struct job *j = c->job_first; j; j = j->next) {
@@ -419,6 +426,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	c->conf = conf_ref(ev->conf);
 	gres_types_build(c);
 	gres_types_grown(c, types);
+	rows_stay = ev->quiet && c->gres_type_count == types;
 	first_new = c->node_count;
 	nodes_add(c);
 	placer_nodes_changed(c->placer);        /* its sets are too narrow now, and so are those of reservations */
@@ -432,7 +440,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	fresh = effects_bitset(out, c->node_count);
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_idle_again(c->node[i]);
-	nodes_follow(c, old, ev->quiet, fresh);
+	nodes_follow(c, old, ev->quiet, rows_stay ? first_new : 0, fresh);
 	for (uint32_t i = first_new; i < c->node_count; i++)
 		if (node_has_daemon(c->node[i]))
 			bitset_set(fresh, i);
@@ -442,7 +450,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	c->sched = sched_new(c);
 	sched_past_give(c, past);
 	c->started = true;
-	jobs_follow(c, out);
+	jobs_follow(c, rows_stay, out);
 	jobs_count_tres(c, old);
 	assoc_parts_follow(c);
 	for (uint32_t i = 0; i < c->node_count; i++)

@@ -6,7 +6,6 @@
 #include "auth/cred.h"
 #include "auth/rpc.h"
 #include "conf/hostlist.h"
-#include "slurmctld/agent/agent.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/journal/commit.h"
 #include "slurmctld/net/conn.h"
@@ -17,9 +16,6 @@
 #include "wire/base/strbuf.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
-
-#define DYNAMIC_FUTURE 1        /* slurmd -F */
-#define DYNAMIC_NORM 2          /* slurmd -Z */
 
 /* Answer once the rows of the nodes are durable: another controller must know what we have acknowledged. */
 static void answer(struct ctld *c, struct request *r, enum err e, const struct err_text *why)
@@ -36,7 +32,7 @@ void rpc_do_create_node(struct ctld *c, struct request *r)
 {
 	const struct update_node_msg *m = r->body;
 	struct err_text why = { "" };
-	enum err e = dynamic_add(c, m->extra, true, NULL, &why);
+	enum err e = dynamic_create(c, m->extra, &why);
 
 	if (!e)
 		log_info("uid=%u creates %s", (unsigned)r->caller.uid, m->extra);
@@ -56,27 +52,6 @@ void rpc_do_delete_node(struct ctld *c, struct request *r)
 	if (!e)
 		log_info("uid=%u deletes NodeName=%s", (unsigned)r->caller.uid, m->node_names);
 	answer(c, r, e, &why);
-}
-
-/* A node that slurm.conf does not name says itself what it is. */
-void rpc_do_register(struct ctld *c, struct request *r)
-{
-	const struct node_registration_status_msg *m = r->body;
-	const struct wire_addr *a = &r->caller.peer;
-	struct err_text why = { "" };
-	char ip[WIRE_ADDR_TEXT];
-	enum err e;
-
-	if (m->dynamic_type == DYNAMIC_NORM && m->node_name && m->dynamic_conf &&
-	    r->caller.root_or_slurm && !conf_node_find(c->conf, m->node_name)) {
-		e = dynamic_add(c, m->dynamic_conf, false, wire_addr_ip(a, ip), &why);
-		if (e)
-			log_error("node %s cannot be added: %s", m->node_name, why.text);
-		else
-			log_info("node %s is new: %s", m->node_name, m->dynamic_conf);
-	}
-	agent_node_registers(c->agent);
-	rpc_core(c, r);
 }
 
 /* ---- where nodes are that a client's slurm.conf does not name ----------- */

@@ -400,35 +400,67 @@ static enum err lines_append(struct ctld *c, const char *more, struct err_text *
 	return e;
 }
 
-/* A name that is taken adds no node.  After another fault those before it are there, and the
- * answer is an error all the same. */
-enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char *addr,
-		     struct err_text *why)
+/* The nodes of a line go to b, up to the first that may not be added; *count has all that are there.
+ * With a name that is taken none go. */
+static enum err line_put(const struct ctld *c, const char *line, const char *addr, struct strbuf *b, uint32_t *count,
+			 struct err_text *why)
 {
-	struct strbuf b = { 0 };
 	struct conf *fresh;
 	uint32_t n = 0;
-	enum err bad = E_OK, e;
+	enum err bad = E_OK;
 
 	if (!line || strncasecmp(line, "NodeName=", 9) || strpbrk(line, "\r\n"))
 		return err_set(why, E_INVALID_NODE_NAME, "a line of nodes begins with NodeName=");
-	if (by_admin && !dynamic_mentions(line, "State=CLOUD") && !dynamic_mentions(line, "State=FUTURE") &&
-	    !dynamic_mentions(line, "State=EXTERNAL"))
-		return err_set(why, E_INVALID_NODE_STATE,
-			       "Only State=FUTURE, CLOUD, or EXTERNAL allowed for nodes created by scontrol");
 	fresh = line_parse(line, c->conf, why);
 	if (!fresh)
 		return E_INVALID_NODE_NAME;
-	for (; n < fresh->node_count; n++) {
-		bad = dynamic_node_valid(c, &fresh->nodes[n], n, why);
-		if (bad)
-			break;
-		dynamic_put_node(&b, line, &fresh->nodes[n], addr);
-	}
+	while (n < fresh->node_count && !(bad = dynamic_node_valid(c, &fresh->nodes[n], *count + n, why)))
+		n++;
+	for (uint32_t i = 0; i < n && bad != E_NODE_ALREADY_EXISTS; i++, ++*count)
+		dynamic_put_node(b, line, &fresh->nodes[i], addr);
 	conf_unref(fresh);
-	e = n && bad != E_NODE_ALREADY_EXISTS ? lines_append(c, b.s, why) : E_OK;
-	free(b.s);
+	return bad;
+}
+
+/* After a fault the nodes before it are there, and the answer is an error all the same. */
+enum err dynamic_create(struct ctld *c, const char *line, struct err_text *why)
+{
+	struct strbuf b = { 0 };
+	uint32_t count = 0;
+	enum err bad, e;
+
+	if (line && !strncasecmp(line, "NodeName=", 9) && !dynamic_mentions(line, "State=CLOUD") &&
+	    !dynamic_mentions(line, "State=FUTURE") && !dynamic_mentions(line, "State=EXTERNAL"))
+		return err_set(why, E_INVALID_NODE_STATE,
+			       "Only State=FUTURE, CLOUD, or EXTERNAL allowed for nodes created by scontrol");
+	bad = line_put(c, line, NULL, &b, &count, why);
+	e = count ? lines_append(c, b.s, why) : E_OK;
+	strbuf_fini(&b);
 	return e ? e : bad;
+}
+
+/* Where the lines do not go together, each half is tried by itself. */
+void dynamic_join(struct ctld *c, struct dynamic_joiner *v, uint32_t count)
+{
+	struct err_text why = { "" };
+	struct strbuf b = { 0 };
+	uint32_t nodes = 0;
+	enum err e;
+
+	for (uint32_t i = 0; i < count; i++) {
+		v[i].why.text[0] = '\0';
+		v[i].result = line_put(c, v[i].line, v[i].addr, &b, &nodes, &v[i].why);
+	}
+	e = nodes ? lines_append(c, b.s, &why) : E_OK;
+	strbuf_fini(&b);
+	if (e == E_INVALID_NODE_NAME && count > 1) {
+		dynamic_join(c, v, count / 2);
+		dynamic_join(c, v + count / 2, count - count / 2);
+		return;
+	}
+	for (uint32_t i = 0; e && i < count; i++)
+		if (!v[i].result)
+			v[i].result = err_set(&v[i].why, e, "%s", why.text);
 }
 
 /* The lines without those of the nodes that go; heap text.  NULL: a line has some that go and some that stay. */

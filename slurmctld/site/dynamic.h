@@ -9,6 +9,7 @@
 #define SLURMCTLD_DYNAMIC_H
 
 #include "slurmctld/ctld.h"
+#include "wire/addr.h"
 
 /* conf_load, and the lines kept in its StateSaveLocation.
  * state_dir: where they are kept, if not in the file's StateSaveLocation; or NULL. */
@@ -24,10 +25,16 @@ struct conf *dynamic_conf_more(struct conf *conf, const char *lines);
 /* Make the file say what the journal does, which is open and not yet loaded.  *changed: c->conf is behind now. */
 enum err dynamic_follow_journal(struct ctld *c, bool *changed, struct err_text *why);
 
-/* Add the nodes of a NodeName= line and take them up.  by_admin: State=CLOUD or
- * FUTURE is asked for; addr (may be NULL): where the node is, unless the line says. */
-enum err dynamic_add(struct ctld *c, const char *line, bool by_admin, const char *addr,
-		     struct err_text *why);
+/* Add the nodes of an administrator's NodeName= line, which has State=CLOUD, FUTURE or EXTERNAL, and take them up. */
+enum err dynamic_create(struct ctld *c, const char *line, struct err_text *why);
+/* The same for the lines of nodes that register: as a rule all together cost as much as one. */
+struct dynamic_joiner {
+	const char *name, *line;
+	char addr[WIRE_ADDR_TEXT];      /* where the node is, unless the line says */
+	enum err result;
+	struct err_text why;
+};
+void dynamic_join(struct ctld *c, struct dynamic_joiner *v, uint32_t count);
 /* Names: a host list of nodes that were added, or node sets.  Those that can go do, whatever the answer. */
 enum err dynamic_delete(struct ctld *c, const char *names, struct err_text *why);
 
