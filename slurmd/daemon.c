@@ -52,6 +52,7 @@
 #include "slurmd/site/traffic.h"
 #include "wire/base/log.h"
 
+#define PLUGIN_FAILED "a required plugin of plugstack.conf has failed"
 #define LEAVE_SEC 60            /* less than systemd gives a service to stop */
 #define LAST_REQUESTS_SEC 2
 #define WORKERS 3
@@ -194,6 +195,8 @@ void daemon_reconfigure(struct daemon *d)
 	cred_cache_keep_for(d->creds, conf_cred_expire_sec(next->conf), time(NULL));
 	daemon_log_setup(d);
 	machine_tell(d);
+	if (plugins_slurmd_follow(next))
+		ctld_drain(d, PLUGIN_FAILED);
 	device_checks_follow(d);
 	energy_follow(d);
 	traffic_check(d->site->conf);
@@ -415,7 +418,7 @@ static int daemon_serve(struct daemon *d)
 		ctld_drain(d, spool_bad);
 	}
 	if (plugins_slurmd_begin(s))
-		ctld_drain(d, "a required plugin of plugstack.conf has failed");
+		ctld_drain(d, PLUGIN_FAILED);
 	systemd_ready(d->loop);
 	rest_begin(d->loop);
 	background_ready();

@@ -224,7 +224,31 @@ def in_extern_step():
     same(slurp(shared("ran", c)), "", "without having run")
 
 
+def reconfigured():
+    """A plugin that is added or taken out counts in slurmd, and around prolog and epilog, from the reconfigure on."""
+    if STOCK:
+        return skip("plugins at a reconfigure", "a slurmd of 22.05 has to be restarted for them")
+    c = new_cluster(nodes=["c1"])
+    said = shared("words.log", c)
+
+    def hooks_with(text):
+        c.write_beside_conf("plugstack.conf", text)
+        before, count = len(slurp(said)), slurp(c.path("log", "slurmd-c1.log")).count("Reconfiguring")
+        run("scontrol reconfigure", c=c)
+        wait_for(lambda: slurp(c.path("log", "slurmd-c1.log")).count("Reconfiguring") > count)
+        wait_end(sbatch("-p normal -w c1 -o none", wrap="true", c=c), c=c)
+        c.wait_idle(nodes=["c1"])
+        return re.findall(r"(?m)^(\w+) [45] ", slurp(said)[before:])
+    line = f"optional {shared('words.so', C)} {said}\n"
+    same(hooks_with(line), ["init", "job_prolog", "job_epilog"], "added")
+    same(hooks_with("# a remark\n" + line), ["job_prolog", "job_epilog"], "the same line is not loaded again")
+    same(hooks_with(""), ["slurmd_exit"], "taken out")
+    c.write_beside_conf("plugstack.conf", "required /nowhere.so\n")
+    run("scontrol reconfigure", c=c)
+    same(wait_nodes({"c1": "drained"}, c=c), True, "a required one that is missing keeps jobs from the node")
+
+
 if REL != "22.05":
     print("1..0 # SKIP the headers here are those of 22.05")
     sys.exit(0)
-main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere, in_extern_step)
+main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere, in_extern_step, reconfigured)

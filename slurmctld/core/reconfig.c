@@ -475,7 +475,8 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 		c->health_at = 0;
 	c->energy_at = c->now;
 	c->wants_sched = true;
-	c->share_at = c->aging_at = c->now;     /* weights and flags may be others */
+	if (!ev->quiet)                 /* weights and flags may be others */
+		c->share_at = c->aging_at = c->now;
 	for (uint32_t i = 0; i < c->part_count; i++)
 		if (c->part[i]->allow_groups && !c->part[i]->deleted)
 			effects_add(out, EFF_GROUPS)->part = i;

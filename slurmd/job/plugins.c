@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * slurmd loads SPANK plugins once, when it starts, to call init and slurmd_exit and to
- * learn whether they want to be called around prolog and epilog. */
+ * slurmd loads SPANK plugins when it starts, and again at a reconfigure if others are named: to call init and
+ * slurmd_exit and to learn whether they want to be called around prolog and epilog. */
 #include "slurmd/job/plugins.h"
 
 #include "slurmd/spank/plugstack.h"
@@ -31,6 +31,19 @@ void plugins_slurmd_end(void)
 {
 	(void)plugstack_call(HOOK_SLURMD_EXIT, NULL, NULL);
 	plugstack_unload();
+}
+
+enum err plugins_slurmd_follow(const struct site *s)
+{
+	struct arena mem = {0};
+	bool current = plugstack_is_current(stack_path(s, &mem), s->conf->plugindir);
+
+	arena_fini(&mem);
+	if (current)
+		return E_OK;
+	log_info("spank: loading the plugins again");
+	plugins_slurmd_end();
+	return plugins_slurmd_begin(s);
 }
 
 bool plugins_in_script(bool epilog)

@@ -10,6 +10,8 @@
  * failed (said in the log); slurmd goes on without it, as its jobs will fail. */
 enum err plugins_slurmd_begin(const struct site *s);
 void plugins_slurmd_end(void);
+/* After a reconfigure: end them and begin again, unless the same ones are loaded. */
+enum err plugins_slurmd_follow(const struct site *s);
 /* Does any of them take part in the prolog (epilog) of jobs?  They do so in a process of
  * their own: slurmstepd with these arguments, NULL terminated, in mem. */
 bool plugins_in_script(bool epilog);

@@ -15,6 +15,7 @@
 #include "slurmd/spank/stack.h"
 #include "wire/base/log.h"
 #include "wire/base/mem.h"
+#include "wire/base/strbuf.h"
 #include "wire/base/typed.h"
 
 #define WORDS_MAX 64
@@ -174,9 +175,15 @@ static bool line_load(char **word, int n, const char *file, int line, const char
 	return true;
 }
 
-static bool file_load(const char *path, const char *dirs, int depth);
+struct reading {
+	const char *dirs;
+	bool loads;                     /* else the lines are only noted */
+	struct strbuf lines;            /* those that name a plugin */
+};
 
-static bool line_include(const char *pattern, const char *file, const char *dirs, int depth)
+static bool file_load(const char *path, struct reading *r, int depth);
+
+static bool line_include(const char *pattern, const char *file, struct reading *r, int depth)
 {
 	char *copy = mem_strdup(file), *full;
 	bool good = true;
@@ -187,7 +194,7 @@ static bool line_include(const char *pattern, const char *file, const char *dirs
 		log_error("spank: %s includes itself", file);
 	} else if (glob(full, 0, NULL, &g) == 0) {
 		for (size_t i = 0; i < g.gl_pathc && good; i++)
-			good = file_load(g.gl_pathv[i], dirs, depth + 1);
+			good = file_load(g.gl_pathv[i], r, depth + 1);
 		globfree(&g);
 	}
 	free(copy);
@@ -196,7 +203,7 @@ static bool line_include(const char *pattern, const char *file, const char *dirs
 }
 
 /* "required|optional|include PATH [ARGUMENT...]", comments from # on. */
-static bool line_read(char *text, const char *file, int line, const char *dirs, int depth)
+static bool line_read(char *text, const char *file, int line, struct reading *r, int depth)
 {
 	char *word[WORDS_MAX + 1], *rest = NULL;
 	int n = 0;
@@ -208,14 +215,17 @@ static bool line_read(char *text, const char *file, int line, const char *dirs, 
 	if (!n)
 		return true;
 	if (n > 1 && streq(word[0], "include"))
-		return line_include(word[1], file, dirs, depth);
-	if (n > 1 && (streq(word[0], "required") || streq(word[0], "optional")))
-		return line_load(word, n, file, line, dirs);
+		return line_include(word[1], file, r, depth);
+	if (n > 1 && (streq(word[0], "required") || streq(word[0], "optional"))) {
+		for (int i = 0; i < n; i++)
+			strbuf_printf(&r->lines, "%s%c", word[i], i + 1 < n ? ' ' : '\n');
+		return !r->loads || line_load(word, n, file, line, r->dirs);
+	}
 	log_error("spank: %s:%d: Invalid line. Ignoring.", file, line);
 	return true;
 }
 
-static bool file_load(const char *path, const char *dirs, int depth)
+static bool file_load(const char *path, struct reading *r, int depth)
 {
 	FILE *f = fopen(path, "re");
 	char *line = NULL;
@@ -241,11 +251,23 @@ static bool file_load(const char *path, const char *dirs, int depth)
 		if (text[strspn(text, " \t")] != '#' && typed_odd(text, &odd))
 			log_error("spank: %s:%d: has a character U+%04X, which is taken as a letter "
 				  "and not as '%c'", path, n, odd.code, odd.meant);
-		good = line_read(text, path, n, dirs, depth);
+		good = line_read(text, path, n, r, depth);
 	}
 	free(line);
 	fclose(f);
 	return good;
+}
+
+/* The directories and the lines of plugins, on the heap; NULL: it has failed. */
+static char *stack_read(const char *path, const char *dirs, bool loads)
+{
+	struct reading r = { .dirs = dirs, .loads = loads };
+
+	strbuf_printf(&r.lines, "%s\n", dirs ? dirs : "");
+	if (file_load(path, &r, 0))
+		return strbuf_take(&r.lines);
+	strbuf_fini(&r.lines);
+	return NULL;
 }
 
 enum err plugstack_load(const char *path, const char *dirs, enum plugstack_context where)
@@ -255,7 +277,17 @@ enum err plugstack_load(const char *path, const char *dirs, enum plugstack_conte
 	api_list_link();
 	api_job_link();
 	stack.where = where;
-	return file_load(path, dirs, 0) ? E_OK : E_PLUGIN_NAME_INVALID;
+	stack.lines = stack_read(path, dirs, true);
+	return stack.lines ? E_OK : E_PLUGIN_NAME_INVALID;
+}
+
+bool plugstack_is_current(const char *path, const char *dirs)
+{
+	char *lines = stack_read(path, dirs, false);
+	bool same = lines && streq(lines, stack.lines);
+
+	free(lines);
+	return same;
 }
 
 void plugstack_unload(void)
@@ -267,6 +299,8 @@ void plugstack_unload(void)
 		stack.plugins = p->next;
 		plugin_free(p);
 	}
+	free(stack.lines);
+	stack.lines = NULL;
 	stack.where = PLUGSTACK_NONE;
 }
 

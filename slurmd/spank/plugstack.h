@@ -64,6 +64,8 @@ struct plugstack_job {
  * directory are ("/a:/b", as PluginDir has it).  E_PLUGIN_NAME_INVALID: a
  * required plugin cannot be loaded (said in the log). */
 enum err plugstack_load(const char *path, const char *dirs, enum plugstack_context where);
+/* Has plugstack_load() succeeded, and does the file still name the same plugins and arguments? */
+bool plugstack_is_current(const char *path, const char *dirs);
 /* Is there a plugin with this hook?  HOOK_COUNT: any plugin at all. */
 bool plugstack_has(enum plugstack_hook hook);
 /* Call a hook of all plugins in order.  task: the one it is about, or NULL.  False: a

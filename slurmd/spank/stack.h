@@ -54,6 +54,7 @@ extern struct stack {
 	struct option_entry *options;
 	struct plugin *current;         /* whose function runs */
 	bool job_fault;
+	char *lines;                    /* what was loaded, to tell an edit by; NULL: that has failed */
 } stack;
 
 /* Numbers of the interface: enum spank_err_t begins at 3000. */
