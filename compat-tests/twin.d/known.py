@@ -801,6 +801,14 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -H ", r"^job \S+ Reason$", "BadConstraints", "JobHeldUser", "an update has found no nodes for it: stock forgets who holds the job"),
     Known(ANY, " : ", "^command err$", ".*Requested operation not supported on this system", "(?s).*need SchedulerType=sched/backfill",
           "ours says why"),
+    Known(ANY, r"(?=.*(-p learn|--cpus-per-gpu))(?=.* -H ).*--mincpus=", r"^job \S+ (Reason|Priority)$", r"Resources|[1-9]\d*", "BadConstraints|0",
+          "it wants more CPUs than come with its GPUs, and was not looked at while it was held: stock lets it wait for ever, ours says why", "PENDING"),
+    Known(ANY, r"^in .*srun(?!.*(--gres|--gpus|--tres))", "^command out$", r"(\d[^\n]* gpus=1:1: cuda= [^\n]*\n?)+", r"(\d[^\n]* gpus=1:1:\d cuda=\d [^\n]*\n?)+",
+          "the step inherits another gres for each task: stock counts the job's GPU for it, and does not give it"),
+    Known(ANY, r"sbatch.* -p main,shared(?!.*job\.sh)", r"^job \S+ Priority$", "500", "50",
+          "it has started at its submission, in its second partition: stock shows its priority in the first", "RUNNING"),
+    Known(ANY, r"(?=.* -p \w+,short )(?=.* (-G|--gpus|--gres)).* --mem", r"^job \S+ (MemPerTres|MinMemoryTRES)$", r"(gpu:)?1200M?", "",
+          "stock shows the DefMemPerGPU of a partition, though the job has named its memory"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -980,6 +988,9 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, rf"create reservationname=(\w+) .*{FLOATS}", "overlaps with another", r"root# scontrol delete reservationname=\1",
            "a floating reservation never begins: stock allows it over others, too, unless these repeat"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun .*--gpus-per-task=1 --exact", "Unspecified error", r"\1", "the job has these GPUs and their CPUs: stock refuses without a reason"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun .*-n2 (--tres-per-task=gres/gpu:1|--gpus-per-node=1)",
+           r"(?s)(?=.*2 processes on 3 nodes).*(Unspecified error|Memory required by task)", r"\1",
+           "each node of the job has a GPU and room for a task: stock refuses a step on fewer of them"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p short .*-t ", "TimeLimit", "00:30:00", r"[\d:-]+", "an administrator's deadline lets a job pass MaxTime: stock cuts its "
@@ -1173,6 +1184,10 @@ APART: tuple[Apart, ...] = (
           lately="oversubscribe=force:2"),
     Apart(ANY, r"-p gpu.*--gpus-per-task", "JobState", "RUNNING", "PENDING", "stock gives its GPUs CPUs beyond MaxCPUsPerSocket",
           site="MaxCPUsPerSocket", waits="Resources"),
+    Apart(ANY, r"sbatch(?!.*(-G|--gpus|--gres)).* -n[12] .*--ntasks-per-gpu=3", "JobState", "PENDING|RUNNING", "",
+          "its tasks are too few for one GPU: stock says that it cannot add any, and takes the job without"),
+    Apart(ANY, r"--core-spec=.* -c\d.*--mem-per-cpu=", "JobState", "PENDING|RUNNING", "|FAILED",
+          "no node has that memory for all its other CPUs; stock counts only those that whole tasks fill"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -1190,6 +1205,7 @@ PARTED: tuple[Known, ...] = (
           "when stock starts anew it forgets the state of a node that does not answer"),
     Known(ANY, "state=down", r"^node \S+ State$", "IDLE|MIXED|ALLOCATED", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
     Known(ANY, r"\.fail", r"^node \S+ Reason$", "", "Epilog error.*", "stock overlooks that an Epilog has failed when the node was set down meanwhile"),
+    Known(ANY, r"duration\+=", r"^reservation \S+ Duration$", r"00:\d9:00", r"365-\S+", "stock adds to its number for infinite, which runs over"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
 SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEADLINE"))
