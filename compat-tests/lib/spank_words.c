@@ -3,6 +3,7 @@
  * A SPANK plugin for 81-spank.t.  Arguments: a file to write what it sees to, and the hook
  * that is to fail, if any.  --word=TEXT is its option. */
 #include <fcntl.h>
+#include <pthread.h>
 #include <slurm/slurm.h>
 #include <slurm/spank.h>
 #include <stdarg.h>
@@ -74,6 +75,12 @@ HOOK(task_post_fork)
 HOOK(slurmd_exit)
 HOOK(exit)
 
+/* As on a busy machine, where a new process waits for its turn. */
+static void linger(void)
+{
+	sleep(3);
+}
+
 int slurm_spank_init(spank_t sp, int ac, char *av[])
 {
 	char dir[1024];
@@ -85,6 +92,8 @@ int slurm_spank_init(spank_t sp, int ac, char *av[])
 	snprintf(dir, sizeof dir, "%s.d", av[0]);       /* for the job's output */
 	if (spank_context() == S_CTX_REMOTE)
 		mkdir(dir, 0755);
+	if (spank_context() == S_CTX_REMOTE && ac > 1 && !strcmp(av[1], "slow_fork"))
+		pthread_atfork(NULL, NULL, linger);
 	return seen(sp, ac, av, "init");
 }
 

@@ -224,6 +224,18 @@ def in_extern_step():
     same(slurp(shared("ran", c)), "", "without having run")
 
 
+def slow_to_begin():
+    if STOCK:
+        return skip("a signal for a task that has not run yet", "stock loses it")
+    c = new_cluster(start=False)
+    c.write_beside_conf("plugstack.conf", f"required {shared('words.so', C)} {shared('words.log', c)} slow_fork\n")
+    c.start(nodes=["c1"])
+    j = sbatch("-p normal -w c1 -o none", wrap="sleep 10", c=c)
+    ok(wait_for(lambda: "task_post_fork" in slurp(shared("words.log", c))), "a script's process is there, and has not run yet")
+    run(f"scancel -f -s USR1 {j}", c=c)
+    same((wait_end(j, 30, c), job(j, c)["ExitCode"]), ("FAILED", "0:10"), "a signal of that moment reaches it")
+
+
 def reconfigured():
     """A plugin that is added or taken out counts in slurmd, and around prolog and epilog, from the reconfigure on."""
     if STOCK:
@@ -251,4 +263,4 @@ def reconfigured():
 if REL != "22.05":
     print("1..0 # SKIP the headers here are those of 22.05")
     sys.exit(0)
-main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere, in_extern_step, reconfigured)
+main(setup, step, items, user, batch, around_tasks, before_files, fails, batch_fails, twice, stops, elsewhere, in_extern_step, slow_to_begin, reconfigured)

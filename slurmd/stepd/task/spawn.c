@@ -137,6 +137,21 @@ static enum log_level level_asked(const struct step *s)
 	return asked < LVL_DEBUG2 ? (enum log_level)asked : LVL_DEBUG2;
 }
 
+/* The task ignores what we do until signals_reset(), and may be signalled before it has run at all.  A blocked
+ * signal waits, though it is ignored. */
+static pid_t task_fork(void)
+{
+	sigset_t all, before;
+	pid_t pid;
+
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	pid = pid_space_fork();
+	if (pid)
+		pthread_sigmask(SIG_SETMASK, &before, NULL);
+	return pid;
+}
+
 enum err step_spawn(struct step *s)
 {
 	shown = level_asked(s);
@@ -149,7 +164,7 @@ enum err step_spawn(struct step *s)
 
 		if (pipe2(go, O_CLOEXEC) < 0)
 			return E_D_FORK_FAILED;
-		t->pid = pid_space_fork();
+		t->pid = task_fork();
 		if (t->pid == 0) {
 			close(go[1]);
 			task_child(s, t, go[0]);
