@@ -132,6 +132,19 @@ static const char *oversubscribe_text(uint8_t v)
 	return v == 1 ? "YES" : v == 2 ? "OK" : "NO";
 }
 
+/* A job that waits beyond the end of its reservation is told without one, and keeps it here. */
+static uint32_t reservation_of(struct request *r, int64_t inx, const struct dbd_job_start *m)
+{
+	struct query q;
+
+	if (m->resv_id || m->alloc_nodes || m->priority)        /* that end has held it */
+		return m->resv_id;
+	query_begin(&q, r->db, "SELECT resvid FROM job j WHERE db_index=");
+	query_int(&q, "", inx);
+	query_int(&q, " AND (SELECT max(time_end) FROM resv v WHERE v.cl=j.cl AND v.id=j.resvid)<=", r->now);
+	return (uint32_t)query_value(&q, 0);
+}
+
 /* A row of a job, made or brought up to date. */
 static enum err job_store(struct request *r, int64_t cl, int64_t inx, const struct dbd_job_start *m,
 			  const char *wckey, int64_t wckey_id)
@@ -152,9 +165,7 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	    " :mcs_label, :segment_size, :std_err, :std_in, :std_out, :submit_line, :work_dir,"
 	    " :env_hash, :script_hash,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?) ON CONFLICT (db_index)"
 	    " DO UPDATE SET associd=excluded.associd, uid=excluded.uid, gid=excluded.gid,"
-	    " nodes=excluded.nodes, timelimit=excluded.timelimit,"
-	    /* a job may wait for a reservation that has ended */
-	    " resvid=iif(NOT excluded.resvid AND NOT excluded.alloc_nodes AND excluded.resv_req=resv_req, resvid, excluded.resvid),"
+	    " nodes=excluded.nodes, resvid=excluded.resvid, timelimit=excluded.timelimit,"
 	    " eligible=excluded.eligible, start=excluded.start, jobname=excluded.jobname,"
 	    " qosid=excluded.qosid, state=max(state, excluded.state),"
 	    " priority=iif(excluded.start AND NOT excluded.priority, priority, excluded.priority),"     /* held while it runs */
@@ -191,10 +202,12 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	bool resized = m->job_state & JOB_RESIZING;
 	int64_t submit = resized ? m->eligible_time : m->submit_time;
 	int64_t start = resized ? m->eligible_time : m->start_time;
+	struct dbd_job_start row = *m;
 	struct query q;
 
+	row.resv_id = reservation_of(r, inx, m);
 	query_begin(&q, r->db, text);
-	query_from(&q, &dbd_job_start_desc, m);
+	query_from(&q, &dbd_job_start_desc, &row);
 	query_int(&q, NULL, inx);
 	query_int(&q, NULL, cl);
 	query_int(&q, NULL, submit);
