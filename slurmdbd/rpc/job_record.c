@@ -141,7 +141,8 @@ static uint32_t reservation_of(struct request *r, int64_t inx, const struct dbd_
 		return m->resv_id;
 	query_begin(&q, r->db, "SELECT resvid FROM job j WHERE db_index=");
 	query_int(&q, "", inx);
-	query_int(&q, " AND (SELECT max(time_end) FROM resv v WHERE v.cl=j.cl AND v.id=j.resvid)<=", r->now);
+	query_int(&q, " AND (SELECT time_end FROM resv v WHERE v.cl=j.cl AND v.id=j.resvid AND v.name=j.resv_req"
+		      " ORDER BY time_start DESC LIMIT 1)<=", r->now);
 	return (uint32_t)query_value(&q, 0);
 }
 
