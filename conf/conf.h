@@ -350,7 +350,7 @@ enum err conf_read_namespace(struct conf *c, const char *node, struct conf_probl
 /* conf_load() with more lines (may be NULL) at the end of the file. */
 enum err conf_load_with(const char *path, const char *more, struct conf **out,
 			struct conf_problems *problems);
-/* The same from the files as they were when *c was loaded so, whatever has become of them. */
+/* conf_load_with() from the texts that *c has kept, whatever has become of their files. */
 enum err conf_load_again(const struct conf *c, const char *more, struct conf **out,
 			 struct conf_problems *problems);
 /* conf_load() with this text instead of the file, and those beside it but the network's. */

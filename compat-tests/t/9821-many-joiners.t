@@ -4,6 +4,7 @@
 # own
 # once
 import os
+import re
 import signal
 import struct
 import sys
@@ -62,7 +63,8 @@ def crowd():
     same(dynamic_nodes(c), [name for name, _ in good], "each is there once")
     same(together(c, [("d30", node("d31")[1]), node("d31")]), [False, True], "of two with one line the one is taken that it names")
     same(sum(together(c, [node(f"d{n}") for n in range(40, 60)])), ROOM - 31, "MaxNodeCount holds")
-    ok("cannot be added" in slurp(c.path("log", "slurmctld.log")), "and the log tells of the others")
+    refused = re.findall(r"node d[45]\d cannot be added", slurp(c.path("log", "slurmctld.log")))
+    same(len(refused), 20 - (ROOM - 31), "and the log tells of the others")
     before = dynamic_nodes(c)
     c.kill("slurmctld", signal.SIGKILL)
     c.start_ctld()

@@ -16,7 +16,7 @@
 enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out,
 			   struct conf_problems *problems);
 
-/* The same for the lines of now and the other files as conf has read them: an edit waits for its reconfigure. */
+/* A copy of conf with the dynamic nodes of now.  No other file is read again: an edit waits for its reconfigure. */
 enum err dynamic_conf_again(const struct conf *conf, struct conf **out, struct err_text *why);
 
 /* conf with more nodes, for commands that move a state: a reference of its own.  lines may be NULL. */
@@ -27,13 +27,14 @@ enum err dynamic_follow_journal(struct ctld *c, bool *changed, struct err_text *
 
 /* Add the nodes of an administrator's NodeName= line, which has State=CLOUD, FUTURE or EXTERNAL, and take them up. */
 enum err dynamic_create(struct ctld *c, const char *line, struct err_text *why);
-/* The same for the lines of nodes that register: as a rule all together cost as much as one. */
+/* A node that registers with its own line. */
 struct dynamic_joiner {
 	const char *name, *line;
 	char addr[WIRE_ADDR_TEXT];      /* where the node is, unless the line says */
 	enum err result;
 	struct err_text why;
 };
+/* Add these nodes and set each result.  As a rule all together cost as much as one. */
 void dynamic_join(struct ctld *c, struct dynamic_joiner *v, uint32_t count);
 /* Names: a host list of nodes that were added, or node sets.  Those that can go do, whatever the answer. */
 enum err dynamic_delete(struct ctld *c, const char *names, struct err_text *why);
