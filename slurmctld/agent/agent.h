@@ -9,6 +9,7 @@
 #include "slurmctld/ctld.h"
 
 struct commit;
+struct stats_response_msg;
 
 struct agent *agent_new(struct ctld *c);
 void agent_free(struct agent *a);
@@ -20,6 +21,7 @@ void agent_node_registers(struct agent *a);
 /* Messages that wait for their turn, and that are under way. */
 unsigned agent_queued(const struct agent *a);
 unsigned agent_active(const struct agent *a);
+void agent_pending_fill(const struct agent *a, struct stats_response_msg *m, struct arena *mem);
 /* There is another configuration: forget resolved names, look at GPUs or no longer. */
 void agent_forget_names(struct agent *a);
 

@@ -14,4 +14,5 @@ void fill_stats(struct ctld *c, struct stats_response_msg *m, struct arena *mem)
 	m->agent_queue_size = agent_queued(c->agent);
 	m->agent_count = agent_active(c->agent);
 	m->agent_thread_count = agent_active(c->agent);
+	agent_pending_fill(c->agent, m, mem);
 }

@@ -13,10 +13,8 @@
 #include "wire/proto/step.h"
 
 
-/* To be given its nodes. */
-static struct effect *signal_new(struct core *c, struct effects *out, uint16_t type,
-				 const struct job *j, uint32_t step_id, uint32_t het_comp,
-				 uint16_t signal, uint16_t flags)
+struct effect *signal_new(struct core *c, struct effects *out, uint16_t type, const struct job *j,
+			  uint32_t step_id, uint32_t het_comp, uint16_t signal, uint16_t flags)
 {
 	struct cancel_tasks_msg *m = effects_body(out, type);
 	struct effect *e;

@@ -58,6 +58,9 @@ enum err array_task_signal(struct core *c, const struct job_target *t, uint16_t 
 /* A step's tasks, on all its nodes (NULL) or those of them; SIGKILL ends it there. */
 void step_signal(struct core *c, const struct job *j, const struct step *s, uint16_t signal,
 		 uint16_t flags, const struct bitset *nodes, struct effects *out);
+/* A message with a signal, to be given its nodes. */
+struct effect *signal_new(struct core *c, struct effects *out, uint16_t type, const struct job *j,
+			  uint32_t step_id, uint32_t het_comp, uint16_t signal, uint16_t flags);
 /* The message itself, for a step or (NO_VAL) the whole job. */
 void effect_signal(struct core *c, struct effects *out, const struct job *j, uint32_t step_id,
 		   uint16_t signal, uint16_t flags, const struct bitset *nodes);

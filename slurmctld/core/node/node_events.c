@@ -673,6 +673,10 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		if (j)
 			job_memory_answer(c, j, n, ev, code, out);
 		break;
+	case REQUEST_SIGNAL_TASKS:
+		if (j)
+			late_signal_note(c, j, ev, code, out);
+		break;
 	case REQUEST_SUSPEND_INT:
 		if (j && !silent && !ev->unsent)
 			job_suspension_known(c, j, n, ev->step_id, out);

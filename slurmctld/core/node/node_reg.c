@@ -342,8 +342,10 @@ static void check_jobs(struct core *c, struct node *n, const registration *m, bo
 	for (uint32_t i = 0; i < count; i++) {
 		struct job *j = share_job(c, id[i], n);
 
-		if (j && n->missed_orders)
+		if (j && n->missed_orders) {
 			job_orders_again(c, j, n, out);
+			late_signals_send(c, j, n, out);
+		}
 		if (j)
 			check_missing(c, n, j, m, anew, out);
 	}

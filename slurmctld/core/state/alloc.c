@@ -64,6 +64,11 @@ void alloc_free(struct job_alloc *a)
 	bitset_free(a->prolog);
 	bitset_free(a->extern_done);
 	step_usage_free(&a->extern_usage);
+	for (struct late_signal *s = a->late_signals, *next; s; s = next) {
+		next = s->next;
+		bitset_free(s->nodes);
+		free(s);
+	}
 	free(a);
 }
 

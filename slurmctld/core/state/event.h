@@ -86,6 +86,7 @@ struct core_event {
 	/* EV_NODE_RESULT: the message that was sent, the node's answer */
 	uint32_t node;
 	uint16_t sent_type;
+	const void *sent;               /* its body, or NULL */
 	enum err result;                /* E_OK, a wire error, or a connection error */
 	uint32_t job_id, step_id;       /* as given in the effect */
 	const void *reply;              /* decoded body of the node's answer, or NULL */

@@ -56,6 +56,14 @@ static inline uint64_t share_parts(const struct job_share *s, uint32_t type, uin
 	return s->split && s->devs[type] & (s->devs[type] - 1) ? s->split[device] : s->gres[type];
 }
 
+/* A signal that waits for these nodes (job/late_signals.c). */
+struct late_signal {
+	struct late_signal *next;
+	struct bitset *nodes;
+	uint32_t step_id, het_comp;
+	uint16_t signal, flags;
+};
+
 /* Resources held: from the moment a job is started until its last node has
  * cleaned up. */
 struct job_alloc {
@@ -70,6 +78,7 @@ struct job_alloc {
 	struct bitset *extern_done;     /* ranks that have told the end of the extern step; NULL none.  Not saved, */
 	struct jobacctinfo *extern_usage;       /* nor is what they used */
 	uint32_t extern_status;
+	struct late_signal *late_signals;       /* not saved */
 	uint32_t mem_awaited;           /* answers of nodes about its memory (job/less_memory.c); none of this is saved */
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
 	int64_t cred_from;              /* nodes refuse earlier credentials: they have set that limit, or ended its last run */
