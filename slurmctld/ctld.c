@@ -655,6 +655,7 @@ void ctld_free(struct ctld *c)
 	c->filter = NULL;
 	pool_free(c->workers);
 	pool_free(c->slow);
+	programs_stop(c->programs);
 	pool_free(c->groups);
 	replier_free(c->replier);
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Small file systems of a test's own, which can be full or slow."""
+"""Small file systems of a test's own, which can be full, slow or silent."""
 import atexit
+import ctypes
 import os
 import subprocess
 import tempfile
@@ -54,3 +55,21 @@ class Disk:
         subprocess.Popen(["sh", "-c", f'for i in $(seq {turns}); do fsfreeze -f "$0"; sleep {stall}; '
                                       'fsfreeze -u "$0"; sleep 0.02; done', self.where],
                          start_new_session=True, stderr=subprocess.DEVNULL)
+
+
+class Silent:
+    """A file system at a new directory whose server never answers.  Who waits for it can be killed, as with NFS."""
+
+    def __init__(self) -> None:
+        self.fd = os.open("/dev/fuse", os.O_RDWR)
+        self.where = tempfile.mkdtemp(prefix="silent-", dir=os.environ.get("SLUICE_TMP"))
+        atexit.register(os.rmdir, self.where)
+        syscall("mount", b"silent", self.where.encode(), b"fuse", ctypes.c_ulong(0),
+                f"fd={self.fd},rootmode=40755,user_id=0,group_id=0,allow_other".encode())
+        atexit.register(libc.umount2, self.where.encode(), MNT_DETACH)
+        atexit.register(os.close, self.fd)
+
+    def swallow(self, path: str) -> None:
+        """From now on that file lies there."""
+        os.symlink(os.path.join(self.where, os.path.basename(path)), path + ".new")
+        os.rename(path + ".new", path)

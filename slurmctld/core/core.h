@@ -61,4 +61,7 @@ static inline bool core_wants_sched(const struct core *c) { return c->wants_sche
 /* Is (type) handled by core_step(EV_RPC)?  (Queries are not: see views.) */
 bool core_handles(uint16_t type);
 
+/* Why the caller may not set so many triggers, whatever they are; E_OK: he may. */
+enum err trigger_refusal(const struct core *c, const struct caller *who, uint32_t count);
+
 #endif

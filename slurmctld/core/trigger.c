@@ -321,24 +321,27 @@ static enum err set_one(struct core *c, const struct core_event *ev, const struc
 	return E_OK;
 }
 
-void rpc_trigger_set(struct core *c, const struct core_event *ev, struct effects *out)
+enum err trigger_refusal(const struct core *c, const struct caller *who, uint32_t count)
 {
-	const struct trigger_msg *m = ev->body;
-	enum err rc = E_OK;
 	uint32_t own = 0;
 
 	if (conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, disable_triggers)))
-		rc = E_DISABLED;
-	else if (!ev->caller.root_or_slurm &&
-		 !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, allow_user_triggers)))
-		rc = E_ACCESS_DENIED;
-	else if (c->conf->slurm_uid && c->conf->slurm_uid != ev->caller.uid)
-		rc = E_ACCESS_DENIED;
+		return E_DISABLED;
+	if (!who->root_or_slurm && !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, allow_user_triggers)))
+		return E_ACCESS_DENIED;
+	if (c->conf->slurm_uid && c->conf->slurm_uid != who->uid)
+		return E_ACCESS_DENIED;
 	/* each is looked at whenever anything happens */
 	for (const struct trigger *t = c->trig_first; t; t = t->next)
-		own += t->uid == ev->caller.uid;
-	if (rc == E_OK && (m->record_count > TRIGGERS_MAX || own + m->record_count > TRIGGERS_MAX))
-		rc = E_DISABLED;
+		own += t->uid == who->uid;
+	return count > TRIGGERS_MAX || own + count > TRIGGERS_MAX ? E_DISABLED : E_OK;
+}
+
+void rpc_trigger_set(struct core *c, const struct core_event *ev, struct effects *out)
+{
+	const struct trigger_msg *m = ev->body;
+	enum err rc = trigger_refusal(c, &ev->caller, m->record_count);
+
 	for (uint32_t i = 0; rc != E_DISABLED && rc != E_ACCESS_DENIED &&
 	     i < m->record_count; i++) {
 		enum err one = set_one(c, ev, &m->items[i],

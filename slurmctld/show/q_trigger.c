@@ -10,6 +10,7 @@
 #include "daemon/pool.h"
 #include "slurmctld/net/rpc.h"
 #include "slurmctld/journal/commit.h"
+#include "slurmctld/site/programs.h"
 #include "wire/base/log.h"
 #include "wire/proto/misc.h"
 
@@ -43,13 +44,15 @@ void rpc_q_triggers(struct ctld *c, struct request *r)
 
 struct lookup {
 	struct work work;               /* first member */
-	struct request *r;
+	struct request *r;              /* for the main thread */
+	struct arena mem;
+	uint32_t uid, gid, count;
+	char **path;
 	struct event_name *program;
 };
 
-static bool may_run(struct request *r, const char *program)
+static bool may_run(const struct lookup *l, char *path)
 {
-	char *path = arena_strdup(&r->mem, program ? program : "");
 	struct stat st;
 	unsigned mode;
 
@@ -64,8 +67,8 @@ static bool may_run(struct request *r, const char *program)
 		log_info("trigger program %s not a regular file", path);
 		return false;
 	}
-	mode = st.st_uid == r->caller.uid ? st.st_mode >> 6 :
-		st.st_gid == r->caller.gid ? st.st_mode >> 3 : st.st_mode;
+	mode = st.st_uid == l->uid ? st.st_mode >> 6 :
+		st.st_gid == l->gid ? st.st_mode >> 3 : st.st_mode;
 	if (!(mode & 1))
 		log_info("trigger program %s not executable", path);
 	return mode & 1;
@@ -74,11 +77,9 @@ static bool may_run(struct request *r, const char *program)
 static void lookup_run(struct work *w)
 {
 	struct lookup *l = (struct lookup *)w;
-	const struct trigger_msg *m = l->r->body;
 
-	l->program = arena_zalloc(&l->r->mem, (m->record_count + 1) * sizeof *l->program);
-	for (uint32_t i = 0; i < m->record_count; i++)
-		l->program[i].found = may_run(l->r, m->items[i].program);
+	for (uint32_t i = 0; i < l->count; i++)
+		l->program[i].found = may_run(l, l->path[i]);
 }
 
 static void lookup_done(struct work *w)
@@ -87,17 +88,28 @@ static void lookup_done(struct work *w)
 	struct core_event ev = request_event(l->r);
 
 	ev.names = l->program;
-	ev.name_count = ((const struct trigger_msg *)l->r->body)->record_count;
+	ev.name_count = l->count;
 	commit_run(l->r->ctld, &ev, l->r);
+	arena_fini(&l->mem);
 	free(l);
 }
 
 void rpc_do_trigger_set(struct ctld *c, struct request *r)
 {
-	struct lookup *l = mem_zalloc(sizeof *l);
+	const struct trigger_msg *m = r->body;
+	enum err rc = trigger_refusal(c->core, &r->caller, m->record_count);
+	struct lookup *l;
 
-	l->work.run = lookup_run;
-	l->work.done = lookup_done;
-	l->r = r;
-	pool_submit(c->slow, &l->work);
+	if (rc != E_OK) {
+		rpc_answer_rc(c, r, rc);
+		return;
+	}
+	l = mem_alloc(sizeof *l);
+	*l = (struct lookup){ .work = { .run = lookup_run, .done = lookup_done }, .r = r,
+			      .uid = r->caller.uid, .gid = r->caller.gid, .count = m->record_count };
+	l->program = arena_zalloc(&l->mem, (l->count + 1) * sizeof *l->program);
+	l->path = arena_alloc(&l->mem, (l->count + 1) * sizeof *l->path);
+	for (uint32_t i = 0; i < l->count; i++)
+		l->path[i] = arena_strdup(&l->mem, m->items[i].program ? m->items[i].program : "");
+	pool_submit(programs_thread(c->programs, RUN_PLAIN, l->uid), &l->work);
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A program's life: copied out of the effect, started in the thread for slow
- * things, known by its pid from then on, reaped in the main thread.  It may
- * end before the main thread hears that it started: such ends are kept until
- * then. */
+ * A program's life: copied out of the effect, started in a thread, known by its
+ * pid from then on, reaped in the main thread.  It may end before the main thread
+ * hears that it started: such ends are kept until then.
+ *
+ * A start lasts until the program's file has been read, and a file server may hang.
+ * So each kind of program has a thread of its own, and a start can be killed. */
 #include "slurmctld/site/programs.h"
 
 #include <errno.h>
@@ -28,6 +30,9 @@
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
 /* At our end, for records of JobCompLoc, mail and programs whose file (SLURM_RESUME_FILE) goes with us. */
 #define END_WAIT_USEC 5000000
+/* Threads: one for each enum run_kind, and some for the triggers of users, by their uids. */
+#define USER_THREADS 4
+#define THREADS (RUN_KINDS + USER_THREADS)
 #define DEFAULT_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct program {
@@ -49,8 +54,10 @@ struct program {
 	struct watch timer;
 	int file_fd;                    /* -1 none */
 	pid_t pid;                      /* 0: did not start */
+	bool running;                   /* its thread has answered with that pid */
 	bool timed_out;
 	atomic_bool killed;             /* the thread does not start it then */
+	_Atomic pid_t starting;         /* the child, until it has become the program; else 0 */
 };
 
 /* Programs of which thousands may be due at once, when an array ends: so many run at a time, in their
@@ -72,12 +79,13 @@ struct programs {
 	struct ctld *ctld;
 	struct program *first;          /* running */
 	struct lane lane[LANES];
+	struct pool *thread[THREADS];   /* NULL until it is needed */
 	struct program *queued;         /* the thread has not answered for them */
 	struct early { pid_t pid; int status; } *early;         /* ends of children whose pids are not known yet */
 	size_t early_count;
 };
 
-/* ---- in the thread for slow things ------------------------------------- */
+/* ---- in a thread ------------------------------------------------------- */
 
 struct who {
 	gid_t gid;
@@ -87,7 +95,7 @@ struct who {
 
 /* In the child, which borrows our memory until it executes: system calls
  * only.  Signals are blocked, as in every thread of a pool. */
-static void programs_child(const struct program *k, const struct who *id)
+static void programs_child(struct program *k, const struct who *id)
 {
 	sigset_t none;
 	int null = open("/dev/null", O_RDWR);
@@ -95,6 +103,9 @@ static void programs_child(const struct program *k, const struct who *id)
 	for (int s = 1; s < 32; s++)
 		signal(s, SIG_DFL);
 	setsid();
+	k->starting = getpid();
+	if (k->killed)                  /* too early to have seen that */
+		_exit(127);
 	for (int fd = 0; fd < 3; fd++)
 		dup2(fd || k->file_var || k->file_fd < 0 ? null : k->file_fd, fd);
 	if (k->uid && (syscall(THREAD_SETGROUPS, (size_t)id->count, id->groups) ||
@@ -162,12 +173,13 @@ static void file_make(struct program *k)
 }
 
 /* A copy of our memory, as fork makes, would cost the main thread. */
-static pid_t programs_spawn(const struct program *k, const struct who *id)
+static pid_t programs_spawn(struct program *k, const struct who *id)
 {
 	pid_t pid = vfork();
 
 	if (!pid)
 		programs_child(k, id);
+	k->starting = 0;
 	return pid;
 }
 
@@ -218,12 +230,41 @@ static void program_free(struct program *k)
 	free(k);
 }
 
-/* To the thread; until it answers, the program can only be marked as killed. */
+struct pool *programs_thread(struct programs *p, enum run_kind kind, uint32_t uid)
+{
+	struct pool **t = &p->thread[uid && uid != geteuid() ? RUN_KINDS + uid % USER_THREADS : kind];
+
+	if (!*t)
+		*t = pool_new(p->ctld->home, 1, "ctld-programs");
+	return *t;
+}
+
+/* The start has the program's time limit, and so has the program afterwards. */
+static void program_limit(struct program *k)
+{
+	if (k->timeout_sec)
+		watch_wait(&k->timer, 0, k->timeout_sec * INT64_C(1000000));
+}
+
+/* Wherever it is.  One whose thread is just answering is killed by programs_done(). */
+static void program_kill(struct program *k)
+{
+	pid_t pid;
+
+	k->killed = true;
+	pid = k->running ? k->pid : k->starting;
+	if (!pid)
+		return;
+	kill(-pid, SIGKILL);
+	kill(pid, SIGKILL);
+}
+
 static void programs_submit(struct programs *p, struct program *k)
 {
 	k->next = p->queued;
 	p->queued = k;
-	pool_submit(p->ctld->slow, &k->work);
+	program_limit(k);
+	pool_submit(programs_thread(p, k->kind, k->uid), &k->work);
 }
 
 static struct lane *lane_of(struct programs *p, enum run_kind kind)
@@ -280,8 +321,7 @@ static void on_timeout(void *arg, short what)
 
 	(void)what;
 	k->timed_out = true;
-	kill(-k->pid, SIGKILL);
-	kill(k->pid, SIGKILL);
+	program_kill(k);
 }
 
 /* Has the program ended already?  Ends that no program can ask for any more are forgotten: their pids come again. */
@@ -322,10 +362,11 @@ static void programs_done(struct work *w)
 	}
 	k->next = p->first;
 	p->first = k;
+	k->running = true;
 	if (k->killed)
-		kill(-k->pid, SIGKILL);
-	else if (k->timeout_sec)
-		watch_wait(&k->timer, 0, k->timeout_sec * INT64_C(1000000));
+		program_kill(k);
+	else
+		program_limit(k);
 }
 
 static char **list_copy(struct arena *mem, const char *const *v, size_t room, size_t *count)
@@ -398,12 +439,10 @@ void programs_kill(struct programs *p, uint32_t job_id)
 {
 	for (struct program *k = p->queued; k; k = k->next)
 		if (k->job_id == job_id && k->kind == RUN_PROLOG)
-			k->killed = true;
+			program_kill(k);
 	for (struct program *k = p->first; k; k = k->next)
-		if (k->job_id == job_id && k->kind == RUN_PROLOG) {
-			k->killed = true;
-			kill(-k->pid, SIGKILL);
-		}
+		if (k->job_id == job_id && k->kind == RUN_PROLOG)
+			program_kill(k);
 }
 
 /* A child that has ended, or 0.  While job_submit.lua runs only one of the list: the others may be the script's. */
@@ -465,6 +504,68 @@ static void programs_leave(struct program *k, int64_t until)
 	}
 }
 
+/* Has the thread done all its work by then? */
+static bool thread_await(const struct pool *t, int64_t until)
+{
+	while (pool_pending(t) && clock_mono_usec() < until)
+		usleep(1000);
+	return !pool_pending(t);
+}
+
+/* Has the program's thread dealt with it by then?  If not it is killed, and its memory stays that thread's. */
+static bool start_await(struct program *k, int64_t until)
+{
+	if (thread_await(programs_thread(k->all, k->kind, k->uid), until))
+		return true;
+	log_error("%s has not started, slurmctld ends job_id=%u", k->argv[0], k->job_id);
+	watch_stop(&k->timer);
+	program_kill(k);
+	return false;
+}
+
+static void threads_end(struct programs *p)
+{
+	for (struct pool **t = p->thread; t < p->thread + THREADS; t++) {
+		if (*t && pool_pending(*t))
+			pool_abandon(*t);
+		else
+			pool_free(*t);
+		*t = NULL;
+	}
+}
+
+static void lane_leave(struct programs *p, struct lane *l, int64_t until)
+{
+	for (struct program *k = l->first, *next; k; k = next) {
+		next = k->next;
+		if (clock_mono_usec() < until) {
+			k->work.done = NULL;
+			pool_submit(programs_thread(p, k->kind, k->uid), &k->work);
+			if (!start_await(k, until))
+				continue;
+		}
+		if (k->pid)
+			program_await(k->pid, until);
+		else
+			log_error("JobId=%u: no %s, slurmctld ends", k->job_id, l->is->what);
+		program_free(k);
+	}
+}
+
+void programs_stop(struct programs *p)
+{
+	int64_t until = clock_mono_usec() + END_WAIT_USEC;
+
+	if (!p)
+		return;
+	for (struct program **at = &p->queued; *at;)
+		if (start_await(*at, until))
+			at = &(*at)->next;
+		else
+			*at = (*at)->next;
+	threads_end(p);
+}
+
 void programs_free(struct programs *p)
 {
 	int64_t until = clock_mono_usec() + (p && p->ctld->lost ? 0 : END_WAIT_USEC);
@@ -474,18 +575,8 @@ void programs_free(struct programs *p)
 	programs_leave(p->first, until);
 	programs_leave(p->queued, until);
 	for (struct lane *l = p->lane; l < p->lane + LANES; l++)
-		while (l->first) {
-			struct program *k = l->first;
-
-			if (clock_mono_usec() < until)
-				programs_run(&k->work);
-			if (k->pid)
-				program_await(k->pid, until);
-			else
-				log_error("JobId=%u: no %s, slurmctld ends", k->job_id, l->is->what);
-			l->first = k->next;
-			program_free(k);
-		}
+		lane_leave(p, l, until);
+	threads_end(p);
 	free(p->early);
 	free(p);
 }

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -131,7 +132,8 @@ struct script {
 	struct event *read_ev, *limit_ev;
 	char output[OUTPUT_KEPT + 1];
 	size_t have;
-	bool timed_out;
+	bool timed_out, guarded;
+	int error;
 	int *exec_errno;                /* shared with the child: why it could not become the script, or 0 */
 	void (*done)(void *arg, const struct script_result *r);
 	void *arg;
@@ -140,7 +142,7 @@ struct script {
 static void script_end(struct script *s, int status)
 {
 	struct script_result r = { .status = status, .timed_out = s->timed_out,
-				   .output = s->output };
+				   .output = s->output, .error = s->error };
 
 	while (s->have && s->output[s->have - 1] == '\n')
 		s->output[--s->have] = 0;
@@ -159,7 +161,9 @@ static void script_end(struct script *s, int status)
 
 static void script_not_run(struct script *s, int error)
 {
-	(void)snprintf(s->output, sizeof s->output, "%s: %s", s->path, strerror(error));
+	(void)snprintf(s->output, sizeof s->output, "%s: %s", s->path,
+		       error == SCRIPT_WRITABLE ? "others than its owner may write it" : strerror(error));
+	s->error = error;
 	s->have = strlen(s->output);
 	script_end(s, -1);
 }
@@ -219,9 +223,10 @@ static void script_exited(void *arg, int status)
 }
 
 /* In the copy of a process that has threads: system calls alone.  Returns why it has failed. */
-static int script_become(char *const argv[], char *const env[], int out)
+static int script_become(char *const argv[], char *const env[], int out, bool guarded)
 {
 	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+	struct stat st;
 	sigset_t none;
 
 	if (null < 0 || setsid() < 0 || dup2(null, 0) < 0 || dup2(out, 1) < 0 || dup2(out, 2) < 0)
@@ -231,6 +236,8 @@ static int script_become(char *const argv[], char *const env[], int out)
 		(void)signal(sig, SIG_DFL);
 	sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+	if (guarded && !stat(argv[0], &st) && st.st_mode & (S_IWGRP | S_IWOTH))
+		return SCRIPT_WRITABLE;
 	execve(argv[0], argv, env);
 	return errno;
 }
@@ -245,30 +252,21 @@ static pid_t script_fork(const struct script *s, char *const argv[], char *const
 	pthread_sigmask(SIG_SETMASK, &all, &before);
 	pid = fork();
 	if (!pid) {
-		*s->exec_errno = script_become(argv, env, out);
+		*s->exec_errno = script_become(argv, env, out, s->guarded);
 		_exit(127);
 	}
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	return pid;
 }
 
-void script_run(struct daemon *d, const char *path, char *const env[], uint32_t limit_sec,
-		void (*done)(void *arg, const struct script_result *r), void *arg)
-{
-	char *argv[] = { (char *)path, NULL };
-
-	script_run_args(d, argv, env, limit_sec, done, arg);
-}
-
-void script_run_args(struct daemon *d, char *const argv[], char *const env[],
-		     uint32_t limit_sec,
-		     void (*done)(void *arg, const struct script_result *r), void *arg)
+static void script_start(struct daemon *d, char *const argv[], char *const env[], uint32_t limit_sec, bool guarded,
+			 void (*done)(void *arg, const struct script_result *r), void *arg)
 {
 	struct script *s = mem_zalloc(sizeof *s);
 	struct timeval tv = { .tv_sec = limit_sec };
 	int p[2], error;
 
-	*s = (struct script){ .d = d, .path = mem_strdup(argv[0]), .fd = -1, .done = done, .arg = arg };
+	*s = (struct script){ .d = d, .path = mem_strdup(argv[0]), .fd = -1, .guarded = guarded, .done = done, .arg = arg };
 	s->exec_errno = mmap(NULL, sizeof *s->exec_errno, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (s->exec_errno == MAP_FAILED || pipe2(p, O_CLOEXEC)) {
 		script_not_run(s, errno);
@@ -290,4 +288,25 @@ void script_run_args(struct daemon *d, char *const argv[], char *const env[],
 		s->limit_ev = event_new(d->base, -1, 0, on_limit, s);
 		event_add(s->limit_ev, &tv);
 	}
+}
+
+void script_run(struct daemon *d, const char *path, char *const env[], uint32_t limit_sec,
+		void (*done)(void *arg, const struct script_result *r), void *arg)
+{
+	char *argv[] = { (char *)path, NULL };
+
+	script_run_args(d, argv, env, limit_sec, done, arg);
+}
+
+void script_run_args(struct daemon *d, char *const argv[], char *const env[],
+		     uint32_t limit_sec,
+		     void (*done)(void *arg, const struct script_result *r), void *arg)
+{
+	script_start(d, argv, env, limit_sec, false, done, arg);
+}
+
+void script_run_guarded(struct daemon *d, char *const argv[], char *const env[],
+			void (*done)(void *arg, const struct script_result *r), void *arg)
+{
+	script_start(d, argv, env, 0, true, done, arg);
 }

@@ -21,6 +21,7 @@ pid_t children_start(struct daemon *d, const char *path, char *const argv[],
  * killed then.  The first kilobyte of its output is given to done. */
 struct script_result {
 	int status;                     /* of wait; -1 did not start */
+	int error;                      /* why not: errno, or SCRIPT_WRITABLE */
 	bool timed_out;
 	const char *output;
 };
@@ -30,5 +31,9 @@ void script_run(struct daemon *d, const char *path, char *const env[], uint32_t 
 void script_run_args(struct daemon *d, char *const argv[], char *const env[],
 		     uint32_t limit_sec,
 		     void (*done)(void *arg, const struct script_result *r), void *arg);
+/* The same without a limit, unless others than its owner may write the program. */
+#define SCRIPT_WRITABLE (-1)
+void script_run_guarded(struct daemon *d, char *const argv[], char *const env[],
+			void (*done)(void *arg, const struct script_result *r), void *arg);
 
 #endif

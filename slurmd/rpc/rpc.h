@@ -22,10 +22,11 @@ void health_check_run(struct daemon *d, const char *verdict);
 void health_check_first(struct daemon *d);
 void node_rpc_node_health_check(struct req *q);
 void node_rpc_health_check(struct req *q);
-void node_rpc_reboot(struct req *q);
-void node_rpc_power_action(struct req *q);
 void node_rpc_energy(struct req *q);
 void node_rpc_daemon_status(struct req *q);
+/* rpc_power.c */
+void node_rpc_reboot(struct req *q);
+void node_rpc_power_action(struct req *q);
 /* node_rpc_launch.c */
 void node_rpc_prolog_check(struct req *q);
 void node_rpc_prolog(struct req *q);

@@ -6,26 +6,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "conf/names.h"
-#include "conf/suboptions.h"
 #include "slurmd/job/children.h"
 #include "slurmd/job/energy.h"
-#include "slurmd/job/helpers.h"
 #include "slurmd/site/confless.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
-#include "wire/base/words.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/node.h"
 
-
-extern char **environ;
 
 void node_rpc_ping(struct req *q)
 {
@@ -160,114 +154,6 @@ void node_rpc_node_health_check(struct req *q)
 
 	req_answer_rc(q, 0);
 	health_check_run(q->d, verdict);
-}
-
-static void reboot_done(void *arg, const struct script_result *r)
-{
-	struct daemon *d = arg;
-
-	if (r->status)
-		log_error("RebootProgram returned %d: %s", r->status, r->output);
-	if (conf_sub_set(d->site->conf, CONF_SUB(slurmdparameters, shutdown_on_reboot)) ||
-	    words_value(d->site->parameters, "shutdown_on_reboot"))
-		d->above->stop(d);
-}
-
-/* Of a PowerAction that is for nodes to run, as root; NULL: there is none, and the log says why. */
-static const char *action_program(struct req *q, const char *name)
-{
-	const struct conf_power_action *a = conf_power_action(q->site->conf, name);
-	struct stat st;
-
-	if (!a || a->on_slurmctld)
-		log_error("slurm.conf of this node has no PowerAction=%s with Location=slurmd", name ? name : "");
-	else if (!stat(conf_power_argv(a->program, NULL, NULL, &q->mem)[0], &st) && st.st_mode & (S_IWGRP | S_IWOTH))
-		log_error("PowerAction=%s is not run: others than its owner may write its program", name);
-	else
-		return a->program;
-	return NULL;
-}
-
-static void power_program_run(struct daemon *d, struct arena *mem, char *const *argv, void (*done)(void *, const struct script_result *))
-{
-	size_t n = 0;
-	char **env;
-
-	while (environ[n])
-		n++;
-	env = arena_alloc(mem, (n + 2) * sizeof(*env));
-	env[0] = arena_printf(mem, "SLURM_NODE_NAME=%s", d->site->name);
-	memcpy(env + 1, environ, (n + 1) * sizeof(*env));
-	script_run_args(d, argv, env, 0, done, d);
-}
-
-struct reboot {
-	struct daemon *d;
-	struct arena mem;
-	char **argv;            /* NULL: there is no program */
-};
-
-static void reboot_in_modes(void *arg, const struct helpers_result *modes)
-{
-	struct reboot *r = arg;
-
-	if (modes->failed) {
-		log_error("no reboot: the features could not be set");
-	} else if (modes->rebootless) {
-		r->d->boot_time = time(NULL);
-		r->d->above->show_up(r->d, 0, true);
-	} else if (!r->argv) {
-		log_error("RebootProgram isn't defined in config");
-	} else if (!r->argv[0] || access(r->argv[0], R_OK | X_OK)) {
-		log_error("Cannot run RebootProgram [%s]: %m", r->argv[0] ? r->argv[0] : "");
-	} else {
-		power_program_run(r->d, &r->mem, r->argv, reboot_done);
-	}
-	arena_fini(&r->mem);
-	free(r);
-}
-
-#define USUAL_REBOOT "__rebootprog__"   /* a stock controller's name for RebootProgram */
-
-void node_rpc_reboot(struct req *q)
-{
-	const struct reboot_msg *m = q->body;
-	const char *program = q->site->conf->rebootprogram, *name = m->power_action_name;
-	const char *features = m->features && *m->features ? m->features : NULL;
-	struct reboot *r;
-
-	if (!name || streq(name, USUAL_REBOOT))
-		name = conf_power_action(q->site->conf, program) ? program : NULL;
-	if (name && !(program = action_program(q, name)))
-		return;
-	if (!name && program && features)       /* they take the place of its own arguments */
-		program = arena_strndup(&q->mem, program, strcspn(program, " "));
-	if (features)
-		log_info("Node reboot request with features %s being processed", features);
-	else
-		log_info("Node reboot request being processed");
-	r = mem_zalloc(sizeof(*r));
-	r->d = q->d;
-	r->argv = program ? conf_power_argv(program, features, NULL, &r->mem) : NULL;
-	helpers_run(q->d, features ? features : "", reboot_in_modes, r);
-}
-
-static void power_action_done(void *arg, const struct script_result *r)
-{
-	(void)arg;
-	if (r->status)
-		log_error("PowerAction returned %d: %s", r->status, r->output);
-}
-
-void node_rpc_power_action(struct req *q)
-{
-	const struct run_power_action_msg *m = q->body;
-	const char *program = action_program(q, m->action_name);
-
-	if (!program)
-		return;
-	log_info("running PowerAction=%s", m->action_name);
-	power_program_run(q->d, &q->mem, conf_power_argv(program, q->site->name, NULL, &q->mem), power_action_done);
 }
 
 void node_rpc_energy(struct req *q)

@@ -34,7 +34,7 @@ enum event_kind {
 };
 
 /* What a program at the controller is for. */
-enum run_kind { RUN_PLAIN, RUN_MAIL, RUN_PROLOG, RUN_EPILOG, RUN_POWER, RUN_RECORD };
+enum run_kind { RUN_PLAIN, RUN_MAIL, RUN_PROLOG, RUN_EPILOG, RUN_POWER, RUN_RECORD, RUN_KINDS };
 
 /* Who asks.  Decided by the credential; roles by the configuration. */
 struct caller {
