@@ -333,6 +333,7 @@ static enum err parts_start(struct daemon *d)
 	d->creds = cred_cache_new(conf_cred_expire_sec(d->site->conf));
 	d->pool = pool_new(d->home, WORKERS, "worker");
 	d->lanes = lanes_new(d->home, d->pool);
+	d->files = lanes_new(d->home, d->pool);
 	d->ctld = ctld_calls_new(d);
 	d->reg = register_new(d);
 	signals_set(d);

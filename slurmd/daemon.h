@@ -56,6 +56,7 @@ struct daemon {
 	const char *stepd_file;         /* slurmstepd where it was when we started */
 	struct pool *pool;              /* munge, step daemons, files */
 	struct lanes *lanes;            /* the same, where a user can make it slow */
+	struct lanes *files;            /* of sbcast: a file server that hangs must not hold up that user's epilogs */
 	struct ctld *ctld;              /* calls to the controller, with threads of its own */
 	struct registration *reg;
 	char *tres;                     /* stepd_start.tres; NULL: the controller has not said */

@@ -5,6 +5,7 @@
 # once
 # takes 40
 import os
+import signal
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
@@ -68,9 +69,18 @@ def reboot():
     c.stop()
 
 
+def broadcasts():
+    c = site("Epilog")
+    j = sbatch(JOB, wrap=f"for i in 1 2 3 4 5; do sbcast /bin/true {server.where}/$i & done; sleep 3", c=c)
+    same(wait_end(j, 30, c), "COMPLETED", "a job ends while the files of its sbcast hang")
+    check("srun -p normal -w c1 -I20 -Q true", "and the node starts its user's next", c=c)
+    c.kill("c1", signal.SIGKILL)
+    c.stop()
+
+
 sldisks.own_mounts()
 try:
     server = sldisks.Silent()
 except OSError:
     main(lambda: skip("a file server that hangs", "no FUSE"))
-main(mail, triggers, *[prolog, reboot] * OURS)
+main(mail, triggers, *[prolog, reboot, broadcasts] * OURS)

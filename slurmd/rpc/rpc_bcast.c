@@ -413,7 +413,7 @@ void node_rpc_bcast(struct req *q)
 	b->q = req_ref(q);
 	b->file = f;
 	b->work = (struct work){ .run = block_run, .done = block_done };
-	lanes_submit(d->lanes, &b->work, q->who.uid);
+	lanes_submit(d->files, &b->work, q->who.uid);
 }
 
 /* ---- data for a user's socket ------------------------------------------ */
