@@ -104,7 +104,7 @@ static void message_fill(struct registration *r, struct arena *mem,
 	}
 	m->hostname = s->hostname;
 	m->node_name = s->name;
-	m->parameters = s->node ? s->node->parameters : NULL;
+	m->parameters = s->parameters;
 	os_fill(mem, m);
 	processors_fill(s, m);
 	m->up_time = up_time(d);

@@ -57,6 +57,17 @@ def named_once():
     ran("on c2 at home", "the next order has the usual action")
 
 
+def guarded():
+    c.kill("q1")
+    c.start_node("q1", "--parameters=shutdown_on_reboot")
+    ok(wait_for(lambda: "Parameters=shutdown_on_reboot" in run("scontrol show node q1", c=c).out), "a node shows the parameters of its daemon")
+    if OURS:
+        os.chmod(c.path("act"), 0o757)
+        check("scontrol reboot q1", c=c)
+        ok(wait_for(lambda: "PowerAction=again is not run" in slurp(c.path("log", "slurmd-q1.log")), 40) and c.pid("q1"),
+           "a program that others may write is not run, and the daemon stays")
+
+
 def reboots():
     check("scontrol reboot action=nosuch c3", c=c, rc=1, err=rx("Invalid power action"))
     check("scontrol reboot c3", c=c)
@@ -71,4 +82,4 @@ def reboots():
     ran("kick c4 at home", "an order that waits keeps its action")
 
 
-main(*([start, own_time, named_once, reboots] if REL >= "26.05" else [lambda: skip("PowerAction", "since 26.05")]))
+main(*([start, own_time, named_once, reboots, guarded] if REL >= "26.05" else [lambda: skip("PowerAction", "since 26.05")]))

@@ -329,7 +329,7 @@ void fill_node(const struct core *c, const struct node *n, uint16_t show_flags,
 	m->extra = n->extra;
 	m->instance_id = n->instance_id;
 	m->instance_type = n->instance_type;
-	m->parameters = n->conf->parameters;
+	m->parameters = n->parameters ? n->parameters : n->conf->parameters;
 	m->reason = n->reason;
 	m->energy.consumed_energy = n->joules;
 	m->energy.current_watts = n->watts;

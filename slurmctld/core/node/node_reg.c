@@ -154,6 +154,7 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 	note_str(&n->version_text, m->version, &changed);
 	note_str(&n->arch, m->arch, &changed);
 	note_str(&n->os, m->os, &changed);
+	note_str(&n->parameters, m->parameters, &changed);
 	if (m->cpu_spec_list)
 		note_str(&n->cpu_spec_list, m->cpu_spec_list, &changed);
 	changed |= !n->version_known || n->version != ev->caller.version;

@@ -423,6 +423,7 @@ void node_free(struct node *n)
 	free(n->version_text);
 	free(n->arch);
 	free(n->os);
+	free(n->parameters);
 	free(n->features);
 	free(n->features_active);
 	free(n->gres_text);

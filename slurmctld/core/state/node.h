@@ -89,7 +89,7 @@ struct node {
 	/* from registrations and updates */
 	enum wire_version version;      /* of the node daemon; valid when version_known */
 	bool version_known;
-	char *version_text, *arch, *os, *features, *features_active, *gres_text, *comment,
+	char *version_text, *arch, *os, *parameters, *features, *features_active, *gres_text, *comment,
 	     *extra, *instance_id, *instance_type, *reason, *mcs_label, *cpu_spec_list,
 	     *topology;                 /* "name:unit,...": slurm.conf's or an admin's; NULL: the network's */
 	bool in_no_topology;            /* an admin took it out of the network; until a reconfigure */
