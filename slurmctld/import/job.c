@@ -496,6 +496,8 @@ bool import_job(struct import *im, const struct job_record *m)
 	qos_name(c, j);
 	(void)part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL);
 	notes_read(c, j, m, im->release);
+	if (m->resv_id && job_str(j, JS_RESERVATION) && !job_is_pending(j))
+		resv_draw_in(c, j, m->resv_id);
 	if (!j->id || j->id == NO_VAL || job_find(c, j->id) ||
 	    (j->state & JOB_STATE_BASE) >= JOB_STATE_END || !array_take(j, m))
 		err_set(&why, E_FAIL, "its record is damaged");

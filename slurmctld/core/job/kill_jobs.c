@@ -10,6 +10,7 @@
 #include "conf/names.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
+#include "slurmctld/core/state/resv.h"
 #include "wire/base/words.h"
 #include "wire/proto/base.h"
 #include "wire/proto/job.h"
@@ -138,7 +139,7 @@ static const char *kill_jobs_misses(struct sweep *s, const struct job *j)
 	if (m->qos && !streq(m->qos, job_str(j, JS_QOS)))
 		return arena_printf(mem, "Job qos %s != filter qos %s",
 				    job_str(j, JS_QOS) ? job_str(j, JS_QOS) : "NULL", m->qos);
-	if (m->reservation && !words_have(job_str(j, JS_RESERVATION), m->reservation))
+	if (m->reservation && !words_have(resv_name_at(s->c, j), m->reservation))
 		return arena_printf(mem,
 				    "Job reservation %s does not include filter reservation %s",
 				    or_null(job_str(j, JS_RESERVATION)), m->reservation);

@@ -14,12 +14,10 @@
 static bool jobs_there(struct change *k, const struct bitset *nodes, int64_t start)
 {
 	for (const struct job *j = k->c->job_first; j; j = j->next) {
-		const char *own = job_str(j, JS_RESERVATION);
-
 		if (!job_is_running(j) || !j->alloc || j->run->end_time <= start ||
 		    !bitset_overlap(j->alloc->nodes, nodes))
 			continue;
-		if (!k->old || !own || strcmp(own, k->old->name) != 0)
+		if (!k->old || !streq(resv_name_at(k->c, j), k->old->name))
 			return true;
 	}
 	return false;

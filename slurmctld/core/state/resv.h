@@ -200,7 +200,7 @@ uint32_t resv_parts(const struct core *c, const struct job *j, struct part **par
 bool resv_leads_to(const struct core *c, const struct job *j, const struct resv *r,
 		   const struct part *p);
 const struct resv *resv_of_id(const struct core *c, uint32_t id);       /* NULL: none has it */
-/* It was drawn into this one, or runs again: then it is in none. */
+/* The job starts in this one, which it has named or which draws it.  0: in none, or it is to run again. */
 void resv_draw_in(struct core *c, struct job *j, uint32_t id);
 /* May jobs of own (NULL: of none) have what r holds? */
 bool resv_goes_over(const struct resv *own, const struct resv *r);

@@ -78,6 +78,8 @@ enum err resv_job_valid(const struct core *c, const struct job *j, const char *n
 		char one[256];
 		const struct resv *r;
 
+		if (*p == ',' && names[strspn(names, ",")])     /* an empty name among others */
+			continue;
 		snprintf(one, sizeof(one), "%.*s", (int)strcspn(p, ","), p);
 		r = resv_find(c, one);
 		if (!r)
@@ -216,7 +218,10 @@ const struct resv *resv_of_id(const struct core *c, uint32_t id)
 void resv_draw_in(struct core *c, struct job *j, uint32_t id)
 {
 	const struct resv *r = resv_of_id(c, id);
+	const char *names = job_str(j, JS_RESERVATION);
 
+	if (names || job_str(j, JS_RESV_TAKEN))
+		job_str_set(j, JS_RESV_TAKEN, r && names && strchr(names, ',') ? r->name : NULL);
 	if (!id && j->bitflags & JOB_MAGNETIC) {
 		job_str_set(j, JS_RESERVATION, NULL);
 		j->bitflags &= ~JOB_MAGNETIC;
@@ -243,11 +248,17 @@ static uint32_t cores_within(const struct resv *r, const struct job_alloc *a)
 
 const char *resv_name_at(const struct core *c, const struct job *j)
 {
-	const char *names = job_str(j, JS_RESERVATION);
+	const char *names = job_str(j, JS_RESERVATION), *taken;
 	const struct resv *best = NULL;
 
-	if (!names || !strchr(names, ',') || !j->alloc)
+	if (!names || !strchr(names, ','))
 		return names;
+	taken = job_str(j, JS_RESV_TAKEN);
+	if (taken && resv_listed(names, taken))
+		return taken;
+	if (!j->alloc)
+		return names;
+	/* It has started under an earlier version, or an update has named others since. */
 	for (const struct resv *r = c->resv_first; r; r = r->next)
 		if (r->nodes && resv_listed(names, r->name) && resv_start(c, r) <= c->now && r->end > j->start_time &&
 		    bitset_overlap(r->nodes, j->alloc->nodes) && (!best || cores_within(r, j->alloc) > cores_within(best, j->alloc)))

@@ -455,8 +455,42 @@ static int64_t endless_after(uint64_t flags, uint32_t minutes, int64_t later_sec
 	return length;
 }
 
+/* Of two reservations on the same nodes only the second has the licenses. */
+static void taken_of_several(void)
+{
+	char *text = mem_printf("%sLicenses=lic:2\n", world_conf);
+	struct update_resv_msg m = blank("b");
+	struct job_desc_msg *d;
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, text);
+	free(text);
+	register_all(&w);
+	make(&w, "a", w.c->now, 60, RESV_OVERLAP, "c1");
+	make(&w, "b", w.c->now, 60, RESV_OVERLAP, "c1");
+	m.licenses = "lic:2";
+	request(&w, REQUEST_UPDATE_RESERVATION, &m);
+	d = desc(&w, true);
+	d->reservation = "a,b";
+	d->licenses = "lic";
+	id = submit(&w, d);
+	sched(&w);
+	ok(streq(resv_name_at(w.c, job_find(w.c, id)), "b"), "a job is in the reservation that has let it start");
+	world_restart(&w);
+	m = blank("b");
+	m.duration = 90;
+	request(&w, REQUEST_UPDATE_RESERVATION, &m);
+	ok(reply_rc(&w) == 0, "and is not in its way");
+	batch_complete(&w, id, 0);
+	clean(&w, id);
+	ok(streq(resv_name_at(w.c, job_find(w.c, id)), "b"), "that is known after a restart, and after its end");
+	world_end(&w);
+}
+
 int main(void)
 {
+	taken_of_several();
 	ok(endless_after(RESV_DUR_PLUS, 60, 0) == 365 * 1440 + 60, "an hour is added to a reservation without an end");
 	ok(endless_after(RESV_DUR_MINUS, 60, 0) == 365 * 1440 - 60, "an hour is taken from it");
 	ok(endless_after(NO_VAL64, NO_VAL, 3600) == 365 * 1440, "it keeps its length when it begins later");
