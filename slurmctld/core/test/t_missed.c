@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * What a node or the controller has missed while it was away. */
+#include <signal.h>
+
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/test/world.h"
 
@@ -171,8 +173,34 @@ static void plan_of_before(void)
 	world_end(&W);
 }
 
+/* What c1 is sent when it registers after a signal for it has twice come to that result; 0 nothing. */
+static uint16_t signal_after(uint16_t signal, enum err result, bool this_run)
+{
+	struct cancel_tasks_msg m = { .signal = signal };
+	const struct effect *e;
+	uint32_t id;
+
+	begin("SlurmdTimeout=0\n");
+	id = started(desc(&W, true));
+	step_id_fill(job_find(W.c, id), NO_VAL, &m.step_id);
+	m.step_id.sluid -= !this_run;
+	for (int i = 0; i < 2; i++)
+		step(&W, &(struct core_event){ .kind = EV_NODE_RESULT, .node = node_find(W.c, "c1")->index, .job_id = id,
+					       .sent_type = REQUEST_SIGNAL_TASKS, .sent = &m, .result = result });
+	(void)order_after_report(id, REQUEST_TERMINATE_JOB);
+	e = find_effect(&W, EFF_NODES, REQUEST_SIGNAL_TASKS);
+	signal = e ? ((const struct cancel_tasks_msg *)e->body)->signal : 0;
+	ok(!job_find(W.c, id)->alloc->late_signals, "no signal waits after the node's return");
+	world_end(&W);
+	return signal;
+}
+
 int main(void)
 {
+	ok(signal_after(SIGUSR1, E_COMMUNICATIONS_CONNECTION_ERROR, true) == SIGUSR1, "a signal that has not arrived comes later");
+	ok(!signal_after(SIGUSR1, E_COMMUNICATIONS_READ_TIMEOUT, true), "not one that may have");
+	ok(!signal_after(SIGUSR1, E_COMMUNICATIONS_CONNECTION_ERROR, false), "nor one for an earlier run");
+	ok(!signal_after(SIGSTOP, E_COMMUNICATIONS_CONNECTION_ERROR, true), "nor SIGSTOP for a job that is to go on");
 	missed_requeue();
 	licenses_given_up();
 	plan_of_before();
