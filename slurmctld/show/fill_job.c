@@ -384,10 +384,8 @@ static uint16_t or_infinite(uint16_t v)
 /* Absent unless the request named one of these. */
 static void fill_shape(const struct core *c, const struct job *j, struct multi_core_data *mc)
 {
-	uint16_t per_core = j->rare->ntasks_per_core;
+	uint16_t per_core = job_tasks_per_core(c, j);
 
-	if (per_core >= NO_VAL16 && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE)
-		per_core = 1;
 	if (j->rare->sockets_per_node == NO_VAL16 && j->rare->cores_per_socket == NO_VAL16 &&
 	    j->rare->threads_per_core == NO_VAL16 && j->rare->ntasks_per_socket == NO_VAL16 &&
 	    per_core == NO_VAL16 && j->rare->plane_size == NO_VAL16)

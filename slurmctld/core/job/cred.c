@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/job/jobs.h"
+#include "slurmctld/core/place/steps.h"
 #include "wire/identity.h"
 #include "wire/imex.h"
 #include "wire/proto/cred.h"
@@ -342,6 +343,7 @@ void cred_fill_step(struct core *c, struct effects *out, const struct job *j,
 	cr->step_id.step_het_comp = s->het_comp;
 	cr->step_hostlist = arena_strdup(&out->mem, s->node_list);
 	cr->step_core_bitmap = bits_copy(out, s->cores);
+	step_cores_spread(c, j, s, cr->step_core_bitmap);
 	if (s->mem_mb) {
 		memory_groups(out, s->mem_mb, s->node_count, &cr->step_mem_alloc_size,
 			      &cr->step_mem_alloc, &cr->step_mem_alloc_rep_count);

@@ -117,7 +117,7 @@ void alloc_response_fill(struct core *c, struct effects *out, const struct job *
 		m->cpus_per_node_count = m->cpu_count_reps_count = m->num_cpu_groups;
 	}
 	m->ntasks_per_board = j->rare->ntasks_per_board;
-	m->ntasks_per_core = j->rare->ntasks_per_core;
+	m->ntasks_per_core = job_tasks_per_core(c, j);        /* srun binds its tasks by that */
 	m->ntasks_per_tres = j->rare->ntasks_per_tres;
 	m->ntasks_per_socket = j->rare->ntasks_per_socket;
 	m->partition = part_name(out, j);

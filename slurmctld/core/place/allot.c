@@ -107,7 +107,7 @@ static uint16_t threads_used(const struct requirements *r, const struct node *n,
 {
 	uint32_t tpc = node_tpc(n);
 
-	if (!r->use_threads || r->use_threads >= tpc || !(r->cr_type & (CR_CORE | CR_SOCKET)))
+	if (!r->use_threads || r->use_threads >= tpc || !(r->whole || r->cr_type & (CR_CORE | CR_SOCKET)))
 		return cpus;
 	return (uint16_t)(cpus / tpc * r->use_threads);
 }

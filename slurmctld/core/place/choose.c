@@ -150,10 +150,10 @@ static uint32_t cpus_to_take(const struct attempt *a, uint32_t i)
 
 		return want > cpus && !r->overcommit ? 0 : want < cpus ? want : cpus;
 	}
-	if (each < r->unit_cpus)
-		each = r->unit_cpus;
 	if (r->cr_type & CR_SOCKET)
 		each *= n->cores_per_socket;
+	if (each < r->unit_cpus)
+		each = r->unit_cpus;
 	if (a->largest_first)           /* those to come have less than this one */
 		each = least;
 	if (a->rem_min > 1)

@@ -454,20 +454,21 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 }
 
 /* With MaxCPUsPerSocket the last free cores of each socket are as good as used, and all of one that has
- * fewer than --cores-per-socket.  NULL: neither is there. */
+ * fewer than --cores-per-socket.  So it is with --ntasks-per-socket where cores are taken in a row.  NULL: none is there. */
 static struct bitset *cores_over_limit(const struct requirements *r, const struct node *n,
 				       const struct core_view *v)
 {
 	uint32_t cps = n->cores_per_socket, max = r->part->max_cpus_per_socket;
+	bool by_tasks = r->tps && !r->cyclic && !r->overcommit;
 	struct bitset *used;
 
-	if (((max == INFINITE || max == NO_VAL) && r->cfg_cores < 2) || !v->used || r->any_gres)
+	if (((max == INFINITE || max == NO_VAL) && r->cfg_cores < 2 && !by_tasks) || !v->used || r->any_gres)
 		return NULL;
 	used = bitset_new(n->cores);
 	for (uint32_t s = 0; s < n->sockets; s++) {
 		uint32_t left = socket_limited(r, n, v, s, socket_free(v, n, s));
 
-		left = left < r->cfg_cores ? 0 : left;
+		left = left < r->cfg_cores ? 0 : by_tasks ? socket_for_tasks(r, core_cpus(r, n), left) : left;
 		for (uint32_t k = s * cps; k < (s + 1) * cps; k++) {
 			if (bitset_test(v->used, k) || !left)
 				bitset_set(used, k);

@@ -419,6 +419,18 @@ static void cores_follow_units(struct fitting *f, uint32_t t, uint64_t units)
 	cpus_follow(f, f->left);
 }
 
+/* By -N, by the nodes that it names, or by the counts of its constraint. */
+static bool has_node_for_each_task(const struct requirements *r)
+{
+	uint64_t counted = 0;
+
+	if (r->tasks == 1 || (r->tasks && r->tasks == r->job->min_nodes && r->tasks == r->job->max_nodes))
+		return true;
+	for (uint32_t k = 0; k < r->feat_count; k++)
+		counted += r->feat[k].count;
+	return r->tasks_set && ((r->must && r->tasks == r->min_nodes) || (r->tasks == counted && counted <= r->max_nodes));
+}
+
 /* How many tasks the request puts on a node. */
 static void tasks_there(struct fitting *f)
 {
@@ -442,8 +454,7 @@ static void tasks_there(struct fitting *f)
 		f->most = r->tasks;
 	} else if (r->job->max_nodes == 1 && r->tasks) {
 		f->least = f->most = r->tasks;
-	} else if (r->tasks == 1 || (r->tasks && r->tasks == r->job->min_nodes &&
-				     r->tasks == r->job->max_nodes)) {
+	} else if (has_node_for_each_task(r)) {
 		f->most = 1;
 	}
 	f->least = f->least ? f->least : 1;

@@ -50,6 +50,21 @@ static uint32_t pick_block(const struct step_req *q, const struct job_share *s, 
 	return got;
 }
 
+/* fcyclic: the first core of each socket, then the second. */
+static uint32_t pick_across(const struct step_req *q, const struct job_share *s, uint32_t want, bool all, struct bitset *out)
+{
+	uint32_t cps = q->c->node[s->node]->cores_per_socket, got = 0;
+
+	for (uint32_t first = 0; first < cps; first++)
+		for (uint32_t i = first; i < s->cores && got < want; i += cps) {
+			if (!core_open(q, s, i, all, out))
+				continue;
+			bitset_set(out, s->core_off + i);
+			got++;
+		}
+	return cps ? got : pick_block(q, s, want, all, out);
+}
+
 /* A task's cores of each socket in turn. */
 static uint32_t pick_cyclic(const struct step_req *q, const struct job_share *s, uint32_t want,
 			    uint32_t per_task, bool all, struct bitset *out)
@@ -133,6 +148,8 @@ enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct s
 			return E_TOO_MANY_REQUESTED_CPUS;
 		want = have;
 	}
+	if (!all && tasks != s->cores && step_meets_spread(q, k))
+		return E_NODES_BUSY;
 	if (!want)
 		want = 1;
 	per_task = tasks ? (want + tasks - 1) / tasks : 1;
@@ -152,6 +169,8 @@ enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct s
 		}
 		if ((q->msg->task_dist & 0xf0) == 0x20)
 			got += pick_block(q, s, want - got, all, out->cores);
+		else if ((q->msg->task_dist & 0xf0) == 0x30)
+			got += pick_across(q, s, want - got, all, out->cores);
 		else
 			got += pick_cyclic(q, s, want - got, per_task, all, out->cores);
 	}

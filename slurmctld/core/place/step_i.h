@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Between steps.c, step_answer.c, step_cores.c, step_gres.c, ranks.c and layout.c. */
+ * Between steps.c, step_answer.c, step_cores.c, step_gres.c, step_spread.c, ranks.c and layout.c. */
 #ifndef SLURMCTLD_CORE_SCHED_STEP_I_H
 #define SLURMCTLD_CORE_SCHED_STEP_I_H
 
@@ -45,6 +45,7 @@ struct step_req {
 	uint64_t gpus;                  /* on the node that was given last */
 	uint32_t gres_impossible;       /* nodes that can never give the gres */
 	const struct bitset *near;      /* the only cores of the node to be picked now; NULL all */
+	const struct bitset *spread;    /* nodes where another step runs on all cores (step_spread.c); NULL: not looked at yet */
 	const uint32_t *list;           /* arbitrary: job node index per task */
 	uint32_t list_count;
 };
@@ -59,6 +60,9 @@ uint32_t step_cores_used(const struct step_req *q, uint32_t k);
  * devices that it has there first.  E_NODES_BUSY, E_TOO_MANY_REQUESTED_CPUS. */
 enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct step *out,
 			 uint32_t i);
+/* ---- step_spread.c ---- */
+/* Does another step run on all cores of the job's node k, also on those that it does not hold? */
+bool step_meets_spread(struct step_req *q, uint32_t k);
 /* ---- ranks.c ---- */
 /* 0 to count - 1, by the ranks of those nodes of the job (NULL: its first) if `ranked`.  In scratch. */
 uint32_t *step_node_order(const struct step_req *q, const uint32_t *share, uint32_t count, bool ranked);

@@ -160,7 +160,9 @@ static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 	uint32_t cpus = q->alloc->share[k].cpus, used = cpus_taken(q, k);
 
 	if (q->overlap)
-		return cpus;
+		return q->external || q->c->conf->selecttypeparameters & CR_CPU ? cpus : threads_asked(q, k, cpus);
+	if (q->tasks < q->alloc->share[k].cores && step_meets_spread(q, k))
+		used = cpus;
 	q->job_blocked_cpus += used;
 	if (used && (q->whole || used == cpus)) {
 		q->job_blocked_nodes++;
@@ -706,8 +708,7 @@ static uint32_t with_idle_threads(const struct step_req *q, uint32_t k, uint32_t
 {
 	uint32_t per = step_core_cpus(q, k), use = requirements_set16(q->msg->threads_per_core);
 
-	if (!use || use >= per || !(q->c->conf->selecttypeparameters & (CR_CORE | CR_SOCKET)) ||
-	    (cpus + use - 1) / use * per > q->alloc->share[k].cpus)
+	if (!use || use >= per || (cpus + use - 1) / use * per > q->alloc->share[k].cpus)
 		return cpus;
 	return (cpus + use - 1) / use * per;
 }
@@ -731,6 +732,17 @@ static bool has_room(const struct step_req *q, uint32_t k, uint32_t cpus)
 
 	return cpus <= cpus_by_mem(q, k, threads_asked(q, k, s->cpus - cpus_taken(q, k)), false) &&
 		(!for_gpus || for_gpus + (q->overlap ? 0 : s->step_mem_mb) <= s->mem_mb);
+}
+
+/* Are the CPUs there, but not under --threads-per-core?  The choice of nodes does not always know that of CPUs that overlap
+ * or come with GPUs.  A step that runs on all cores makes do with them. */
+static bool lacks_cores(const struct step_req *q, uint32_t k, uint32_t tasks, uint32_t cpus)
+{
+	const struct job_share *s = &q->alloc->share[k];
+
+	if (q->overcommit || q->external || q->whole || tasks == s->cores || !(q->gpu_cpus || q->msg->flags & SSF_OVERLAP_FORCE))
+		return false;
+	return cpus <= s->cpus && cpus > threads_asked(q, k, s->cpus);
 }
 
 static enum err fill_resources(struct step_req *q, struct step *out, const uint32_t *share)
@@ -760,6 +772,8 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		/* --cpus-per-gpu: tasks are bound to as many as each has on every node */
 		if (q->gpu_cpus && !q->cpt && out->tasks[i] && (!i || cpus / out->tasks[i] < out->cpus_per_task))
 			out->cpus_per_task = (uint16_t)(cpus / out->tasks[i]);
+		if (lacks_cores(q, k, out->tasks[i], cpus))
+			return E_TOO_MANY_REQUESTED_CPUS;
 		if (q->by_tasks && !has_room(q, k, cpus))
 			return E_TOO_MANY_REQUESTED_CPUS;
 		if (q->whole || (all && !(by_core && cpus > s->cpus)))
@@ -767,8 +781,9 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		if (q->overcommit && cpus > s->cpus)
 			cpus = s->cpus;
 		out->mem_mb[i] = step_mem(q, out, k, q->whole ? threads_asked(q, k, cpus) : cpus);
-		cpus = with_idle_threads(q, k, cpus);
-		e = step_cores_pick(q, k, cpus, out, i);
+		e = step_cores_pick(q, k, with_idle_threads(q, k, cpus), out, i);
+		if (q->c->conf->selecttypeparameters & (CR_CORE | CR_SOCKET))   /* else nobody pays for those */
+			cpus = with_idle_threads(q, k, cpus);
 		out->cpu_count += q->external ? 0 : cpus_charged(q, k, cpus);
 	}
 	return e;

@@ -17,6 +17,8 @@ enum err step_place(struct core *c, const struct job *j,
 		    struct err_text *why);
 /* Place the shell of salloc: one task on the job's first node. */
 enum err step_place_interactive(struct core *c, const struct job *j, struct step *out);
+/* To a copy of the cores that a step holds, add the others that its tasks run on. */
+void step_cores_spread(const struct core *c, const struct job *j, const struct step *s, struct bitset *cores);
 /* --gres=none.  The srun of 22.05 writes that behind the --gpus-per-node that it has inherited. */
 bool step_wants_no_gres(const struct job_step_create_request_msg *m);
 /* Ports for a step that was placed (ports.c), so many as asked; NO_VAL16: as many as it

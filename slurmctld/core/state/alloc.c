@@ -6,6 +6,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "conf/names.h"
 #include "slurmctld/core/state/records.h"
 
 struct job_alloc *alloc_from_placement(struct core *c, const struct placement *p)
@@ -424,6 +425,13 @@ void alloc_release_all(struct core *c, struct job *j)
 		alloc_complete(c, j);
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		alloc_release_node(c, j, i);
+}
+
+uint16_t job_tasks_per_core(const struct core *c, const struct job *j)
+{
+	uint16_t asked = j->rare->ntasks_per_core;
+
+	return asked >= NO_VAL16 && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE ? 1 : asked;
 }
 
 /* Threads of each core that the job uses on n; all of them where CPUs are given out one by one. */

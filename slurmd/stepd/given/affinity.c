@@ -4,6 +4,7 @@
  * stock does.  The credential counts cores abstractly, socket by socket
  * (layout.c); the kernel says which CPUs these are.  The tasks are told the
  * outcome as masks (SLURM_CPU_BIND=quiet,mask_cpu:...). */
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,6 +23,7 @@
 #define ENTITY (CPU_BIND_THREADS | CPU_BIND_CORES | CPU_BIND_SOCKETS | CPU_BIND_LDOMS)
 #define MODE   (CPU_BIND_NONE | CPU_BIND_MAP | CPU_BIND_MASK | CPU_BIND_LDRANK | \
 		CPU_BIND_LDMAP | CPU_BIND_LDMASK)
+#define ONE_THREAD 0x2000               /* of a core is used */
 #define CORE_SPEC_THREAD 0x8000
 #define DIST_BLOCK_DEFAULT 0x1000       /* of SelectTypeParameters */
 
@@ -105,7 +107,8 @@ static void mask_add(const struct place *p, struct strbuf *b, const cpu_set_t *s
 	strbuf_add(b, "0x");
 	for (uint32_t digits = (p->size + 3) / 4, n = (uint32_t)strlen(text) - 2; n < digits; n++)
 		strbuf_add(b, "0");
-	strbuf_add(b, text + 2);
+	for (const char *digit = text + 2; *digit; digit++)
+		strbuf_printf(b, "%c", toupper((unsigned char)*digit));
 	free(text);
 }
 
@@ -176,18 +179,19 @@ static void bind_to_avail(struct step *s, const struct place *p)
 
 /* ---- what was asked for ------------------------------------------------ */
 
-static const char *affinity_outside(struct step *s, const cpu_set_t *avail)
+static const char *affinity_outside(struct step *s, const struct place *p, const cpu_set_t *avail)
 {
-	char *mask = bind_mask_text(avail);
-	const char *text = arena_printf(&s->mem,
-		"CPU binding outside of job step allocation, allocated CPUs are: %s.", mask);
+	struct strbuf mask = {0};
+	const char *text;
 
-	free(mask);
+	mask_add(p, &mask, avail);
+	text = arena_printf(&s->mem, "CPU binding outside of job step allocation, allocated CPUs are: %s.", mask.s);
+	strbuf_fini(&mask);
 	return text;
 }
 
 /* NULL, or what is wrong with --cpu-bind=map_cpu: */
-static const char *map_check(struct step *s, const cpu_set_t *avail)
+static const char *map_check(struct step *s, const struct place *here, const cpu_set_t *avail)
 {
 	if (!s->cpu_bind)
 		return "No list of CPU IDs provided to --cpu-bind=map_cpu:<list>";
@@ -195,36 +199,49 @@ static const char *map_check(struct step *s, const cpu_set_t *avail)
 		int cpu = atoi(p);
 
 		if (cpu < 0 || cpu >= CPU_SETSIZE || !CPU_ISSET(cpu, avail))
-			return affinity_outside(s, avail);
+			return affinity_outside(s, here, avail);
 	}
 	return NULL;
 }
 
-static const char *mask_check(const struct step *s, const cpu_set_t *avail)
+/* The same of mask_cpu:, whose masks the tasks are told without "0x". */
+static const char *mask_check(struct step *s, const struct place *here, const cpu_set_t *avail)
 {
+	const char *wrong = NULL;
+	struct strbuf told = {0};
+
 	if (!s->cpu_bind)
 		return "No list of CPU masks provided to --cpu-bind=mask_cpu:<list>";
-	for (const char *p = s->cpu_bind; *p;) {
-		size_t len = strcspn(p, ",");
-		char *word = mem_strndup(p, len);
+	for (const char *p = s->cpu_bind; *p && !wrong; p += strcspn(p, ","), p += *p == ',') {
+		char *word = mem_strndup(p, strcspn(p, ","));
 		cpu_set_t set, both;
-		bool good = bind_mask_parse(word, &set);
 
+		if (!bind_mask_parse(word, &set))
+			wrong = "Failed to convert cpu bind string into hex for CPU bind mask";
 		free(word);
-		if (!good)
-			return "Failed to convert cpu bind string into hex for CPU bind mask";
 		CPU_AND(&both, &set, avail);
-		if (!CPU_EQUAL(&both, &set))
-			return affinity_outside((struct step *)s, avail);
-		p += len + (p[len] == ',');
+		if (!wrong && !CPU_EQUAL(&both, &set))
+			wrong = affinity_outside(s, here, avail);
+		word = bind_mask_text(CPU_COUNT(&set) ? &set : avail);
+		strbuf_sep(&told, ",");
+		strbuf_add(&told, word + 2);
+		free(word);
 	}
-	return NULL;
+	if (!wrong && told.s)
+		s->cpu_bind = arena_strdup(&s->mem, told.s);
+	strbuf_fini(&told);
+	return wrong;
 }
 
-static const char *type_words(uint16_t type)
+static const char *needs_whole_node(struct step *s)
 {
-	return type & CPU_BIND_LDRANK ? "rank_ldom" : type & CPU_BIND_LDMAP ? "map_ldom" :
-	       type & CPU_BIND_LDMASK ? "mask_ldom" : "rank";
+	uint16_t type = s->cpu_bind_type;
+	const char *unit = bind_unit_word(type);
+
+	return arena_printf(&s->mem, "Entire node must be allocated for %s%s%s%s%s",
+			    type & CPU_BIND_VERBOSE ? "verbose," : "", unit ? unit : "", unit ? "," : "",
+			    type & CPU_BIND_LDRANK ? "rank_ldom" : type & CPU_BIND_LDMAP ? "map_ldom" :
+			    type & CPU_BIND_LDMASK ? "mask_ldom" : "rank", type & ONE_THREAD ? ",one_thread" : "");
 }
 
 static enum err bind_as_told(struct step *s, const struct place *p, uint16_t modes,
@@ -237,14 +254,12 @@ static enum err bind_as_told(struct step *s, const struct place *p, uint16_t mod
 	to_kernel(p, s->cpu_bind_type, &avail);
 	if (!p->whole.node && s->cred->job_core_spec == NO_VAL16 && !listed) {
 		if (!(s->cpu_bind_type & CPU_BIND_NONE))
-			wrong = arena_printf(&s->mem, "Entire node must be allocated for %s%s",
-					     s->cpu_bind_type & CPU_BIND_VERBOSE ? "verbose," :
-					     "", type_words(s->cpu_bind_type));
+			wrong = needs_whole_node(s);
 		s->cpu_bind_type &= (uint16_t)~modes;
 		bind_to_avail(s, p);
 	} else if (s->cred->job_core_spec == NO_VAL16 && listed) {
-		wrong = s->cpu_bind_type & CPU_BIND_MASK ? mask_check(s, &avail) :
-			map_check(s, &avail);
+		wrong = s->cpu_bind_type & CPU_BIND_MASK ? mask_check(s, p, &avail) :
+			map_check(s, p, &avail);
 	}
 	return wrong ? err_set(why, E_D_CPU_BIND_ERROR, "%s", wrong) : E_OK;
 }
@@ -258,8 +273,8 @@ static enum err bind_by_layout(struct step *s, const struct place *p, struct err
 	struct layout_step l = {
 		.tasks = s->task_count, .cpus_per_task = s->cpus_per_task,
 		.per_core = m->ntasks_per_core, .per_socket = m->ntasks_per_socket,
-		.threads_per_core = tpc == NO_VAL16 ? 0 : tpc, .dist = m->task_dist,
-		.bind = s->cpu_bind_type,
+		.threads_per_core = tpc && tpc != NO_VAL16 ? tpc : (s->cpu_bind_type & ONE_THREAD) != 0,
+		.dist = m->task_dist, .bind = s->cpu_bind_type,
 		.block_default = (s->conf->selecttypeparameters & DIST_BLOCK_DEFAULT) != 0,
 	};
 	cpu_set_t *sets = mem_zalloc(s->task_count * sizeof *sets);
@@ -296,6 +311,8 @@ static enum err affinity_decide(struct step *s, const struct place *p, struct er
 	if (s->id.step_id == STEP_INTERACTIVE && s->cpu_bind_type & CPU_BIND_NONE &&
 	    wire_version_in(s->release, SINCE(25_11)))
 		return E_OK;
+	if (p->m.one_thread)
+		s->cpu_bind_type |= ONE_THREAD;
 	if (s->cpu_bind_type & modes)
 		return bind_as_told(s, p, modes, why);
 	if (!(s->cpu_bind_type & ENTITY)) {
@@ -420,6 +437,7 @@ static const char *kind_words(uint16_t type)
 /* Here and not in the child: what is told about all tasks comes from one. */
 void step_bind(struct step *s, const struct task *t)
 {
+	const char *unit = s->cpu_bind_type & CPU_BIND_NONE ? NULL : bind_unit_word(s->cpu_bind_type);
 	cpu_set_t now;
 	bool good = true;
 	char *mask;
@@ -439,7 +457,7 @@ void step_bind(struct step *s, const struct task *t)
 		(void)sched_getaffinity(t->pid, sizeof now, &now);
 	mask = bind_mask_text(&now);
 	strbuf_printf(&s->bound,
-		"cpu-bind=%s - %s, task %2u %2u [%d]: mask %s%s%s\n",
+		"cpu-bind%s%s=%s - %s, task %2u %2u [%d]: mask %s%s%s\n", unit ? "-" : "", unit ? unit : "",
 		kind_words(s->cpu_bind_type), s->start.node_name, t->gtid, t->ltid,
 		(int)t->pid, mask,
 		s->cpu_bind_type & (uint16_t)~CPU_BIND_VERBOSE && !(s->cpu_bind_type & CPU_BIND_NONE) ?

@@ -22,12 +22,15 @@ static char *bind_joined(const char *verbose, const char *extra, const char *typ
 	return strbuf_take(&b);
 }
 
+const char *bind_unit_word(uint16_t type)
+{
+	return type & CPU_BIND_THREADS ? "threads" : type & CPU_BIND_CORES ? "cores" :
+	       type & CPU_BIND_SOCKETS ? "sockets" : type & CPU_BIND_LDOMS ? "ldoms" : NULL;
+}
+
 bool bind_cpu_text(uint16_t type, const char *list, struct bind_text *out)
 {
-	const char *to = type & CPU_BIND_THREADS ? "threads" :
-			 type & CPU_BIND_CORES ? "cores" :
-			 type & CPU_BIND_SOCKETS ? "sockets" :
-			 type & CPU_BIND_LDOMS ? "ldoms" : NULL;
+	const char *to = bind_unit_word(type);
 	const char *how = type & CPU_BIND_NONE ? "none" :
 			  type & CPU_BIND_RANK ? "rank" :
 			  type & CPU_BIND_MAP ? "map_cpu:" :

@@ -27,6 +27,8 @@ struct bind_text {
 bool bind_cpu_text(uint16_t type, const char *list, struct bind_text *out);
 bool bind_mem_text(uint16_t type, const char *list, struct bind_text *out);
 void bind_text_fini(struct bind_text *t);
+/* "cores" or its like; NULL: the type names none. */
+const char *bind_unit_word(uint16_t type);
 
 /* The n-th entry of "0,2-3,5*4" or of hexadecimal masks "0x3,0xc"; entries
  * repeat from the start when there are fewer.  NULL: bad list. */

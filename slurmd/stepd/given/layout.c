@@ -24,7 +24,7 @@ struct walk {
 	const struct layout_step *s;
 	const cpu_set_t *avail;
 	cpu_set_t *out;
-	uint32_t size, per_task, threads_per_core;
+	uint32_t size, per_task, per_core, threads_per_core;
 	uint32_t *core_tasks, *core_threads, *socket_tasks;
 	uint32_t *next;                 /* round the sockets: the next CPU of each */
 	uint32_t task, have;            /* being filled; CPUs it has */
@@ -105,7 +105,7 @@ static bool open_for_task(const struct walk *w, uint32_t cpu)
 	uint32_t core = cpu / w->m->threads;
 
 	return CPU_ISSET(cpu, w->avail) &&
-	       (!w->s->per_core || w->core_tasks[core] < w->s->per_core) &&
+	       (!w->per_core || w->core_tasks[core] < w->per_core) &&
 	       (!w->threads_per_core || w->core_threads[core] < w->threads_per_core);
 }
 
@@ -128,7 +128,7 @@ static bool layout_take(struct walk *w, uint32_t cpu)
 /* Threads of its last core that a task leaves to nobody. */
 static uint32_t threads_skipped(const struct walk *w)
 {
-	if (!(w->s->bind & CPU_BIND_CORES) && w->s->per_core != 1)
+	if (!(w->s->bind & CPU_BIND_CORES) && w->per_core != 1)
 		return 0;
 	return w->per_task < w->m->threads ? w->m->threads - w->per_task :
 					     w->per_task % w->m->threads;
@@ -230,6 +230,17 @@ static bool block_wanted(const struct layout_step *s)
 	return s->block_default;
 }
 
+/* --ntasks-per-core or CR_ONE_TASK_PER_CORE; 0 where the step has too few cores for that.  Tasks would then share
+ * a thread, and leave its neighbour idle. */
+static uint32_t tasks_per_core(const struct walk *w)
+{
+	struct layout_whole has;
+	uint32_t cores = (w->per_task + w->m->threads - 1) / w->m->threads;
+
+	layout_whole_count(w->m, w->avail, &has);
+	return (has.cores + has.part_cores) * w->s->per_core < w->s->tasks * cores ? 0 : w->s->per_core;
+}
+
 bool layout_tasks(const struct layout_machine *m, const struct layout_step *s,
 		  const cpu_set_t *avail, cpu_set_t *out)
 {
@@ -247,6 +258,7 @@ bool layout_tasks(const struct layout_machine *m, const struct layout_step *s,
 		return false;
 	if (free_cpus < s->tasks * w.per_task)
 		w.per_task = free_cpus / s->tasks;
+	w.per_core = tasks_per_core(&w);
 	for (uint32_t t = 0; t < s->tasks; t++)
 		CPU_ZERO(&out[t]);
 	w.core_tasks = mem_zalloc(cores * sizeof *w.core_tasks);

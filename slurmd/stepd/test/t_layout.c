@@ -108,6 +108,8 @@ static void test_tasks(void)
 	       .block_default = true), "0x3,0xc", "CR_CORE_DEFAULT_DIST_BLOCK");
 	is(LAY("0-3", .tasks = 4, .cpus_per_task = 1, .bind = CPU_BIND_THREADS, .dist = 0x22,
 	       .threads_per_core = 1), "0x1,0x4,0x10,0x40", "--threads-per-core=1");
+	is(LAY("0-1", .tasks = 2, .bind = CPU_BIND_THREADS, .per_core = 1), "0x1,0x4", "a task a core");
+	is(LAY("0", .tasks = 2, .bind = CPU_BIND_THREADS, .per_core = 1), "0x1,0x2", "or, with too few cores, a thread");
 	is(LAY("0-7", .tasks = 4, .cpus_per_task = 1, .bind = CPU_BIND_CORES, .dist = 0x22,
 	       .per_socket = 2), "0x3,0xc,0x300,0xc00", "--ntasks-per-socket=2");
 	is(LAY("0", .tasks = 3, .cpus_per_task = 1), "no", "more tasks than CPUs");
