@@ -2,6 +2,7 @@
 """What a running job has, held against what it asked for and what its nodes and partition allow.
 
 Where stock breaks one of these and ours does not, ours is not to follow it.  That needs no row for each set of options."""
+import collections
 import re
 
 from sight import Seen, node_names, numbers
@@ -70,3 +71,16 @@ def gpus_of_node(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
     def without(seen: Seen) -> str:
         return re.sub(r",gres/gpu\S*", "", seen.get(key, "")) * (key[1] == "AllocTRES")
     return key[0].startswith("node ") and key[1] in ("GresUsed", "AllocTRES") and without(stock) == without(ours) and adds_up(ours) and not adds_up(stock)
+
+
+def crowds_cores(typed: list[str], key: tuple[str, str], said: tuple[str, str]) -> bool:
+    """A step has too few cores for one task each: stock binds several to a processor, ours spreads them no worse."""
+    def load(text: str) -> collections.Counter[tuple[str, int]]:
+        bound = [(node, int(cpu)) for node, cpus in re.findall(r"^\d+ on (\w+): ([\d ]+)", text, re.M) for cpu in cpus.split()]
+        told = [(node, cpu) for node, mask in re.findall(r"- (\w+), task .* mask (\w+)", text) for cpu in range(64) if int(mask, 16) >> cpu & 1]
+        return collections.Counter(bound or told)
+    step = re.match(r"in \{(j\d+)\}: (?!.*(map|mask|rank)_)", typed[-1]) if key[0] == "command" else None
+    if not step or not ("--ntasks-per-core" in typed[-1] or any(re.search(f"ONE_TASK_PER_CORE| -J {step[1]} .*--ntasks-per-core", line) for line in typed)):
+        return False
+    stock, ours = map(load, said)
+    return bool(stock) and said[0].count("\n") == said[1].count("\n") and stock.keys() <= ours.keys() and max(stock.values()) >= max(2, *ours.values())

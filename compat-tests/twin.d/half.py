@@ -18,6 +18,7 @@ import slcluster
 import sldbd
 import traces
 from slclock import Clock
+from slcpus import Processors
 
 OLD_MAX = 40            # jobs of earlier rounds that slurmctld may know
 UNKNOWN = "799999"      # the id of a job that never was
@@ -72,7 +73,7 @@ class Half(slcluster.Cluster):
         self.meta["nodes"] = {n: self.whose[n] for n in site.NAMES}
         self.meta["hosts"] = {n: site.host(n)[0] for n in site.NAMES}
         self.save()
-        for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV),
+        for name, text in (("job.sh", site.JOB), ("task.sh", site.TASK), ("stay.sh", site.STAY), ("env.sh", site.ENV), ("cpus.sh", site.CPUS),
                            ("prolog.sh", site.PROLOG), ("hook.sh", site.HOOK), ("slow.sh", site.SLOW), ("behind.sh", site.BEHIND),
                            *((f"{name}.sh", site.SWITCH) for name in (*later.PROGRAMS, "Trigger"))):
             with open(self.path("shared", name), "w") as f:
@@ -93,9 +94,14 @@ class Half(slcluster.Cluster):
         return self.clients
 
     def spawn(self, name: str, *where: Any, env: dict[str, str] | None = None, **how: Any) -> int:
-        """Slurm's daemons have the cluster's clock."""
+        """Slurm's daemons have the cluster's clock.  Where tasks are bound, nodes have the processors of their lines."""
         if name in (*site.NAMES, "slurmctld", "slurmdbd", "move"):
             env = {**(env or {}), **self.clock.env, "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
+        if name in site.NAMES and "affinity" in self.meta["conf"]["TaskPlugin"]:
+            shape = self.files[f"{name}.conf"].split("x") if f"{name}.conf" in self.files else \
+                [re.search(rf"^NodeName={name} .*\b{key}=(\d+)", self.meta["node_lines"], re.M)[1] for key in ("Sockets", "CoresPerSocket", "ThreadsPerCore")]
+            cpus = Processors(self.path("machines"), self.path("shared", "bound"), *map(int, shape))
+            env, how["binds"] = env | cpus.env | {"LD_PRELOAD": f"{env['LD_PRELOAD']} {cpus.library}"}, cpus.binds
         return super().spawn(name, *where, env=env, **how)
 
     def env(self, user: str | None = None, extra: dict[str, str] | None = None) -> dict[str, str]:

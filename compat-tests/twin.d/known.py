@@ -31,6 +31,7 @@ class Idle(NamedTuple):
     reason: str
     typed: str = ""
     releases: str = ""
+    site: str = ""          # what slurm.conf has
 
 
 class Order(NamedTuple):
@@ -66,6 +67,7 @@ class Better(NamedTuple):
     stock: str
     back: str
     reason: str
+    job: str = ""           # a pattern for slurm.conf and the submission of the job that `back` names, joined by blanks
 
 
 ANY = r".*"
@@ -90,7 +92,18 @@ FLOATS = r"[Ff]lags=\S*time_float"
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
 BOOKLESS = "^conf AccountingStorageType=$"
+ONE_THREAD = r"(--threads-per-core=1|--hint=(nomultithread|\w+_bound))"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, "^in .*--cpus-per-gpu", "^command (err|status)$", ".*Unable to layout tasks on given cpus.*|193", ".*More processors requested.*|1",
+          "a step with more tasks than its job has CPUs: stock launches it and the node fails, ours refuses it"),
+    Known(ANY, r"^in .*--cpus-per-gpu", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:65\|.*", "", "the same"),
+    Known(ANY, "^in .*--cpu-bind", r"^sacct \S+ \S+ DerivedExitCode$", "0:0", "0:64", "a node has refused a binding: stock's accounts do not always count that step"),
+    Known(ANY, "scontrol u?hold ", r"^sacct ", r"\S+\|\S+\|CANCELLED.*", "",
+          "a job that is held in the second of its submission stays eligible on stock; one that is held later is listed by neither"),
+    Known(ANY, "--time-min=", "^command err$", ".*Invalid time-min.*", ".*node configuration is not available", "it is refused for two reasons: either is told"),
+    Known(ANY, r"-m arbitrary .*-n1\b", "^command err$", ".*Node count specification invalid.*", ".*Task count specification invalid.*",
+          "a list of nodes that is longer than the tasks: either number is called wrong"),
+    Known(ANY, r"^in \{j\d+\+\d\}: sbatch", r"^job \S+ env SLURM_MEM_PER_CPU_\w+$", "200|250|500", "200|250|500", LAST),
     Known(ANY, r"set (Max|Grp)JobsAccrue\w*=\d", r"^job \S+ Std(Out|Err)$", r"\S+_\d+\.out", r"\S+_4294967294\.out",
           "where all tasks of an array may age, stock gives each a record; ours keeps them in one", "PENDING"),
     Known(ANY, r"set (Max|Grp)JobsAccrue\w*=\d", r"^sacct \S+ \S+_(\d+|\[\d+\])$", r"(.*\|PENDING\|.*)?", r"(.*\|PENDING\|.*)?",
@@ -812,6 +825,10 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
+    Idle(r"^sacct \S+ \S+\.(batch|\d+)$", r"cpu=\d+,mem=\w+", "where threads are CPUs of their own, stock takes the idle ones off a step's figures twice",
+         ONE_THREAD, site="CR_CPU"),
+    Idle("^command err$", r"error: _get_single_usable_gres .*|\n", "more tasks than --gpu-bind=single has room for get the same GPUs; stock calls that an error",
+         "single:"),
     Idle(r"^job \S+ output$", r"\nerror: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass "),
     Idle(r"^node \S+ Reason$", "(ResumeTimeout reached : )+(?=ResumeTimeout)", "stock adds these words each time"),
     Idle(r"^sacct ", r"(?<=\|)(365-00:00:00|UNLIMITED)(?=\|)", "stock's backfill gives a year to a job without a limit", "DefaultTime=NONE"),
@@ -884,6 +901,15 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"in \{(j\d+)\S*\}: srun ", "More processors requested|Requested nodes are busy", r"\1",
+           "stock takes idle threads off CPUs that are whole cores already, and refuses a job's own tasks", f"(CR_CPU|b1 CPUs=8).*{ONE_THREAD}"),
+    Better(ANY, rf"in \{{(j\d+)\S*\}}: srun .*{ONE_THREAD}", "More processors requested", r"\1", "the same", "b1 CPUs=8"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d", "More processors requested", r"\1",
+           "without -n stock makes a task for each thread, and then finds too few cores", "--ntasks-per-core=1"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|--cpus-per-gpu=)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
+           "the job has too few cores near the step's GPUs: stock waits for ever, ours takes its others", "enforce-binding"),
+    Better(ANY, r"in \{(j\d+)\S*\}: \S+ -r\d .*(-G|--gpus=)\d", "Requested nodes are busy|Cancelled pending job step", r"\1",
+           "stock chooses a step's node for its GPUs before it looks at --relative, and waits for ever"),
     Better(ANY, r"sbatch -J (\w+)(?!.* -N)(?=.* -n(?:[5-9]|\d\d) ).* --spread-job", "Requested partition configuration not available now", r"\1",
            "with more tasks than MaxNodes of the partition stock takes the job for too wide"),
     Better(ANY, r"update jobid=\{(j\d+)\S* (Partition|Account)=", "Resource temporarily unavailable", r"\1",
@@ -993,6 +1019,12 @@ BETTER: tuple[Better, ...] = (
            "each node of the job has a GPU and room for a task: stock refuses a step on fewer of them"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, f"-wa2,b1 --exclusive .*{ONE_THREAD}", r"on \w+ Mem|env SLURM_CPUS_ON_NODE|JobState", r"\d+|PENDING", r"\d+|RUNNING",
+          "on whole nodes with unequal cores stock counts twice the CPUs of one, and half those of the other"),
+    Apart(ANY, r"^(?!.* -n\d).* -c[3-7] ", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole sockets: stock gives memory for its tasks alone where these fill the node",
+          site="CR_Socket"),
+    Apart(ANY, "sbatch", "NumCPUs", r"\d+", r"\d+", "stock refuses an owner's TasksPerNode= and gives the job those CPUs all the same",
+          lately=r"(alice|bob)\$ scontrol update .*TasksPerNode=", updated="TasksPerNode="),
     Apart(ANY, r"-p short .*-t ", "TimeLimit", "00:30:00", r"[\d:-]+", "an administrator's deadline lets a job pass MaxTime: stock cuts its "
           "time if backfill starts it, and else does not", updated="Deadline="),
     Apart(ANY, " -k ", "JobState", "RUNNING|STOPPED", "FAILED", "the node of its script was set down and has registered again: both kill "
@@ -1461,11 +1493,12 @@ def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> boo
         len(just_ended(before, seen)) > 1 and bool(node_names(seen.get((job, "NodeList"), "")) & just_left(before, seen))
 
 
-def taken_back(release: str, line: str, stock: str) -> str:
-    """The command that takes this one back where it was carried out though stock refused it."""
+def taken_back(release: str, typed: list[str], stock: str) -> str:
+    """The command that takes the last one back where it was carried out though stock refused it."""
     for row in BETTER:
-        match = re.search(row.typed, line)
-        if match and re.search(row.releases, release) and re.search(row.stock, stock):
+        match = re.search(row.typed, typed[-1])
+        if match and re.search(row.releases, release) and re.search(row.stock, stock) and \
+                re.search(row.job, " ".join(line for line in typed if line.startswith("conf ") or f" -J {match.expand(row.back)} " in line)):
             return match.expand(row.back)
     return ""
 
@@ -1479,7 +1512,7 @@ def granted_nothing(line: str, seen: Seen, stock: str) -> str:
 
 def skipped_number(line: str, stock: str, ours: str) -> str:
     """Stock uses up a number for some steps that it refuses.  The name of a job whose step differs in nothing else."""
-    job, there, here = re.match(r"in \{(j\d+)", line), *(re.search(r" step=(\d+) ", text) for text in (stock, ours))
+    job, there, here = re.match(r"in \{(j\d+)", line), *(re.search(r"(?: step=|StepId=\d+\.)(\d+) ", text) for text in (stock, ours))
     return job[1] if job and there and here and int(there[1]) > int(here[1]) and \
         sorted(stock.replace(there[0], here[0]).splitlines()) == sorted(ours.splitlines()) else ""
 
@@ -1583,6 +1616,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
     rest, where = values, re.sub(r"\bj\d+", "j1", " ".join(key))       # no row is about a certain job
     idles, orders, _ = rows_at(release, where)
     for idle in idles:
+        if idle.site and not any(re.match(f"conf .*{idle.site}", line) for line in typed):
+            continue
         if not idle.typed or any(map(compiled(idle.typed).search, about(typed, key[0]))):
             alone, rest = ({re.sub(idle.words, "", v).strip(",") for v in some} for some in (values, rest))
             if 1 in (len(alone), len(rest)):

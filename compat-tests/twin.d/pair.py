@@ -98,6 +98,7 @@ class Pair:
         """Look until both are at rest and alike, or differ in the same way for some seconds."""
         start = since = time.monotonic()
         last: Differences = {}
+        ages: dict[tuple[str, str], float] = {}         # since when each is as it is: one that flickers must not hide the others
         time.sleep(max(least, self.pause))
         while True:
             stock, ours, *third = views = self.both(Half.look)
@@ -107,12 +108,13 @@ class Pair:
             found, self.as_newest = self.beside_newest({} if early else self.unknown(either(stock, ours)), *third)
             if not found and not busy:
                 return stock, {}
+            ages = {k: ages[k] if last.get(k) == v else now for k, v in found.items()}
             if found != last:
                 last, since = found, now
             late = any(a != b and MARK.sub("", a) == MARK.sub("", b) for a, b in found.values()) or \
                 ("PENDING", "RUNNING") in found.values() or any(field == "ReservationName" for _, field in found)
             if not busy and now - since > (MARKED if late else quiet) or now - start > MOST:
-                return stock, found if now - since > STEADY else {}
+                return stock, {k: v for k, v in found.items() if now - ages[k] > STEADY}
             time.sleep(max(self.pause, .15) + min((now - start) / 4, .65))
 
     def site(self) -> list[str]:
@@ -129,7 +131,8 @@ class Pair:
         told = self.told() if found else []
         return {k: v for k, v in found.items()
                 if k not in self.muted and (whole(k[0]), "*") not in self.muted and k[0] not in refused and
-                not known.reason(self.release, told, self.seen, k, v) and not breaches.gpus_of_node(self.seen, self.ours, k)}
+                not known.reason(self.release, told, self.seen, k, v) and not breaches.gpus_of_node(self.seen, self.ours, k) and
+                not breaches.crowds_cores(told, k, v)}
 
     def beside_newest(self, found: Differences, shown: sight.Seen | None = None) -> tuple[Differences, Differences]:
         """The differences that stay when the newest release has shown that, and the others."""
@@ -165,7 +168,7 @@ class Pair:
             self.clean(True)
             return self.settle()
         alone = all(answer.status for answer in (said[0], *said[2:])) and not said[1].status
-        back = known.taken_back(self.release, self.told()[-1], said[0].err) if alone else ""
+        back = known.taken_back(self.release, self.told(), said[0].err) if alone else ""
         if alone and not back and referee.takes_job(*self.halves[:2], line, said[0].err):
             back = re.search(r"-J (\w+)", line)[1]
         if referee.NO_NODES in said[1].err and not said[0].status:
@@ -179,7 +182,7 @@ class Pair:
             self.muted |= {(f"{kind} {job}", "*") for job in re.findall(r"-J (\w+)", line) for kind in ("job", "sacct")}
             said = [Said()] * len(said)
         void = known.granted_nothing(line, self.halves[0].look(), said[0].err) if " -I " in line else \
-            known.skipped_number(line, said[0].out, said[1].out)
+            known.skipped_number(line, said[0].out or said[0].err, said[1].out or said[1].err)
         if void:
             self.give_up(void)
             said = [Said()] * len(said)

@@ -37,6 +37,8 @@ NodeName=g3 Name=gpu Type=v100 File={dir}/dev/x[2-3]
 """
 # Other files beside slurm.conf: "conf gres.conf=near" chooses one
 FILES = {
+    # not Slurm's: under task/affinity b1 has these sockets, cores and threads, whatever its line says
+    ("b1.conf", "2x4x2"): "2x4x2",
     ("gres.conf", "near"): """\
 NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x[0-1] Cores=0-3
 NodeName=g[1-2] Name=gpu Type=a100 File={dir}/dev/x[2-3] Cores=4-7
@@ -168,6 +170,13 @@ echo "$SLURM_PROCID on $SLURMD_NODENAME local=$SLURM_LOCALID step=$SLURM_STEP_ID
 	"cpt=$SLURM_CPUS_PER_TASK gpus=$SLURM_GPUS:$SLURM_GPUS_ON_NODE:$SLURM_STEP_GPUS cuda=$CUDA_VISIBLE_DEVICES" \\
 	"mem=$SLURM_MEM_PER_NODE:$SLURM_MEM_PER_CPU nprocs=$SLURM_NPROCS:$SLURM_NTASKS" \\
 	"cpus=$SLURM_CPUS_ON_NODE:$SLURM_JOB_CPUS_PER_NODE"
+"""
+# The processors that a task is bound to
+CPUS = """\
+#!/bin/bash
+[ -e bound/$$ ] && read -r cpus < bound/$$ && rm -f bound/$$
+echo "$SLURM_PROCID on $SLURMD_NODENAME: ${cpus:-free}${CUDA_VISIBLE_DEVICES:+ cuda=$CUDA_VISIBLE_DEVICES}"
+[ $SLURM_LOCALID != 0 ] || echo "$SLURMD_NODENAME: step=$SLURM_STEP_ID $SLURM_CPUS_ON_NODE $SLURM_CPU_BIND"
 """
 # All that a task is told, without the values of ports, processes and times
 ENV = """\

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 
 import composed
 import dials
+import pinning
 import rarer
 import ways
 from sight import ENDED, HELD, Seen, node_names
@@ -78,7 +79,7 @@ class Stream:
         draw, self.jobs = self.random, self.jobs + 1
         gpu = draw.random() < self.area.gpu
         words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
-        words = words[bool({"inpart", "anywhere"} & set(self.area.options)):]       # these pools name the partition
+        words = words[bool({"inpart", "anywhere", "host", "gpuhost"} & set(self.area.options)):]       # these pools name the partition
         for pool, chance in self.area.options.items():
             if draw.random() < chance:
                 words.append(draw.choice(OPTIONS[pool]))
@@ -88,11 +89,11 @@ class Stream:
         program, last = SUBMIT[kind]
         return " ".join(self.fill(f"{who} {program} {name}{' '.join(words)} {last}", seen).split())
 
-    def layout(self, job: str, seen: Seen) -> str:
+    def layout(self, job: str, seen: Seen, options: dict[str, float], program: str) -> str:
         """A step that says where its tasks go."""
         draw, own = self.random, sorted(node_names(seen[f"job {job}", "NodeList"]))
-        words = " ".join(draw.choice(some.split()) for some, chance in ways.OF_STEP.items() if draw.random() < chance)
-        return f"in {{{job}}}: srun --immediate {self.fill(re.sub('{own}', lambda _: draw.choice(own), words), seen)} ./task.sh"
+        words = " ".join(draw.choice(some.split()) for some, chance in options.items() if draw.random() < chance)
+        return f"in {{{job}}}: srun --immediate {self.fill(re.sub('{own}', lambda _: draw.choice(own), words), seen)} {program}"
 
     def next(self, seen: Seen) -> str:
         """The next line, when this is to be seen."""
@@ -101,7 +102,7 @@ class Stream:
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
         of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move", "shift")
-        of_running = kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "nested", "mishap", "layout")
+        of_running = kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "nested", "mishap", "layout", "pinned")
         if of_running and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:
@@ -115,7 +116,10 @@ class Stream:
         if kind == "end":
             return f"end {{{draw.choice(running)}}} {draw.choice([0, 0, 0, 1])}"
         if kind == "layout":
-            return self.layout(draw.choice(running), seen)
+            return self.layout(draw.choice(running), seen, ways.OF_STEP, "./task.sh")
+        if kind == "pinned":
+            return self.layout(draw.choice(running), seen, pinning.OF_STEP | (pinning.WITH_GPUS if "gpuhost" in self.area.options else {}),
+                               draw.choice(pinning.LAST))
         if kind in ("step", "rarestep", "join", "beside"):
             job = draw.choice(running[-2 if kind == "beside" else -6:])
             words = [draw.choice({"rarestep": rarer.STEP, "beside": rarer.BESIDE}.get(kind, STEP))]

@@ -10,6 +10,7 @@ import around
 import composed
 import dials
 import later
+import pinning
 import rarer
 import ways
 from rarer import rows
@@ -71,7 +72,7 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
            "shares": ["-s"], "delayed": rarer.DELAYED, "timed": later.OPTIONS, "waking": later.WAKING,
-           "waiting": later.OF_WAITING, **dials.OPTIONS, **ways.OPTIONS}
+           "waiting": later.OF_WAITING, **dials.OPTIONS, **ways.OPTIONS, **pinning.OPTIONS}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -267,6 +268,8 @@ AREAS = {
     "devices": area("sbatch=52 end=34 step=14", "cpu=.4 gpumore=.3", .8)._replace(sites=1, lines=ways.DEVICES),
     "weights": area("sbatch=56 end=34 reserve=10", "cpu=.7 place=.5 mem=.2", .25)._replace(sites=1, lines=ways.WEIGHTS),
     "layouts": area("sbatch=12 end=10 layout=78", "wide=1", .3),
+    "pinning": area("sbatch=20 end=18 pinned=62", "host=1 width=1 threads=.45 percpu=.3", 0, **pinning.CONF)._replace(sites=1, lines=pinning.SITES),
+    "closest": area("sbatch=12 end=14 pinned=74", "gpuhost=1 gpucount=1 width=1 threads=.2 enforced=.2", 0, **pinning.CONF, **{"gres.conf": "near"}),
     "joiners": area("sbatch=40 end=16 joiner=24 step=12 order=8", "cpu=.7 place=.3", .4, MaxNodeCount="200"),
     "tools": area("sbatch=22 end=8 tool=68 cancel=2", "cpu=.5 when=.3", ScronParameters="enable"),
     "nested": area("sbatch=22 end=26 nested=52", "cpu=.5 mem=.3 array=.15 het=.3 license=.1 who=.2", .5),
