@@ -97,6 +97,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "^in .*--cpus-per-gpu", "^command (err|status)$", ".*Unable to layout tasks on given cpus.*|193", ".*More processors requested.*|1",
           "a step with more tasks than its job has CPUs: stock launches it and the node fails, ours refuses it"),
     Known(ANY, r"^in .*--cpus-per-gpu", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:65\|.*", "", "the same"),
+    Known(ANY, "^in .*--cpus-per-gpu", r"^(job|sacct \S+) \S+ DerivedExitCode$", "0:65", "0:0|0:64", "the same"),
     Known(ANY, "^in .*--cpu-bind", r"^sacct \S+ \S+ DerivedExitCode$", "0:0", "0:64", "a node has refused a binding: stock's accounts do not always count that step"),
     Known(ANY, "scontrol u?hold ", r"^sacct ", r"\S+\|\S+\|CANCELLED.*", "",
           "a job that is held in the second of its submission stays eligible on stock; one that is held later is listed by neither"),
@@ -825,8 +826,8 @@ TABLE: tuple[Known, ...] = (
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
-    Idle(r"^sacct \S+ \S+\.(batch|\d+)$", r"cpu=\d+,mem=\w+", "where threads are CPUs of their own, stock takes the idle ones off a step's figures twice",
-         ONE_THREAD, site="CR_CPU"),
+    Idle(r"^sacct \S+ \S+\.(batch|\d+)$", r"\bcpu=\d+|mem=\w+", "where threads are CPUs of their own, stock gives a step more than its job has, or takes idle ones off twice",
+         ONE_THREAD + "|--ntasks-per-core=1", site="CR_CPU"),
     Idle("^command err$", r"error: _get_single_usable_gres .*|\n", "more tasks than --gpu-bind=single has room for get the same GPUs; stock calls that an error",
          "single:"),
     Idle(r"^job \S+ output$", r"\nerror: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass "),
@@ -906,7 +907,8 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, rf"in \{{(j\d+)\S*\}}: srun .*{ONE_THREAD}", "More processors requested", r"\1", "the same", "b1 CPUs=8"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d", "More processors requested", r"\1",
            "without -n stock makes a task for each thread, and then finds too few cores", "--ntasks-per-core=1"),
-    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|--cpus-per-gpu=)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
+    Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d.* --ntasks-per-core=1", "More processors requested", r"\1", "the same"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|--cpus-per-gpu=|--gpus-per-task=)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
            "the job has too few cores near the step's GPUs: stock waits for ever, ours takes its others", "enforce-binding"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ -r\d .*(-G|--gpus=)\d", "Requested nodes are busy|Cancelled pending job step", r"\1",
            "stock chooses a step's node for its GPUs before it looks at --relative, and waits for ever"),

@@ -409,7 +409,7 @@ static enum err use_list(struct step_req *q)
 
 static uint32_t cpus_for_default(const struct step_req *q, uint32_t k)
 {
-	return q->by_tasks ? q->usable[k] : q->alloc->share[k].cpus;
+	return q->by_tasks ? q->usable[k] : threads_asked(q, k, q->alloc->share[k].cpus);
 }
 
 /* Without -n: as many tasks as the nodes hold that the step has named, and the largest of `set` that it may have beside
@@ -703,12 +703,26 @@ static uint64_t step_mem(struct step_req *q, struct step *out, uint32_t k, uint3
 	return q->mem_mb;
 }
 
+/* The job's CPUs on its node k, with the threads that it leaves of its last core under CR_CPU. */
+static uint32_t cpus_of_cores(const struct step_req *q, uint32_t k)
+{
+	uint32_t per = step_core_cpus(q, k);
+
+	return (q->alloc->share[k].cpus + per - 1) / per * per;
+}
+
+/* Does a step pay for the threads that it leaves idle? */
+static bool pays_for_cores(const struct conf *conf)
+{
+	return conf->selecttypeparameters & (CR_CORE | CR_SOCKET) || streq(conf->selecttype, "select/linear");
+}
+
 /* So many CPUs with the threads of their cores that the step leaves unused. */
 static uint32_t with_idle_threads(const struct step_req *q, uint32_t k, uint32_t cpus)
 {
 	uint32_t per = step_core_cpus(q, k), use = requirements_set16(q->msg->threads_per_core);
 
-	if (!use || use >= per || (cpus + use - 1) / use * per > q->alloc->share[k].cpus)
+	if (!use || use >= per || (cpus + use - 1) / use * per > cpus_of_cores(q, k))
 		return cpus;
 	return (cpus + use - 1) / use * per;
 }
@@ -718,8 +732,7 @@ static uint32_t cpus_charged(const struct step_req *q, uint32_t k, uint32_t cpus
 {
 	uint32_t per = step_core_cpus(q, k), all = node_tpc(q->c->node[q->alloc->share[k].node]);
 
-	if (!requirements_set16(q->job->rare->threads_per_core) || per >= all ||
-	    !(q->c->conf->selecttypeparameters & (CR_CORE | CR_SOCKET)))
+	if (!requirements_set16(q->job->rare->threads_per_core) || per >= all || !pays_for_cores(q->c->conf))
 		return cpus;
 	return (cpus + per - 1) / per * all;
 }
@@ -742,7 +755,17 @@ static bool lacks_cores(const struct step_req *q, uint32_t k, uint32_t tasks, ui
 
 	if (q->overcommit || q->external || q->whole || tasks == s->cores || !(q->gpu_cpus || q->msg->flags & SSF_OVERLAP_FORCE))
 		return false;
-	return cpus <= s->cpus && cpus > threads_asked(q, k, s->cpus);
+	return cpus <= s->cpus && cpus > threads_asked(q, k, cpus_of_cores(q, k));
+}
+
+/* --cpus-per-gpu: the tasks of the step's node i have so many each. */
+static void task_cpus_note(struct step *out, uint32_t i, uint16_t cpus)
+{
+	if (!out->task_cpus)
+		out->task_cpus = mem_zalloc(out->node_count * sizeof(*out->task_cpus));
+	out->task_cpus[i] = cpus;
+	if (!i || cpus < out->cpus_per_task)
+		out->cpus_per_task = cpus;
 }
 
 static enum err fill_resources(struct step_req *q, struct step *out, const uint32_t *share)
@@ -762,16 +785,15 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		/* gres limit the tasks, not the threads that each leaves idle */
 		if (rounded <= q->usable[k] || q->by_tasks || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
 			cpus = rounded;
-		else if (rounded > s->cpus && by_core && !q->whole && !q->overcommit && !q->external)
+		else if (rounded > cpus_of_cores(q, k) && by_core && !q->whole && !q->overcommit && !q->external)
 			return E_TOO_MANY_REQUESTED_CPUS;       /* a core would get more tasks than --ntasks-per-core */
 		e = step_gres_give(q, out, i, k);
 		if (e)
 			break;
 		if (q->gpu_cpus && q->gpus * q->gpu_cpus > cpus)
 			cpus = (uint32_t)(q->gpus * q->gpu_cpus);
-		/* --cpus-per-gpu: tasks are bound to as many as each has on every node */
-		if (q->gpu_cpus && !q->cpt && out->tasks[i] && (!i || cpus / out->tasks[i] < out->cpus_per_task))
-			out->cpus_per_task = (uint16_t)(cpus / out->tasks[i]);
+		if (q->gpu_cpus && !q->cpt && out->tasks[i])
+			task_cpus_note(out, i, (uint16_t)(cpus / out->tasks[i]));
 		if (lacks_cores(q, k, out->tasks[i], cpus))
 			return E_TOO_MANY_REQUESTED_CPUS;
 		if (q->by_tasks && !has_room(q, k, cpus))
@@ -782,7 +804,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 			cpus = s->cpus;
 		out->mem_mb[i] = step_mem(q, out, k, q->whole ? threads_asked(q, k, cpus) : cpus);
 		e = step_cores_pick(q, k, with_idle_threads(q, k, cpus), out, i);
-		if (q->c->conf->selecttypeparameters & (CR_CORE | CR_SOCKET))   /* else nobody pays for those */
+		if (pays_for_cores(q->c->conf))
 			cpus = with_idle_threads(q, k, cpus);
 		out->cpu_count += q->external ? 0 : cpus_charged(q, k, cpus);
 	}
@@ -819,6 +841,7 @@ static void fill_undo(struct step *out)
 	free(out->tasks);
 	free(out->tids);
 	free(out->mem_mb);
+	free(out->task_cpus);
 	free(out->gres);
 	free(out->devs);
 	free(out->parts);
@@ -829,6 +852,7 @@ static void fill_undo(struct step *out)
 	out->tasks = NULL;
 	out->tids = NULL;
 	out->mem_mb = NULL;
+	out->task_cpus = NULL;
 	out->gres = NULL;
 	out->devs = NULL;
 	out->parts = NULL;

@@ -325,6 +325,7 @@ struct step {
 	char *node_list;                /* host list in layout order */
 	char *resv_ports;               /* "12001-12002": its own on all of its nodes; ports.c */
 	uint16_t *tasks;                /* per node of the step */
+	uint16_t *task_cpus;            /* of each task there, under --cpus-per-gpu; NULL: cpus_per_task.  Not saved */
 	uint32_t **tids;                /* global task ids per node */
 	struct bitset *cores;           /* over the job's cores */
 	uint64_t *mem_mb;               /* per node of the step */

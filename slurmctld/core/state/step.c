@@ -65,6 +65,7 @@ void step_free(struct step *s)
 	free(s->tasks);
 	free(s->tids);
 	free(s->mem_mb);
+	free(s->task_cpus);
 	free(s->gres);
 	free(s->devs);
 	free(s->parts);

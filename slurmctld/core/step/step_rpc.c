@@ -229,9 +229,9 @@ static enum err may_meet(struct core *c, const struct core_event *ev, const stru
 
 void step_layout_fill(struct effects *out, const struct step *s, uint16_t release, struct step_layout *l)
 {
-	uint32_t n = s->node_count;
-	uint16_t *cpt = arena_alloc(&out->mem, sizeof(*cpt));
-	uint32_t *reps = arena_alloc(&out->mem, sizeof(*reps));
+	uint32_t n = s->node_count, runs = 0, most = s->task_cpus ? n + 1 : 1;
+	uint16_t *cpt = arena_alloc(&out->mem, most * sizeof(*cpt));
+	uint32_t *reps = arena_zalloc(&out->mem, most * sizeof(*reps));
 
 	l->present = 1;
 	l->node_list = arena_strdup(&out->mem, s->node_list);
@@ -246,11 +246,17 @@ void step_layout_fill(struct effects *out, const struct step *s, uint16_t releas
 		l->tids[i].v_count = s->tasks[i];
 		l->tids[i].v = memcpy(arena_alloc(&out->mem, bytes + 1), s->tids[i], bytes);
 	}
-	*cpt = s->cpus_per_task ? s->cpus_per_task : 1;
-	*reps = n;
+	for (uint32_t i = 0; i < n; i++) {
+		uint16_t each = s->task_cpus ? s->task_cpus[i] : s->cpus_per_task;
+
+		each = each ? each : 1;
+		if (!runs || cpt[runs - 1] != each)
+			cpt[runs++] = each;
+		reps[runs - 1]++;
+	}
 	l->cpt_compact_array = cpt;
 	l->cpt_compact_reps = reps;
-	l->cpt_compact_array_count = l->cpt_compact_reps_count = n ? 1 : 0;
+	l->cpt_compact_array_count = l->cpt_compact_reps_count = runs;
 }
 
 /* Where (node) is among those of a layout; at the end when it is new. */
