@@ -11,6 +11,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from sltest import check, main, new_cluster, ok, run, rx, same, sbatch, shared, site_program, slurp, wait_for  # noqa: E402
 
+WAITS = rx(r"Pending RPCs\n(.*\n)*.*REQUEST_SIGNAL_TASKS +c1$")
 LISTEN = 'for s in USR1 USR2 HUP; do trap "echo $s >> $1" $s; done; echo ready >> $1; while :; do sleep .2 & wait; done'
 
 
@@ -26,7 +27,7 @@ def away():
     c.kill("c1")
     check(f"scontrol update jobid={j} timelimit=9", "the warning of the job's end is due", c=c)
     check(f"scancel -s USR2 {j}", c=c)
-    ok(wait_for(lambda: rx(r"Pending RPCs\n(.*\n)*.*REQUEST_SIGNAL_TASKS +c1$").search(run("sdiag", c=c).out), 40), "sdiag says what waits")
+    ok(wait_for(lambda: WAITS.search(run(["sh", "-c", f"scancel -b -s CONT {j}; sleep 1; sdiag"], c=c).out), 40), "sdiag says what waits")
     time.sleep(8)       # longer than a message is tried
     c.start_node("c1")
     want = {"script": ["USR1"], "c1": ["USR2"], "c2": ["USR2"]}

@@ -346,7 +346,9 @@ static void programs_done(struct work *w)
 	struct program *k = (struct program *)w;
 	struct programs *p = k->all;
 	struct program **at = &p->queued;
-	int status;
+	int status = NOT_STARTED;
+	bool early;
+	pid_t reaped;
 
 	while (*at != k)
 		at = &(*at)->next;
@@ -356,7 +358,9 @@ static void programs_done(struct work *w)
 		return;
 	}
 	log_debug("started %s pid=%d job_id=%u", k->argv[0], (int)k->pid, k->job_id);
-	if (ended_early(p, k->pid, &status) || waitpid(k->pid, &status, WNOHANG) > 0) {
+	early = ended_early(p, k->pid, &status);        /* while a start hangs, that may be an earlier owner of the pid */
+	reaped = waitpid(k->pid, &status, WNOHANG);
+	if (reaped > 0 || (reaped < 0 && early)) {
 		programs_ended(k, status);
 		return;
 	}

@@ -711,12 +711,6 @@ static uint32_t cpus_of_cores(const struct step_req *q, uint32_t k)
 	return (q->alloc->share[k].cpus + per - 1) / per * per;
 }
 
-/* Does a step pay for the threads that it leaves idle? */
-static bool pays_for_cores(const struct conf *conf)
-{
-	return conf->selecttypeparameters & (CR_CORE | CR_SOCKET) || streq(conf->selecttype, "select/linear");
-}
-
 /* So many CPUs with the threads of their cores that the step leaves unused. */
 static uint32_t with_idle_threads(const struct step_req *q, uint32_t k, uint32_t cpus)
 {
@@ -732,7 +726,7 @@ static uint32_t cpus_charged(const struct step_req *q, uint32_t k, uint32_t cpus
 {
 	uint32_t per = step_core_cpus(q, k), all = node_tpc(q->c->node[q->alloc->share[k].node]);
 
-	if (!requirements_set16(q->job->rare->threads_per_core) || per >= all || !pays_for_cores(q->c->conf))
+	if (!requirements_set16(q->job->rare->threads_per_core) || per >= all || !job_pays_for_cores(q->c, q->job))
 		return cpus;
 	return (cpus + per - 1) / per * all;
 }
@@ -804,7 +798,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 			cpus = s->cpus;
 		out->mem_mb[i] = step_mem(q, out, k, q->whole ? threads_asked(q, k, cpus) : cpus);
 		e = step_cores_pick(q, k, with_idle_threads(q, k, cpus), out, i);
-		if (pays_for_cores(q->c->conf))
+		if (job_pays_for_cores(q->c, q->job))
 			cpus = with_idle_threads(q, k, cpus);
 		out->cpu_count += q->external ? 0 : cpus_charged(q, k, cpus);
 	}

@@ -434,12 +434,17 @@ uint16_t job_tasks_per_core(const struct core *c, const struct job *j)
 	return asked >= NO_VAL16 && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE ? 1 : asked;
 }
 
+bool job_pays_for_cores(const struct core *c, const struct job *j)
+{
+	return part_cr_type(c, j->part) & (CR_CORE | CR_SOCKET) || (c->conf->selecttype && strstr(c->conf->selecttype, "linear"));
+}
+
 /* Threads of each core that the job uses on n; all of them where CPUs are given out one by one. */
 static uint32_t threads_of_job(const struct core *c, const struct job *j, const struct node *n)
 {
 	uint32_t asked = j->rare->threads_per_core, all = node_tpc(n);
 
-	return asked && asked < all && part_cr_type(c, j->part) & (CR_CORE | CR_SOCKET) ? asked : all;
+	return asked && asked < all && job_pays_for_cores(c, j) ? asked : all;
 }
 
 static uint32_t cores_held(const struct job *j, const struct job_share *s)

@@ -253,7 +253,7 @@ const char *resv_name_at(const struct core *c, const struct job *j)
 
 	if (!names || !strchr(names, ','))
 		return names;
-	taken = job_str(j, JS_RESV_TAKEN);
+	taken = j->alloc || !job_is_pending(j) ? job_str(j, JS_RESV_TAKEN) : NULL;      /* an older version's requeue leaves it */
 	if (taken && resv_listed(names, taken))
 		return taken;
 	if (!j->alloc)
