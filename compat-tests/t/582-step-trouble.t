@@ -24,7 +24,7 @@ def begin(**conf):
 
 def stopped_srun():
     c = begin(MessageTimeout="2", KillWait="2")
-    task = site_program("task", "echo $SLURM_JOB_ID >began; sleep $((1 + SLURM_PROCID / 3)).$((SLURM_PROCID % 3 * 3))", c)
+    task = site_program("task", "[ $SLURM_PROCID = 0 ] && echo $SLURM_JOB_ID >began; sleep $((1 + SLURM_PROCID / 3)).$((SLURM_PROCID % 3 * 3))", c)
     p = popen(f"srun -p normal -w c1 -O -n18 {task}", c=c)
     j = slurp(shared("began", c), 20).strip()
     p.send_signal(signal.SIGSTOP)

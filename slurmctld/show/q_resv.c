@@ -57,6 +57,8 @@ void fill_resv(struct ctld *c, struct request *r, const struct resv *v,
 	m->purge_comp_time = v->purge_comp_time;
 	m->start_time = resv_start(c->core, v);
 	m->end_time = resv_end(c->core, v);
+	if (m->start_time > m->end_time)        /* it has floated up to a fixed end */
+		m->start_time = m->end_time;
 	m->users = v->users;
 	m->groups = v->groups;
 	m->qos = v->qos;

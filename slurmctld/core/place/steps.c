@@ -160,7 +160,7 @@ static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 	uint32_t cpus = q->alloc->share[k].cpus, used = cpus_taken(q, k);
 
 	if (q->overlap)
-		return q->external || q->c->conf->selecttypeparameters & CR_CPU ? cpus : threads_asked(q, k, cpus);
+		return cpus;
 	if (q->tasks < q->alloc->share[k].cores && step_meets_spread(q, k))
 		used = cpus;
 	q->job_blocked_cpus += used;
@@ -450,6 +450,8 @@ static enum err cpus_to_nodes(struct step_req *q)
 	for (uint32_t k = 1; k < q->n; k++)
 		if (q->alloc->share[k].cpus != each)
 			return E_OK;
+	if (q->flags & SSF_OVERLAP_FORCE && job_pays_for_cores(q->c, q->job) && threads_asked(q, 0, each))
+		each = threads_asked(q, 0, each);       /* for other steps the usable CPUs say that */
 	nodes = (q->cpus + each - 1) / each;
 	if (nodes > q->min_nodes)
 		q->min_nodes = nodes;
