@@ -904,11 +904,11 @@ ORDER: tuple[Order, ...] = (
 BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun ", "More processors requested|Requested nodes are busy", r"\1",
            "stock takes idle threads off CPUs that are whole cores already, and refuses a job's own tasks", f"(CR_CPU|b1 CPUs=8).*{ONE_THREAD}"),
-    Better(ANY, rf"in \{{(j\d+)\S*\}}: srun .*{ONE_THREAD}", "More processors requested", r"\1", "the same", "b1 CPUs=8"),
+    Better(ANY, rf"in \{{(j\d+)\S*\}}: srun .*{ONE_THREAD}", "More processors requested|Requested nodes are busy", r"\1", "the same", "b1 CPUs=8"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d", "More processors requested", r"\1",
            "without -n stock makes a task for each thread, and then finds too few cores", "--ntasks-per-core=1"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d.* --ntasks-per-core=1", "More processors requested", r"\1", "the same"),
-    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|--cpus-per-gpu=|--gpus-per-task=)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
+    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|--cpus-per-gpu=|--gpus-per-task=|--gres=gpu:)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
            "the job has too few cores near the step's GPUs: stock waits for ever, ours takes its others", "enforce-binding"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ -r\d .*(-G|--gpus=)\d", "Requested nodes are busy|Cancelled pending job step", r"\1",
            "stock chooses a step's node for its GPUs before it looks at --relative, and waits for ever"),
