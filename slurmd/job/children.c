@@ -236,7 +236,9 @@ static int script_become(char *const argv[], char *const env[], int out, bool gu
 		(void)signal(sig, SIG_DFL);
 	sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
-	if (guarded && !stat(argv[0], &st) && st.st_mode & (S_IWGRP | S_IWOTH))
+	if (guarded && stat(argv[0], &st))
+		return errno;
+	if (guarded && st.st_mode & (S_IWGRP | S_IWOTH))
 		return SCRIPT_WRITABLE;
 	execve(argv[0], argv, env);
 	return errno;
