@@ -6,7 +6,7 @@
 #include "wire/proto/misc.h"
 
 #define TYPES_MAX 64            /* more than a controller sends */
-#define NAMED_MAX 25            /* of so many the receivers are told */
+#define NAMED_MAX 25            /* so many messages are listed with their receivers */
 
 static const char *receivers_of(const struct send *s, struct arena *mem)
 {

@@ -104,7 +104,7 @@ static void programs_child(struct program *k, const struct who *id)
 		signal(s, SIG_DFL);
 	setsid();
 	k->starting = getpid();
-	if (k->killed)                  /* too early to have seen that */
+	if (k->killed)                  /* program_kill() came before the pid was there */
 		_exit(127);
 	for (int fd = 0; fd < 3; fd++)
 		dup2(fd || k->file_var || k->file_fd < 0 ? null : k->file_fd, fd);
@@ -246,7 +246,7 @@ static void program_limit(struct program *k)
 		watch_wait(&k->timer, 0, k->timeout_sec * INT64_C(1000000));
 }
 
-/* Wherever it is.  One whose thread is just answering is killed by programs_done(). */
+/* Kill a program that waits, starts or runs.  One whose thread is just answering is killed by programs_done(). */
 static void program_kill(struct program *k)
 {
 	pid_t pid;

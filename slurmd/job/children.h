@@ -31,7 +31,7 @@ void script_run(struct daemon *d, const char *path, char *const env[], uint32_t 
 void script_run_args(struct daemon *d, char *const argv[], char *const env[],
 		     uint32_t limit_sec,
 		     void (*done)(void *arg, const struct script_result *r), void *arg);
-/* The same without a limit, unless others than its owner may write the program. */
+/* script_run_args() without a time limit.  A program that others than its owner may write is refused. */
 #define SCRIPT_WRITABLE (-1)
 void script_run_guarded(struct daemon *d, char *const argv[], char *const env[],
 			void (*done)(void *arg, const struct script_result *r), void *arg);

@@ -76,7 +76,7 @@ static void power_run_start(struct power_run *p)
 		script_run_args(p->d, p->argv, env, 0, power_run_done, p);
 }
 
-/* Of a PowerAction that is for nodes to run, as root; NULL: there is none, and the log says so. */
+/* The command of that PowerAction, if it is for nodes to run as root; NULL: there is none, and the log says so. */
 static const char *action_program(const struct req *q, const char *name)
 {
 	const struct conf_power_action *a = conf_power_action(q->site->conf, name);

@@ -379,7 +379,7 @@ void job_go_on(struct core *c, struct job *j, struct effects *out);
 void job_suspension_known(struct core *c, struct job *j, const struct node *n, uint32_t op, struct effects *out);
 /* The node has missed orders: it is told whether the job stands still, and which of its steps were to end. */
 void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out);
-/* late_signals.c: what has become of a signal for a node (code); that node has registered. */
+/* late_signals.c: keep a signal whose result (code) says that it never arrived; send those of a node that has registered. */
 void late_signal_note(struct core *c, struct job *j, const struct core_event *ev, uint32_t code, struct effects *out);
 void late_signals_send(struct core *c, struct job *j, const struct node *n, struct effects *out);
 /* Suspend and resume a running job and its steps; for_good: until somebody resumes it. */

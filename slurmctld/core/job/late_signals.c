@@ -31,7 +31,7 @@ void late_signal_note(struct core *c, struct job *j, const struct core_event *ev
 	struct late_signal **at;
 	uint32_t count = 0;
 
-	/* Numbers beyond the kernel's end a step, which remembers that by itself.  A job that runs again has another sluid. */
+	/* Slurm's own signals, from NSIG on, end steps: job_orders_again() repeats those.  Each run of a job has its own sluid. */
 	if (!m || !never_arrived(ev, code) || m->signal >= NSIG || m->step_id.sluid != j->sluid || !j->alloc)
 		return;
 	for (at = &j->alloc->late_signals; *at && !is_the_same(*at, m, n); at = &(*at)->next)

@@ -419,7 +419,7 @@ static void cores_follow_units(struct fitting *f, uint32_t t, uint64_t units)
 	cpus_follow(f, f->left);
 }
 
-/* By -N, by the nodes that it names, or by the counts of its constraint. */
+/* Does the job get as many nodes as it has tasks, by -N, by -w or by the counts of its constraint? */
 static bool has_node_for_each_task(const struct requirements *r)
 {
 	uint64_t counted = 0;

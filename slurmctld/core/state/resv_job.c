@@ -258,7 +258,7 @@ const char *resv_name_at(const struct core *c, const struct job *j)
 		return taken;
 	if (!j->alloc)
 		return names;
-	/* It has started under an earlier version, or an update has named others since. */
+	/* Guess: an older version has started the job, or an update has given it other reservations since. */
 	for (const struct resv *r = c->resv_first; r; r = r->next)
 		if (r->nodes && resv_listed(names, r->name) && resv_start(c, r) <= c->now && r->end > j->start_time &&
 		    bitset_overlap(r->nodes, j->alloc->nodes) && (!best || cores_within(r, j->alloc) > cores_within(best, j->alloc)))

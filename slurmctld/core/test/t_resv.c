@@ -455,7 +455,7 @@ static int64_t endless_after(uint64_t flags, uint32_t minutes, int64_t later_sec
 	return length;
 }
 
-/* Of two reservations on the same nodes only the second has the licenses. */
+/* A job names two reservations on the same node, and needs a license that only the second has. */
 static void taken_of_several(void)
 {
 	char *text = mem_printf("%sLicenses=lic:2\n", world_conf);

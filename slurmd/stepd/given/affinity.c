@@ -23,7 +23,7 @@
 #define ENTITY (CPU_BIND_THREADS | CPU_BIND_CORES | CPU_BIND_SOCKETS | CPU_BIND_LDOMS)
 #define MODE   (CPU_BIND_NONE | CPU_BIND_MAP | CPU_BIND_MASK | CPU_BIND_LDRANK | \
 		CPU_BIND_LDMAP | CPU_BIND_LDMASK)
-#define ONE_THREAD 0x2000               /* of a core is used */
+#define ONE_THREAD 0x2000               /* a bit of cpu_bind_type: tasks use one thread of each core */
 #define CORE_SPEC_THREAD 0x8000
 #define DIST_BLOCK_DEFAULT 0x1000       /* of SelectTypeParameters */
 
@@ -204,7 +204,7 @@ static const char *map_check(struct step *s, const struct place *here, const cpu
 	return NULL;
 }
 
-/* The same of mask_cpu:, whose masks the tasks are told without "0x". */
+/* NULL, or what is wrong with --cpu-bind=mask_cpu:.  A good list is rewritten as tasks are told it, without "0x". */
 static const char *mask_check(struct step *s, const struct place *here, const cpu_set_t *avail)
 {
 	const char *wrong = NULL;
