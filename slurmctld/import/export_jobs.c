@@ -362,7 +362,7 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 	struct arena *mem = &x->eff.mem;
 
 	wire_init(&job_record_desc, m);
-	job_to_record(j, m, mem);
+	job_to_record(x->core, j, m, mem);
 	notes_write(j, m, x->release, mem);
 	m->switch_jobinfo = imex_bytes(j->alloc ? job_channel(j) : 0, x->release, mem);
 	m->has_id = job_str(j, JS_IDENTITY) != NULL;

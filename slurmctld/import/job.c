@@ -481,7 +481,7 @@ bool import_job(struct import *im, const struct job_record *m)
 	struct job *j = job_new();
 	struct err_text why = { "" };
 
-	job_from_record(j, m, im->saved);
+	job_from_record(c, j, m, im->saved);
 	/* Slurm notes that time for a suspension, too; here it means that the job's GraceTime runs */
 	if (job_base(j) == JOB_SUSPENDED)
 		job_run(j)->preempt_time = 0;

@@ -62,7 +62,7 @@ static const char *tres_numbers(struct effects *out, const struct job *j)
 static void job_fill(struct core *c, struct effects *out, const struct job *j,
 		     struct job_record *m)
 {
-	job_to_record(j, m, &out->mem);
+	job_to_record(c, j, m, &out->mem);
 	m->switch_jobinfo = imex_bytes(job_channel(j), WIRE_VERSION_NEWEST, &out->mem);
 	m->tres_fmt_req_str = m->tres_fmt_alloc_str;
 	m->billable_tres = job_billing(j);

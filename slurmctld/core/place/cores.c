@@ -502,11 +502,12 @@ static uint32_t pick_sockets(const struct requirements *r, const struct core_vie
 			     const struct node *n, uint32_t cores, struct bitset *taken, uint32_t off)
 {
 	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, got = 0;
+	uint32_t each = socket_for_tasks(r, core_cpus(r, n), cps);
 
 	if (v->bound && cores > 1)      /* the sockets that its offer has left are those of its devices */
 		return pick_block(v, n, cores * cps, taken, off);
 	if (!spreads_over_sockets(r, n, v))
-		return pick_block(v, n, r->any_gres ? cores : (cores + cps - 1) / cps * cps, taken, off);      /* allot.c fills up */
+		return pick_block(v, n, r->any_gres ? cores : (cores + each - 1) / each * cps, taken, off);      /* allot.c fills up */
 	pick_cyclic(r, open, n, cores, taken, off);
 	for (uint32_t first = off; first < off + n->cores; first += cps) {
 		if (bitset_next(taken, first) >= first + cps)

@@ -323,8 +323,8 @@ struct offer *offer_new(struct core *c, const struct offers *of, const struct re
 	o->cpus = cpus;
 	o->tasks = ANY_TASKS;
 	cores_open(r, n, v, o->cores, o->sock);
-	if (r->tps && r->use_threads && of->by_user && !r->whole)       /* --cpus-per-gpu has only the threads of these cores */
-		o->cpus = (uint32_t)least64(cpus, bitset_count(o->cores) * r->use_threads);
+	if (r->tps && !r->whole)        /* --ntasks-per-socket has left only these cores */
+		o->cpus = (uint32_t)least64(cpus, bitset_count(o->cores) * core_cpus(r, n));
 	if (v->gpu_of)
 		restricted_begin(c, of, n, v, o);
 	for (uint32_t i = 0; i < of->count; i++)
@@ -739,6 +739,23 @@ static bool fit_one(struct fitting *f, uint32_t t, struct offer_gres *x)
 	return f->most;
 }
 
+static uint32_t cores_left(const struct offer *o)
+{
+	uint32_t cores = 0;
+
+	for (uint32_t k = 0; k < o->sockets; k++)
+		cores += o->sock[k];
+	return cores;
+}
+
+/* What the cores that are left come to when no two tasks share one: the odd thread of a task is nobody's. */
+static uint32_t cpus_of_own_cores(const struct fitting *f)
+{
+	uint32_t cores = cores_left(f->o), each = offer_ceil(f->r->cpt, f->per_core);
+
+	return cores / each * f->r->cpt + cores % each * f->per_core;
+}
+
 void offer_fit(const struct core *c, const struct offers *of, const struct requirements *r,
 	       const struct node *n, const struct offer_rest *rest, struct offer *o)
 {
@@ -750,8 +767,7 @@ void offer_fit(const struct core *c, const struct offers *of, const struct requi
 	if (r->use_threads && r->use_threads < f.per_core)
 		f.per_core = r->use_threads;
 	tasks_there(&f);
-	for (uint32_t k = 0; k < n->sockets; k++)
-		f.cores += o->sock[k];
+	f.cores = cores_left(o);
 	good = f.most;
 	/* those that want certain sockets come first */
 	for (int pass = 0; pass < 2; pass++)
@@ -763,9 +779,11 @@ void offer_fit(const struct core *c, const struct offers *of, const struct requi
 		return;
 	}
 	f.least_cores = f.least_cores == UINT32_MAX ? 0 : f.least_cores;
-	if (!f.with_gres && (r->cpt > 1 || !(r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE)))
+	if ((r->whole && r->tps) || (!f.with_gres && (r->cpt > 1 || !(r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE))))
 		o->cpus = (uint32_t)least64(o->cpus, most64((uint64_t)f.most * r->cpt,
 							    f.least_cores * f.per_core));
+	if (!f.with_gres && r->tpcore == 1 && !r->whole && !r->overcommit)
+		o->cpus = (uint32_t)least64(o->cpus, cpus_of_own_cores(&f));
 	o->tasks = f.most;
 	o->least = f.least_cores * core_cpus(r, n);
 }

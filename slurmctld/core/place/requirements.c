@@ -362,7 +362,7 @@ static void request_cpus(struct core *c, struct requirements *r)
 		r->cpt = 1;
 	r->tpn = requirements_set16(j->rare->ntasks_per_node);
 	r->tps = requirements_set16(j->rare->ntasks_per_socket);
-	r->tpcore = requirements_set16(j->rare->ntasks_per_core);
+	r->tpcore = requirements_set16(job_tasks_per_core(c, j));
 	r->pn_cpus = requirements_set16(j->pn_min_cpus);
 	r->min_cpus = requirements_set32(j->min_cpus);
 	if (!r->min_cpus)
@@ -597,8 +597,6 @@ enum err request_build(struct core *c, const struct job *j, const struct part *p
 	if (e)
 		return e;
 	request_per_gpu(c, r);
-	if (r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE && !r->tpcore)
-		r->tpcore = 1;
 	r->max_cpus_node = p->max_cpus_per_node == NO_VAL ? INFINITE : p->max_cpus_per_node;
 	r->counted = assoc_nodes_counted(c, j, p, &c->placer->mem);
 	r->contiguous = j->rare->contiguous == 1;

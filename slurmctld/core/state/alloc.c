@@ -431,6 +431,8 @@ uint16_t job_tasks_per_core(const struct core *c, const struct job *j)
 {
 	uint16_t asked = j->rare->ntasks_per_core;
 
+	if (asked == TASKS_ON_THREADS)
+		return INFINITE16;
 	return asked >= NO_VAL16 && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE ? 1 : asked;
 }
 

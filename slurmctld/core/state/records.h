@@ -253,6 +253,8 @@ uint16_t share_cpus_held(const struct core *c, const struct job *j, const struct
 uint16_t share_cpus_charged(const struct core *c, const struct job *j, const struct job_share *s);
 /* Are the job and its steps charged for the threads that they leave idle? */
 bool job_pays_for_cores(const struct core *c, const struct job *j);
+/* As a job's ntasks_per_core: --hint=multithread, which lifts the default of CR_ONE_TASK_PER_CORE. */
+#define TASKS_ON_THREADS 0
 /* --ntasks-per-core, or the default of CR_ONE_TASK_PER_CORE; NO_VAL16 or more: any number. */
 uint16_t job_tasks_per_core(const struct core *c, const struct job *j);
 /* The allocation of j was read from a record of Slurm's: its shares keep only the threads that the job uses. */

@@ -114,7 +114,7 @@ static void begin_from(struct job *j, int64_t begin, int64_t saved)
 	job_rare(j)->begin_time = begin > saved ? begin : 0;
 }
 
-void job_from_record(struct job *j, const struct job_record *m, int64_t saved)
+void job_from_record(const struct core *c, struct job *j, const struct job_record *m, int64_t saved)
 {
 	const struct job_details_record *d = &m->details;
 
@@ -136,6 +136,9 @@ void job_from_record(struct job *j, const struct job_record *m, int64_t saved)
 #include "slurmctld/core/state/stock_job.def"
 #undef STOCK_JOB_SHAPE
 #undef SHAPE
+	/* Slurm has written the default of CR_ONE_TASK_PER_CORE into its record: a job without that has asked for threads */
+	if (d->mc.present && d->mc.ntasks_per_core == INFINITE16 && job_tasks_per_core(c, j) == 1)
+		job_rare(j)->ntasks_per_core = TASKS_ON_THREADS;
 	j->id = m->step_id.job_id;
 	if (m->db_index == NO_VAL64)    /* it was being asked for */
 		job_run(j)->db_index = 0;
@@ -179,7 +182,7 @@ static void texts_to(const struct job *j, struct job_record *m, struct arena *me
 	}
 }
 
-void job_to_record(const struct job *j, struct job_record *m, struct arena *mem)
+void job_to_record(const struct core *c, const struct job *j, struct job_record *m, struct arena *mem)
 {
 	struct job_details_record *d = &m->details;
 
@@ -202,6 +205,7 @@ void job_to_record(const struct job *j, struct job_record *m, struct arena *mem)
 #undef STOCK_JOB_SHAPE
 #undef SHAPE
 	d->mc.present = 0xff;
+	d->mc.ntasks_per_core = job_tasks_per_core(c, j);
 	m->has_details = true;
 	step_id_fill(j, NO_VAL, &m->step_id);
 	m->job_state = j->state;

@@ -14,8 +14,8 @@ enum { WHOLE_REQUIRED = 1, WHOLE_USER = 2, WHOLE_MCS = 4, WHOLE_TOPO = 8 };     
 enum { FEATURES_ASKED = 1, FEATURES_PREFERRED };                                /* features_use */
 
 /* j: new.  saved: when the record was made; what begins later has not begun. */
-void job_from_record(struct job *j, const struct job_record *m, int64_t saved);
+void job_from_record(const struct core *c, struct job *j, const struct job_record *m, int64_t saved);
 /* m: initialised; its texts are copies in mem. */
-void job_to_record(const struct job *j, struct job_record *m, struct arena *mem);
+void job_to_record(const struct core *c, const struct job *j, struct job_record *m, struct arena *mem);
 
 #endif

@@ -239,7 +239,7 @@ static struct job *job_load(struct core *c, const struct stepmgr_records *r)
 	const struct job_record *m = &r->job;
 	struct job *j = job_new();
 
-	job_from_record(j, m, c->now);
+	job_from_record(c, j, m, c->now);
 	j->state = JOB_RUNNING;
 	job_str_set(j, JS_PARTITION, r->part.name);
 	j->alloc = alloc_load(c, m);

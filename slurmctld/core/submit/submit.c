@@ -553,7 +553,7 @@ static void copy_layout(struct core *c, struct job *j, const struct draft *t)
 
 	rare->ntasks_per_node = submit_or16(d->ntasks_per_node, NO_VAL16, 0);
 	rare->ntasks_per_socket = submit_or16(d->ntasks_per_socket, NO_VAL16, INFINITE16);
-	rare->ntasks_per_core = submit_or16(d->ntasks_per_core, NO_VAL16, INFINITE16);
+	rare->ntasks_per_core = d->ntasks_per_core == INFINITE16 ? TASKS_ON_THREADS : submit_or16(d->ntasks_per_core, NO_VAL16, INFINITE16);
 	rare->ntasks_per_board = submit_or16(d->ntasks_per_board, NO_VAL16, 0);
 	rare->ntasks_per_tres = d->ntasks_per_tres;
 	rare->sockets_per_node = d->sockets_per_node;

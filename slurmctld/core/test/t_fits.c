@@ -92,11 +92,11 @@ static void run(const char *select, bool weights, bool near, uint32_t jobs)
 
 int main(int argc, char **argv)
 {
-	static const char *const select[] = { "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory" };
+	static const char *const select[] = { "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory", "CR_Core_Memory,CR_ONE_TASK_PER_CORE" };
 	uint32_t jobs = argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 5000;
 
 	seed = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 1;
-	for (uint32_t i = 0; i < 12; i++)
+	for (uint32_t i = 0; i < 16; i++)
 		run(select[i / 4], i & 1, i & 2, jobs);
 	return tap_done();
 }

@@ -12,12 +12,12 @@
 #define SOCKETS_MOST 2
 #define ANY(...) ((const char *const[]){ __VA_ARGS__ })[rnd(sizeof((const char *const[]){ __VA_ARGS__ }) / sizeof(char *))]
 
-enum law { STARTS, NODE_COUNT, NODE_SET, TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES, SOCKETS, NODE_LIMIT, SOCKET_LIMIT,
-	   SPARE_CPUS, SPARE_GPUS, LAWS };
+enum law { STARTS, NODE_COUNT, NODE_SET, TASKS, CORE_TASKS, SOCKET_TASKS, GPUS, GPU_CPUS, SOCKET_GPUS, BOUND, MEMORY, SYSTEM_CORES,
+	   SOCKETS, NODE_LIMIT, SOCKET_LIMIT, SPARE_CPUS, SPARE_GPUS, LAWS };
 static const char *const law_text[LAWS] = {
-	"a start on the idle cluster", "its number of nodes", "-w and --contiguous", "CPUs for its tasks", "its GPUs", "--cpus-per-gpu",
-	"--gpus-per-socket", "enforce-binding", "its memory", "CoreSpecCount", "CR_Socket", "MaxCPUsPerNode", "MaxCPUsPerSocket",
-	"no more CPUs", "no more GPUs",
+	"a start on the idle cluster", "its number of nodes", "-w and --contiguous", "CPUs for its tasks", "cores for its tasks",
+	"sockets for its tasks", "its GPUs", "--cpus-per-gpu", "--gpus-per-socket", "enforce-binding", "its memory", "CoreSpecCount",
+	"CR_Socket", "MaxCPUsPerNode", "MaxCPUsPerSocket", "no more CPUs", "no more GPUs",
 };
 static uint32_t looked[LAWS], broken[LAWS];
 static char site[256];
@@ -166,10 +166,52 @@ static void job_is_modest(const struct job *j, uint32_t gpus, const struct reque
 		holds(SPARE_CPUS, cpus <= larger(tasks * each, by_nodes), q);
 }
 
+/* Of the tasks that find their CPUs and GPUs on a node, those that also keep to so many on each core. */
+static uint32_t tasks_by_cores(const struct had *h, const struct node *n, const struct job_desc_msg *d, uint32_t per_core)
+{
+	uint32_t threads = d->threads_per_core == 1 ? 1 : node_tpc(n), cores = h->cores[0] + h->cores[1];
+	uint32_t tasks = per_core > 1 ? cores * per_core : cores / ((value_or16(d->cpus_per_task, 1) + threads - 1) / threads);
+
+	return tasks < h->tasks ? tasks : h->tasks;
+}
+
+/* The same for so many on each socket.  As in Slurm it is cores that are counted there, and their other threads take tasks, too. */
+static uint32_t tasks_by_sockets(const struct had *h, const struct node *n, const struct job_desc_msg *d)
+{
+	uint32_t each = value_or16(d->cpus_per_task, 1), threads = node_tpc(n), cpus = 0;
+	uint32_t most = (d->ntasks_per_socket * each + threads - 1) / threads * threads;
+
+	for (uint32_t k = 0; k < n->sockets; k++)
+		cpus += h->cores[k] ? most : 0;
+	return cpus / each;
+}
+
+/* The options that say how close tasks may lie leave room for all of them. */
+static void tasks_have_room(const struct job *j, uint32_t wanted, const struct request *q)
+{
+	const struct job_desc_msg *d = &q->d;
+	bool with_gpus = *q->gpus && (d->cpus_per_tres || strstr(site, "DefCpuPerGPU"));
+	uint32_t per_core = value_or16(d->ntasks_per_core, strstr(site, "ONE_TASK") != NULL), by_cores = 0, by_sockets = 0;
+
+	for (const struct job_share *s = j->alloc->share; s < j->alloc->share + j->alloc->node_count; s++) {
+		struct had h = had_of(j, s, d);
+		const struct node *n = W.c->node[s->node];
+		uint32_t most = tasks_by_sockets(&h, n, d);
+
+		by_cores += tasks_by_cores(&h, n, d, per_core);
+		by_sockets += most < h.tasks ? most : h.tasks;
+	}
+	if (per_core && !with_gpus && !(*q->gpus && W.conf->selecttypeparameters & CR_CPU))
+		holds(CORE_TASKS, by_cores >= wanted, q);
+	if (d->ntasks_per_socket != NO_VAL16)
+		holds(SOCKET_TASKS, by_sockets >= wanted, q);
+}
+
 static void job_holds(const struct job *j, const struct request *q)
 {
 	const struct job_desc_msg *d = &q->d;
 	uint32_t nodes = j->alloc->node_count, tasks = 0, gpus = 0;
+	uint32_t wanted = value_or(d->num_tasks, nodes * value_or16(d->ntasks_per_node, 1));
 
 	for (uint32_t i = 0; i < nodes; i++) {
 		struct had h = had_of(j, &j->alloc->share[i], d);
@@ -185,8 +227,10 @@ static void job_holds(const struct job *j, const struct request *q)
 		holds(NODE_SET, bitset_test(j->alloc->nodes, node_find(W.c, d->req_nodes)->index), q);
 	if (d->contiguous == 1)
 		holds(NODE_SET, j->alloc->share[nodes - 1].node - j->alloc->share[0].node == nodes - 1, q);
-	if (d->ntasks_per_tres == NO_VAL16)
-		holds(TASKS, tasks >= value_or(d->num_tasks, nodes * value_or16(d->ntasks_per_node, 1)), q);
+	if (d->ntasks_per_tres != NO_VAL16)
+		return;
+	holds(TASKS, tasks >= wanted, q);
+	tasks_have_room(j, wanted, q);
 }
 
 static void site_run(uint32_t slots)

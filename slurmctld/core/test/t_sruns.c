@@ -311,6 +311,7 @@ int main(int argc, char **argv)
 	run("CR_Core_Memory", false, jobs);
 	run("CR_Core_Memory", true, jobs);
 	run("CR_CPU_Memory", false, jobs);
+	run("CR_Core_Memory,CR_ONE_TASK_PER_CORE", true, jobs);
 	for (enum law law = 0; law < LAWS; law++)
 		ok(law < WAITS_ITS_TURN ? !broken[law] : broken[law] <= tried[law] / ONE_IN, "%u of %u times %s", broken[law], tried[law], law_text[law]);
 	return tap_done();
