@@ -164,7 +164,8 @@ static void view_spec(struct core *c, const struct requirements *r, const struct
 	core_spec_of_job(n, own, spec);
 	v->spec = spec;
 	v->spec_cores = bitset_count(spec);
-	if (own != NO_VAL16 && own & CORE_SPEC_THREAD && n->cpus > n->cores)
+	/* the node's own cores may be threads enough */
+	if (own != NO_VAL16 && own & CORE_SPEC_THREAD && n->cpus > n->cores && (own & ~CORE_SPEC_THREAD) > v->spec_cores * node_tpc(n))
 		v->spec_threads = own & ~CORE_SPEC_THREAD;
 	if (view != FIT_LOAD)
 		view_use(c, n, spec, v);

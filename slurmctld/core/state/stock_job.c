@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "conf/names.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/records.h"
 #include "wire/base/strbuf.h"
@@ -137,8 +138,9 @@ void job_from_record(const struct core *c, struct job *j, const struct job_recor
 #undef STOCK_JOB_SHAPE
 #undef SHAPE
 	/* Slurm has written the default of CR_ONE_TASK_PER_CORE into its record: a job without that has asked for threads */
-	if (d->mc.present && d->mc.ntasks_per_core == INFINITE16 && job_tasks_per_core(c, j) == 1)
-		job_rare(j)->ntasks_per_core = TASKS_ON_THREADS;
+	if (d->mc.present && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE &&
+	    (d->mc.ntasks_per_core == 1 || d->mc.ntasks_per_core == INFINITE16))
+		job_rare(j)->ntasks_per_core = d->mc.ntasks_per_core == 1 ? INFINITE16 : TASKS_ON_THREADS;
 	j->id = m->step_id.job_id;
 	if (m->db_index == NO_VAL64)    /* it was being asked for */
 		job_run(j)->db_index = 0;
