@@ -118,15 +118,38 @@ int main(int argc, char **argv)
 	return rc != 0;
 }
 """
+ABOUT = r"""
+#include <mpi.h>
+#include <pmix.h>
+#include <stdio.h>
+
+int main(int argc, char **argv)
+{
+	pmix_proc_t all;
+	pmix_value_t *got;
+	pmix_info_t here = { .key = PMIX_OPTIONAL, .value = { .type = PMIX_BOOL, .data.flag = true } };
+	int rank, *app, found;
+
+	MPI_Init(&argc, &argv);
+	MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+	MPI_Comm_get_attr(MPI_COMM_WORLD, MPI_APPNUM, &app, &found);
+	PMIx_Init(&all, NULL, 0);
+	all.rank = PMIX_RANK_WILDCARD;
+	printf("%d app=%d topology=%d\n", rank, *app, !PMIx_Get(&all, PMIX_HWLOC_XML_V2, &here, 1, &got));
+	PMIx_Finalize(NULL, 0);
+	return MPI_Finalize();
+}
+"""
+PMIX_FLAGS = subprocess.run(["pkg-config", "--cflags", "pmix"], capture_output=True, text=True).stdout.split()
 ENV = {"OMPI_MCA_btl_tcp_if_include": "192.168.4.0/24", "OMPI_MCA_btl": "tcp,self"}
 # Nodes of a stock cluster on one host make the same directory in /tmp, and the second fails.
 WIDE = 1 if STOCK else 4
 
 
-def build(compiler, name, text, *more):
-    with open(shared(name + ".c"), "w") as f:
+def build(compiler, name, text, *more, c=None):
+    with open(shared(name + ".c", c), "w") as f:
         f.write(text)
-    r = subprocess.run([compiler, "-O1", "-o", shared(name), shared(name + ".c"), *more],
+    r = subprocess.run([compiler, "-O1", "-o", shared(name, c), shared(name + ".c", c), *more],
                        capture_output=True, text=True)
     same(r.returncode, 0, f"{compiler} {name}", r.stderr)
 
@@ -135,8 +158,8 @@ def compile_it():
     build("mpicc.openmpi", "mpi", PROGRAM)
     build("mpicc.mpich", "mpich", PROGRAM)
     build("cc", "pmi2", PMI2, "-lpmi2")
-    flags = subprocess.run(["pkg-config", "--cflags", "pmix"], capture_output=True, text=True).stdout
-    build("cc", "pmix", PMIX, *flags.split(), "-lpmix")
+    build("cc", "pmix", PMIX, *PMIX_FLAGS, "-lpmix")
+    build("mpicc.openmpi", "about", ABOUT, *PMIX_FLAGS, "-lpmix")
     with open(shared("mpi.py"), "w") as f:
         f.write(PYTHON)
 
@@ -188,6 +211,19 @@ def components():
     if OURS:
         r = run(f"srun --mpi=pmix {two} -w c1 ./pmix : {two} -w c2 ./pmix", cwd=shared(""), timeout=60)
         same(sorted(r.out.splitlines()), ["0: rc 0 of 2 next 1001", "1: rc 0 of 2 next 1000"], "PMIx", r)
+        r = run(f"srun --mpi=pmix {two} -w c1 ./about : -p normal -N1 -n2 -w c2 ./about", env=ENV, cwd=shared(""), timeout=60)
+        same(sorted(r.out.splitlines()), ["0 app=0 topology=0", "1 app=1 topology=0", "2 app=1 topology=0"], "MPI_APPNUM is the component", r)
+
+
+def topology():
+    """Tasks need not each look at the hardware."""
+    c = new_cluster(start=False)
+    with open(c.path("etc", "ours", "mpi.conf"), "w") as f:
+        f.write("PMIxShareServerTopology=true\n")
+    c.start(nodes=["c1"])
+    build("mpicc.openmpi", "about", ABOUT, *PMIX_FLAGS, "-lpmix", c=c)
+    check("srun -p normal -w c1 --mpi=pmix ./about", "PMIxShareServerTopology", env=ENV, cwd=shared("", c), out="0 app=0 topology=1\n", c=c)
+    c.stop()
 
 
 def users():
@@ -251,4 +287,4 @@ def end():
 if STOCK and REL != "22.05":
     print("1..0 # SKIP the chroots of later releases have no Open MPI")
     sys.exit(0)
-main(compile_it, hostfile, pmix, pmi, components, users, ends, refused, end)
+main(compile_it, hostfile, pmix, pmi, components, *[topology] * OURS, users, ends, refused, end)

@@ -460,7 +460,29 @@ static void program_sizes(struct infos *l)
 	info_u32(l, PMIX_MAX_PROCS, w->ntasks);
 	info_u32(l, PMIX_LOCAL_SIZE, local);
 	info_u32(l, PMIX_NODE_SIZE, local);
-	info_u32(l, PMIX_JOB_NUM_APPS, 1);
+	info_u32(l, PMIX_JOB_NUM_APPS, w->app_count);
+}
+
+/* The components of the program.  A node knows the command of its own alone. */
+static void program_apps(struct infos *l)
+{
+	const struct world *w = &px.v->world;
+	char *const *argv = px.v->step->tasks[0].argv;
+
+	for (uint32_t k = 0; k < w->app_count; k++) {
+		struct strbuf command = {0};
+		struct infos app = {0};
+
+		info_u32(&app, PMIX_APPNUM, k);
+		info_u32(&app, PMIX_APP_SIZE, w->app_first[k + 1] - w->app_first[k]);
+		info_load(&app, PMIX_APPLDR, &w->app_first[k], PMIX_PROC_RANK);
+		for (char *const *word = argv; k == w->app_of[w->ranks[w->here][0]] && word && *word; word++)
+			strbuf_printf(&command, "%s%s", word == argv ? "" : " ", *word);
+		if (command.s)
+			info_load(&app, PMIX_APP_ARGV, command.s, PMIX_STRING);
+		strbuf_fini(&command);
+		info_array(l, PMIX_APP_INFO_ARRAY, &app);
+	}
 }
 
 /* Nodes, and the ranks of each. */
@@ -501,13 +523,13 @@ static void program_rank(struct infos *l, uint32_t rank, uint32_t node, uint32_t
 	const struct world *w = &px.v->world;
 	struct infos r = {0};
 	pmix_rank_t number = rank;
-	int app = 0;
+	uint32_t app = w->app_of[rank], first = w->app_first[app];
 
 	info_load(&r, PMIX_RANK, &number, PMIX_PROC_RANK);
-	info_load(&r, PMIX_APPNUM, &app, PMIX_INT);
-	info_u32(&r, PMIX_APPLDR, 0);
+	info_u32(&r, PMIX_APPNUM, app);
+	info_u32(&r, PMIX_APPLDR, first);
 	info_u32(&r, PMIX_GLOBAL_RANK, rank);
-	info_u32(&r, PMIX_APP_RANK, rank);
+	info_u32(&r, PMIX_APP_RANK, rank - first);
 	info_u16(&r, PMIX_LOCAL_RANK, place);
 	info_u16(&r, PMIX_NODE_RANK, place);
 	info_load(&r, PMIX_HOSTNAME, w->node[node], PMIX_STRING);
@@ -571,6 +593,7 @@ static enum err program_tell(struct err_text *why)
 	enum err e;
 
 	program_sizes(&l);
+	program_apps(&l);
 	e = program_maps(&l, why);
 	for (uint32_t n = 0; n < w->node_count; n++)
 		for (uint32_t i = 0; i < w->tasks[n]; i++)
@@ -684,6 +707,10 @@ static enum err pmix_start(struct server *v, struct mpi_ready *r, struct err_tex
 	(void)setenv("PMIX_SERVER_TMPDIR", v->dir, 1);
 	info_load(&l, PMIX_SERVER_TMPDIR, v->dir, PMIX_STRING);
 	info_load(&l, PMIX_USERID, &uid, PMIX_UINT32);
+	if (v->step->conf->mpi.pmixshareservertopology) {
+		info_load(&l, PMIX_SERVER_SHARE_TOPOLOGY, &(bool){ true }, PMIX_BOOL);
+		(void)setenv("PMIX_MCA_pmix_hwloc_hole_kind", "none", 0);       /* as text: tasks cannot always map the library's memory */
+	}
 	rc = lib.PMIx_server_init(&module, l.v, l.n);
 	if (rc != PMIX_SUCCESS)
 		return err_set(why, E_FAIL, "the PMIx library does not start (%d)", rc);

@@ -70,6 +70,22 @@ static void world_load_het(struct step *s, struct world *w)
 	}
 }
 
+/* srun tells of each rank in which component it is, by the job's numbers of them, which may have gaps. */
+static void world_load_apps(struct step *s, struct world *w)
+{
+	const uint32_t *of_rank = w->components ? s->launch->het_job_tid_offsets : NULL;
+
+	w->app_of = arena_zalloc(&s->mem, (w->ntasks + 1) * sizeof *w->app_of);
+	w->app_first = arena_zalloc(&s->mem, ((of_rank ? w->ntasks : 0) + 2) * sizeof *w->app_first);
+	w->app_count = 1;
+	for (uint32_t r = 1; of_rank && r < w->ntasks; r++) {
+		if (of_rank[r] != of_rank[r - 1])
+			w->app_first[w->app_count++] = r;
+		w->app_of[r] = w->app_count - 1;
+	}
+	w->app_first[w->app_count] = w->ntasks;
+}
+
 enum err world_load(struct step *s, struct world *w, struct err_text *why)
 {
 	const struct launch_tasks_request_msg *m = s->launch;
@@ -88,6 +104,7 @@ enum err world_load(struct step *s, struct world *w, struct err_text *why)
 	    named != w->node_count || w->here >= named)
 		return err_set(why, E_FAIL, "%s does not name the %u nodes of the step",
 			       list ? list : "(null)", w->node_count);
+	world_load_apps(s, w);
 	return world_place(s, w, why);
 }
 

@@ -18,6 +18,9 @@ struct world {
 	uint32_t **ranks;               /* and which */
 	uint32_t ntasks;
 	uint32_t *node_of;              /* of each rank */
+	uint32_t app_count;             /* components, as MPI_APPNUM counts them */
+	uint32_t *app_first;            /* the first rank of each, and then ntasks */
+	uint32_t *app_of;               /* of each rank */
 };
 
 /* Everything in the step's memory.  E_FAIL with a reason when the launch message
