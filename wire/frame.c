@@ -261,6 +261,17 @@ static void frame_end(struct wire_out *o, size_t start)
 		o->base[start - 4 + k] = (uint8_t)(n >> (24 - 8 * k));
 }
 
+void wire_cred_put(struct wire_out *o, uint32_t auth_plugin, const char *cred)
+{
+	wire_put(o, auth_plugin, 4);
+	if (auth_plugin == AUTH_PLUGIN_NONE)
+		put_plain_cred(o, cred);
+	else if (auth_plugin == AUTH_PLUGIN_JWT)
+		put_jwt_cred(o, cred);
+	else
+		wire_put_str(o, cred);
+}
+
 void wire_frame_build_split(struct wire_out *o, struct wire_header *h, uint32_t auth_plugin,
 			    const char *cred, const void *body, size_t body_len, size_t more)
 {
@@ -272,15 +283,8 @@ void wire_frame_build_split(struct wire_out *o, struct wire_header *h, uint32_t 
 	else
 		h->flags |= WIRE_FLAG_NO_AUTH_CRED;
 	header_pack(o, h);
-	if (cred) {
-		wire_put(o, auth_plugin, 4);
-		if (auth_plugin == AUTH_PLUGIN_NONE)
-			put_plain_cred(o, cred);
-		else if (auth_plugin == AUTH_PLUGIN_JWT)
-			put_jwt_cred(o, cred);
-		else
-			wire_put_str(o, cred);
-	}
+	if (cred)
+		wire_cred_put(o, auth_plugin, cred);
 	wire_put_bytes(o, body, body_len);
 	n = o->len - start + more;
 	if (o->failed)

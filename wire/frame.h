@@ -93,6 +93,9 @@ void wire_frame_build(struct wire_out *o, struct wire_header *h, uint32_t auth_p
 void wire_frame_build_split(struct wire_out *o, struct wire_header *h, uint32_t auth_plugin,
 			    const char *cred, const void *body, size_t body_len, size_t more);
 
+/* Append the credential section alone, for a message that is no frame. */
+void wire_cred_put(struct wire_out *o, uint32_t auth_plugin, const char *cred);
+
 /* Does a peer of this release refuse replies without a credential? */
 bool wire_reply_needs_cred(enum wire_version v);
 /* Does srun of this release want a hash of the credential's signature where a step's

@@ -4,8 +4,8 @@
  * relatives speak on a socket that each task inherits.  Ranks put names and values; at
  * a fence all nodes exchange what is new.
  *
- * Node 0 keeps the names that programs publish for MPI_Comm_connect, and may be the first
- * to end.  So each fence tells them to all nodes, which look there when node 0 is gone. */
+ * Node 0 keeps the names that programs publish for MPI_Comm_connect.  srun is told them, too, and is asked for those
+ * that node 0 does not have: that node may be the first to end, and spawned programs are steps of their own. */
 #include <errno.h>
 #include <event2/buffer.h>
 #include <event2/bufferevent.h>
@@ -14,13 +14,12 @@
 #include <stdlib.h>
 
 #include "slurmd/stepd/mpi/kvs.h"
+#include "slurmd/stepd/mpi/pmi_srun.h"
 #include "slurmd/stepd/mpi/pmi_text.h"
 #include "slurmd/stepd/mpi/server.h"
 #include "wire/proto/mpi.h"
 
-/* no program can put these: names are text */
-#define RING_NAME "\1ring.%u"
-#define PORT_NAME "\1port.%s"   /* of a published name; empty: not published any more */
+#define RING_NAME "\1ring.%u"   /* no program can put this: names are text */
 
 enum name_verb { NAME_PUBLISH = 1, NAME_LOOKUP, NAME_UNPUBLISH };
 
@@ -34,10 +33,13 @@ struct client {
 	enum name_verb asked;           /* what, and about which name */
 	char *asked_name;
 	const char *fence;              /* answer that a fence owes it; NULL none */
+	struct strbuf spawn;            /* the requests of a spawn so far */
 };
 
 static struct pmi {
 	struct server *v;
+	char *id;                       /* of the program: "5.0", or "5.0-1" for the first that this has spawned */
+	const char *spawner;            /* the id of the program that has spawned it; NULL none */
 	struct client *clients;
 	uint32_t count, fencing;
 	struct strbuf fresh;            /* "name\0value\0" since the last fence */
@@ -151,7 +153,7 @@ static void do_init(struct client *c, const char *text)
 	ANSWER(c, "fullinit-response", "rc", id ? "0" : "3", "pmi-version", "2",
 	       "pmi-subversion", "0", "rank", number(rank, sizeof rank, c->rank),
 	       "size", number(size, sizeof size, pm.v->world.ntasks), "appnum", "-1",
-	       "debugged", "FALSE", "pmiverbose", "FALSE");
+	       "debugged", "FALSE", "pmiverbose", "FALSE", "spawner-jobid", pm.spawner);
 	free(id);
 }
 
@@ -180,14 +182,11 @@ static void do_appnum(struct client *c, const char *text)
 
 static void do_job(struct client *c, const char *text)
 {
-	char id[32];
-
 	(void)text;
-	(void)snprintf(id, sizeof id, "%u.%u", pm.v->world.job_id, pm.v->world.step_id);
 	if (c->version == 1)
-		ANSWER(c, "my_kvsname", "rc", "0", "kvsname", id);
+		ANSWER(c, "my_kvsname", "rc", "0", "kvsname", pm.id);
 	else
-		ANSWER(c, "job-getid-response", "rc", "0", "jobid", id);
+		ANSWER(c, "job-getid-response", "rc", "0", "jobid", pm.id);
 }
 
 static void do_put(struct client *c, const char *text)
@@ -317,31 +316,20 @@ static void name_answer(struct client *c, enum name_verb verb, bool ok, const ch
 		ANSWER(c, two[verb], "rc", ok ? "0" : "1", "value", port);
 }
 
-/* For the next fence to tell. */
-static void name_spread(const char *name, const char *port)
+/* Node 0 has answered the client's question, or is gone.  port: what it has found for a lookup. */
+static void name_settle(struct client *c, const char *port)
 {
-	char *key = mem_printf(PORT_NAME, name);
-
-	fresh_add(key, port ? port : "");
-	free(key);
-}
-
-/* Node 0 is gone: what the last fence told still holds. */
-static void name_answer_alone(struct client *c)
-{
-	char *key = mem_printf(PORT_NAME, c->asked_name);
-	const char *port = c->asked == NAME_LOOKUP ? kvs_get(&pm.values, key) : NULL;
+	char *of_srun = c->asked == NAME_LOOKUP && !port ? pmi_srun_lookup(pm.v->step, c->asked_name) : NULL;
 
 	c->waits_name = 0;
-	name_answer(c, c->asked, c->asked != NAME_LOOKUP || (port && *port), port);
-	free(key);
+	name_answer(c, c->asked, c->asked != NAME_LOOKUP || port || of_srun, port ? port : of_srun);
+	free(of_srun);
 }
 
 static void name_ask(struct client *c, enum name_verb verb, const char *text)
 {
 	char *name = pmi_text_get(text, c->version == 1 ? "service" : "name", c->version);
 	char *port = pmi_text_get(text, "port", c->version);
-	const char *found;
 	struct mpi_frame f;
 	bool ok;
 
@@ -351,18 +339,17 @@ static void name_ask(struct client *c, enum name_verb verb, const char *text)
 		free(port);
 		return;
 	}
-	if (verb != NAME_LOOKUP)
-		name_spread(name, port);
+	if (verb != NAME_LOOKUP && pmi_srun_publish(pm.v->step, name, verb == NAME_PUBLISH ? port : NULL))
+		server_say(pm.v, LVL_ERROR, "srun could not be told of the name %s: spawned programs may not find it", name);
+	c->asked = verb;
+	free(c->asked_name);
+	c->asked_name = mem_strdup(name);
 	if (!pm.v->world.here) {
-		found = name_serve(verb, name, port, &ok);
-		name_answer(c, verb, ok, found);
+		name_settle(c, name_serve(verb, name, port, &ok));
 	} else {
 		wire_init(&mpi_frame_desc, &f);
 		f.kind = MESH_ASK;
 		f.id = c->waits_name = ++pm.questions;
-		c->asked = verb;
-		free(c->asked_name);
-		c->asked_name = mem_strdup(name);
 		f.rank = verb;
 		f.group = (struct wire_mem){ (uint8_t *)name, (uint32_t)strlen(name) + 1 };
 		if (port)
@@ -414,11 +401,8 @@ static void pmi_frame(struct server *v, const struct mpi_frame *f)
 		mesh_send(v->mesh, f->from, &a);
 	}
 	for (uint32_t i = 0; f->kind == MESH_ANSWER && i < pm.count; i++)
-		if (pm.clients[i].waits_name == f->id && f->rank >= NAME_PUBLISH &&
-		    f->rank <= NAME_UNPUBLISH) {
-			pm.clients[i].waits_name = 0;
-			name_answer(&pm.clients[i], (enum name_verb)f->rank, f->status, port);
-		}
+		if (f->id && pm.clients[i].waits_name == f->id)
+			name_settle(&pm.clients[i], port);
 }
 
 static void pmi_lost(struct server *v, uint32_t node, const char *why)
@@ -426,7 +410,7 @@ static void pmi_lost(struct server *v, uint32_t node, const char *why)
 	(void)v, (void)why;
 	for (uint32_t i = 0; !node && i < pm.count; i++)
 		if (pm.clients[i].waits_name)
-			name_answer_alone(&pm.clients[i]);
+			name_settle(&pm.clients[i], NULL);
 }
 
 /* --- the end of a task's part --- */
@@ -455,15 +439,51 @@ static void do_abort(struct client *c, const char *text)
 	free(world);
 }
 
+/* --- further programs --- */
+
+/* The task hears that srun has begun with them, and then waits for them to connect. */
 static void do_spawn(struct client *c, const char *text)
 {
-	(void)text;
-	server_say(pm.v, LVL_ERROR, "task %u cannot start further programs (MPI_Comm_spawn): "
-		   "this is not supported", c->rank);
-	if (c->version == 1)
-		ANSWER(c, "spawn_result", "rc", "1");
-	else
-		ANSWER(c, "spawn-response", "rc", "14", "errmsg", "spawn failed");
+	struct err_text why = { "its request is too long, or not whole" };
+	struct arena mem = { 0 };
+	struct pmi_spawn m;
+	uint32_t number = 0;
+	bool ok;
+
+	if (c->spawn.len <= PMI_REQUEST_MAX)
+		strbuf_add(&c->spawn, text);
+	if (c->version == 1 && pmi_text_spawn_goes_on(text))
+		return;
+	ok = c->spawn.len <= PMI_REQUEST_MAX && pmi_text_spawn(c->spawn.s, c->version, &mem, &m);
+	m.node = pm.v->step->start.node_name;
+	ok = ok && !pmi_srun_spawn(pm.v->step, &m, &number, &why);
+	if (!ok)
+		server_say(pm.v, LVL_ERROR, "task %u cannot start further programs (MPI_Comm_spawn): %s", c->rank, why.text);
+	ANSWER(c, c->version == 1 ? "spawn_result" : "spawn-response", "rc", ok ? "0" : "14",
+	       "jobid", ok ? arena_printf(&mem, "%s-%u", pm.id, number) : NULL, "errmsg", ok ? NULL : "spawn_failed");
+	strbuf_fini(&c->spawn);
+	arena_fini(&mem);
+}
+
+/* What the srun of a spawning program has left in this step's environment: who that is, and how to connect to it. */
+static void spawner_learn(const struct envv *env)
+{
+	const char *id = envv_get(env, "SLURM_PMI2_PMI_JOBID");
+
+	pm.spawner = envv_get(env, "SLURM_PMI2_SPAWNER_JOBID");
+	pm.id = id ? mem_strdup(id) : mem_printf("%u.%u", pm.v->world.job_id, pm.v->world.step_id);
+	for (uint32_t i = 0; pm.spawner; i++) {
+		char variable[32];
+		const char *name, *value;
+
+		(void)snprintf(variable, sizeof variable, "SLURM_PMI2_PPKEY%u", i);
+		name = envv_get(env, variable);
+		(void)snprintf(variable, sizeof variable, "SLURM_PMI2_PPVAL%u", i);
+		value = envv_get(env, variable);
+		if (!name || !value)
+			break;
+		kvs_put(&pm.values, name, value);
+	}
 }
 
 static const struct {
@@ -570,11 +590,12 @@ static void task_env_fill(struct mpi_task_env *e, uint32_t rank)
 {
 	const struct world *w = &pm.v->world;
 
-	e->env = mem_alloc(3 * sizeof *e->env);
-	e->env[0] = mem_printf("PMI_JOBID=%u.%u", w->job_id, w->step_id);
+	e->env = mem_alloc(4 * sizeof *e->env);
+	e->env[0] = mem_printf("PMI_JOBID=%s", pm.id);
 	e->env[1] = mem_printf("PMI_RANK=%u", rank);
 	e->env[2] = mem_printf("PMI_SIZE=%u", w->ntasks);
-	e->env_count = 3;
+	e->env[3] = "PMI_SPAWNED=1";
+	e->env_count = pm.spawner ? 4 : 3;
 }
 
 static enum err pmi_start(struct server *v, struct mpi_ready *r, struct err_text *why)
@@ -588,6 +609,7 @@ static enum err pmi_start(struct server *v, struct mpi_ready *r, struct err_text
 	pm.clients = mem_zalloc(pm.count * sizeof *pm.clients);
 	kvs_put(&pm.values, "PMI_process_mapping", mapping);
 	free(mapping);
+	spawner_learn(&v->step->env);
 	for (uint32_t i = 0; i < pm.count; i++) {
 		struct client *c = &pm.clients[i];
 

@@ -48,6 +48,18 @@ void server_say(struct server *v, enum log_level level, const char *fmt, ...)
 	strbuf_fini(&b);
 }
 
+int server_srun_connect(const struct step *s, const char *variable)
+{
+	const char *port = envv_get(&s->env, variable);
+	struct wire_addr a;
+
+	if (!port || !s->peers || !s->peers->resp.family)
+		return -1;
+	a = s->peers->resp;
+	a.port = (uint16_t)atoi(port);
+	return rpc_connect(&a, 5000);
+}
+
 /* --- the end of a program by itself --- */
 
 struct abort_order {
@@ -59,16 +71,9 @@ struct abort_order {
 /* srun's MPI part listens for the exit code: four bytes, sent back when taken. */
 static void srun_tell(const struct step *s, int status)
 {
-	const char *port = envv_get(&s->env, "SLURM_PMIXP_ABORT_AGENT_PORT");
 	uint32_t word = htonl((uint32_t)status);
-	struct pollfd p = { .events = POLLIN };
-	struct wire_addr a;
+	struct pollfd p = { .fd = server_srun_connect(s, "SLURM_PMIXP_ABORT_AGENT_PORT"), .events = POLLIN };
 
-	if (!port || !s->peers || !s->peers->resp.family)
-		return;
-	a = s->peers->resp;
-	a.port = (uint16_t)atoi(port);
-	p.fd = rpc_connect(&a, 5000);
 	if (p.fd < 0)
 		return;
 	if (rpc_send(p.fd, &word, sizeof word, 5000) == E_OK && poll(&p, 1, 5000) > 0)

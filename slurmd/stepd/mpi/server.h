@@ -57,6 +57,8 @@ void server_main(struct server *v) __attribute__((noreturn));
  * stream of the first task. */
 void server_say(struct server *v, enum log_level level, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
+/* A connection to srun's part of an MPI type, whose port stands in that variable of the step; -1: none. */
+int server_srun_connect(const struct step *s, const char *variable);
 /* A program gave up: the whole step is killed.  srun learns the exit code where its part
  * of this MPI type listens for it (NULL status: it does not).  Once; does not block. */
 void server_abort(struct server *v, const int *status);

@@ -199,6 +199,30 @@ static void test_text(void)
 	strbuf_fini(&b);
 }
 
+static void test_spawn_text(void)
+{
+	static const char one[] = "mcmd=spawn\nnprocs=2\nexecname=a\ntotspawns=2\nspawnssofar=1\narg1=x y\nargcnt=1\npreput_num=1\n"
+				  "preput_key_0=k\npreput_val_0=v\ninfo_num=1\ninfo_key_0=host\ninfo_val_0=n1\nendcmd\n";
+	static const char last[] = "mcmd=spawn\nnprocs=1\nexecname=b\ntotspawns=2\nspawnssofar=2\nargcnt=1\narg1=z\npreput_num=1\n"
+				   "preput_key_0=k\npreput_val_0=v\ninfo_num=0\nendcmd\n";
+	static const char *const broken[] = { "", "cmd=spawn;maxprocs=1;argv0=x;", "subcmd=a;", "subcmd=;maxprocs=1;", "subcmd=a;maxprocs=-1;",
+					      "ppkey0=k;subcmd=a;maxprocs=1;", "subcmd=a;maxprocs=1;infokey0=k;infokey1=l;infoval1=v;" };
+	struct arena mem = {0};
+	struct pmi_spawn m;
+
+	ok(pmi_text_spawn_goes_on(one) && !pmi_text_spawn_goes_on(last), "a spawn of PMI-1 ends with its last program");
+	ok(pmi_text_spawn(arena_printf(&mem, "%s%s", one, last), 1, &mem, &m) && m.programs_count == 2 && m.known_count == 1 &&
+	   m.programs[0].tasks == 2 && m.programs[0].args_count == 1 && streq(m.programs[0].args[0], "x y") &&
+	   streq(m.programs[0].info->value, "n1") && streq(m.programs[1].path, "b") && streq(m.programs[1].args[0], "z") &&
+	   !m.programs[1].info_count, "each has its own arguments and info");
+	ok(pmi_text_spawn("cmd=spawn;ncmds=1;preputcount=0;subcmd=a;maxprocs=3;argc=2;argv0=b;;c;argv1=;infokeycount=0;", 2, &mem, &m) &&
+	   m.programs->args_count == 2 && streq(m.programs->args[0], "b;c") && streq(m.programs->args[1], "") && !m.programs->info_count,
+	   "PMI-2 writes a semicolon twice");
+	for (size_t i = 0; i < sizeof broken / sizeof *broken; i++)
+		ok(!pmi_text_spawn(broken[i], 2, &mem, &m), "no spawn: '%s'", broken[i]);
+	arena_fini(&mem);
+}
+
 static void test_kvs(void)
 {
 	struct kvs k = {0};
@@ -244,6 +268,7 @@ int main(void)
 	test_gather_lost();
 	test_mapping();
 	test_text();
+	test_spawn_text();
 	test_kvs();
 	test_door();
 	return tap_done();
