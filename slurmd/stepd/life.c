@@ -431,6 +431,8 @@ static void task_changed(struct step *s, struct task *t, int status, const struc
 	}
 	if (s->flags & LAUNCH_DEBUG)            /* it may have died before it stopped */
 		task_debuggable(s, t->pid);
+	if (status)
+		mpi_task_failed();
 	task_reaped(s, t, status, ru);
 }
 

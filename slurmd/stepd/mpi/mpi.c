@@ -257,12 +257,22 @@ bool mpi_reaped(pid_t pid)
 	return true;
 }
 
-void mpi_tasks_ended(bool cancelled)
+static void server_tell(char word)
 {
-	char word = cancelled ? SERVER_CANCELLED : SERVER_TASKS_ENDED;
-
 	if (mpi.control >= 0)
 		(void)send(mpi.control, &word, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+void mpi_task_failed(void)
+{
+	if (!mpi.v.failed)
+		server_tell(SERVER_TASK_FAILED);
+	mpi.v.failed = true;
+}
+
+void mpi_tasks_ended(bool cancelled)
+{
+	server_tell(cancelled ? SERVER_CANCELLED : SERVER_TASKS_ENDED);
 }
 
 void mpi_stop(void)

@@ -23,6 +23,8 @@ int mpi_task_fd(const struct task *t);
 void mpi_tasks_forked(void);
 /* A child of ours ended: was it the server? */
 bool mpi_reaped(pid_t pid);
+/* A task has ended with an error or by a signal. */
+void mpi_task_failed(void);
 /* The tasks of this node have ended, by themselves or cancelled.  Those of other nodes may
  * still need the server. */
 void mpi_tasks_ended(bool cancelled);

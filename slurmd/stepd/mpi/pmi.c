@@ -111,12 +111,14 @@ static void pmi_gathered(void *token, bool ok, char *data, size_t len)
 		server_abort(pm.v, NULL);
 }
 
-/* All tasks here are at the fence, or will never be. */
+/* The fence goes on when all tasks here are at it.  After one has left, they never will be. */
 static void fence_check(void)
 {
 	const struct world *w = &pm.v->world;
 	uint32_t *nodes;
 
+	if (pm.fencing && pm.v->left != NO_VAL)
+		server_gone(pm.v, pm.v->left);
 	if (!pm.fencing || pm.fencing < pm.count)
 		return;
 	nodes = mem_alloc(w->node_count * sizeof *nodes);
@@ -571,8 +573,10 @@ static void on_gone(struct bufferevent *b, short what, void *arg)
 	if (!(what & (BEV_EVENT_EOF | BEV_EVENT_ERROR)))
 		return;
 	client_close(c);
-	if (c->begun)
-		server_gone(pm.v, c->rank);
+	if (c->begun) {
+		server_left(pm.v, c->rank);
+		fence_check();
+	}
 }
 
 static uint32_t pmi_unfinished(struct server *v)
@@ -632,6 +636,6 @@ static void pmi_stop(struct server *v)
 }
 
 const struct server_kind server_pmi2 = {
-	.name = "pmi2", .task_sockets = true, .start = pmi_start, .gathered = pmi_gathered,
+	.name = "pmi2", .task_sockets = true, .may_leave = true, .start = pmi_start, .gathered = pmi_gathered,
 	.frame = pmi_frame, .lost = pmi_lost, .unfinished = pmi_unfinished, .stop = pmi_stop,
 };

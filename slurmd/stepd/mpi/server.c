@@ -175,13 +175,20 @@ void server_gone(struct server *v, uint32_t rank)
 	event_base_once(v->base, -1, EV_TIMEOUT, on_gone_time, v, &grace);
 }
 
+void server_left(struct server *v, uint32_t rank)
+{
+	v->left = rank;
+	if (v->failed && rank != NO_VAL)
+		server_gone(v, rank);
+}
+
 /* Our tasks have all ended, one of them too early: another node sees to the rest. */
 static void gone_tell(struct server *v)
 {
 	uint32_t rank = v->kind->unfinished(v);
 	struct mpi_frame f;
 
-	if (rank == NO_VAL || aborting || v->world.node_count < 2)
+	if (rank == NO_VAL || aborting || v->world.node_count < 2 || (v->kind->may_leave && !v->failed))
 		return;
 	wire_init(&mpi_frame_desc, &f);
 	f.kind = MESH_GONE;
@@ -272,10 +279,14 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 	char word;
 
 	(void)what;
-	if (recv((int)fd, &word, 1, MSG_DONTWAIT) <= 0)
+	if (recv((int)fd, &word, 1, MSG_DONTWAIT) <= 0) {
 		event_base_loopbreak(v->base);
-	else if (word == SERVER_TASKS_ENDED)
+	} else if (word == SERVER_TASK_FAILED) {
+		v->failed = true;
+		server_left(v, v->left);
+	} else if (word == SERVER_TASKS_ENDED) {
 		gone_tell(v);
+	}
 }
 
 /* What the last gathering sent may still be on its way. */
@@ -319,7 +330,7 @@ void server_main(struct server *v)
 	struct event *control;
 
 	process_begin(v);
-	v->gone = NO_VAL;
+	v->gone = v->left = NO_VAL;
 	wire_init(&mpi_ready_desc, &r);
 	r.tasks_count = v->step->task_count;
 	r.tasks = mem_zalloc(r.tasks_count * sizeof *r.tasks);

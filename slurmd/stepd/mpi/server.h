@@ -15,7 +15,7 @@ struct mpi_frame;
 struct mpi_ready;
 
 /* What the step daemon says to its server, a byte each; it ends by closing. */
-enum server_word { SERVER_TASKS_ENDED = 'e', SERVER_CANCELLED = 'c' };
+enum server_word { SERVER_TASK_FAILED = 'f', SERVER_TASKS_ENDED = 'e', SERVER_CANCELLED = 'c' };
 
 struct server {
 	struct step *step;
@@ -30,12 +30,15 @@ struct server {
 	struct gather *gather;
 	const struct server_kind *kind;
 	uint32_t gone;                  /* a task that ended too early; NO_VAL none */
+	uint32_t left;                  /* see server_left(); NO_VAL none */
+	bool failed;                    /* a task of this node has ended with an error */
 };
 
 /* One protocol. */
 struct server_kind {
 	const char *name;               /* --mpi=NAME, or NAME_v4 */
 	bool task_sockets;              /* each task inherits a socket to the server */
+	bool may_leave;                 /* a task may end well without having finished MPI */
 	/* Get ready and fill in what tasks need to know; strings on the heap or in the
 	 * step's memory.  An error ends the step with these words. */
 	enum err (*start)(struct server *v, struct mpi_ready *r, struct err_text *why);
@@ -66,5 +69,8 @@ void server_abort(struct server *v, const int *status);
  * would wait for it for ever: they are killed, unless all of them end by themselves
  * at about the same time. */
 void server_gone(struct server *v, uint32_t rank);
+/* Such a task of this node, of a kind that may leave: it is gone only once a task has failed.  Programs that never finish
+ * MPI are common, and their first rank often works on for long. */
+void server_left(struct server *v, uint32_t rank);
 
 #endif

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""MPI_Comm_spawn under srun --mpi=pmi2, by scripts that say to PMI-1 and PMI-2 what MPICH and Intel MPI say."""
-# takes 20
+"""Programs that grow and shrink under srun --mpi=pmi2, by scripts that say to PMI-1 and PMI-2 what MPICH and Intel MPI say."""
+# takes 40
 import os
 import sys
 
@@ -38,12 +38,16 @@ BEGIN = 'one "cmd=init pmi_version=1 pmi_subversion=1"\n'
 END = 'echo "spawn rc=$(value rc)"; await {}; one cmd=finalize\n'
 
 
+def script(name, text, c=None):
+    with open(shared(name, c), "w") as f:
+        f.write(SPEAK + text)
+    os.chmod(shared(name, c), 0o755)
+
+
 def spawns(parent, child=CHILD, c=None):
     """What the parent and its children print, sorted, and the whole answer."""
-    for name, text in (("parent", parent), ("child", child)):
-        with open(shared(name, c), "w") as f:
-            f.write(SPEAK + text)
-        os.chmod(shared(name, c), 0o755)
+    script("parent", parent, c)
+    script("child", child, c)
     r = run("salloc -Q -p normal -w c1,c4 -n4 --mem=100 env SLURM_OVERLAP=1 srun -Q -N1 -n1 -w c1 --mpi=pmi2 ./parent",
             cwd=shared("", c), user="alice", timeout=90, c=c)
     return sorted(r.out.splitlines()), r
@@ -85,4 +89,23 @@ def refused():
     like(r.err, r"task 0 cannot start further programs \(MPI_Comm_spawn\): its request", "in words", r)
 
 
-main(one_program, several_programs, version_two, other_credentials, *[refused] * OURS)
+def leave(nodes, others, first):
+    """Three tasks meet; then rank 0 does one thing and the others another, and none finalizes."""
+    script("leaver", BEGIN + f'one cmd=get_maxes; one cmd=barrier_in; [ $PMI_RANK = 0 ] || {others}; {first}; echo result\n')
+    return run(f"srun -p normal -w {nodes} -O -n3 --mpi=pmi2 ./leaver", cwd=shared(""), timeout=60)
+
+
+def early_ends():
+    for nodes in ("c1", "c1,c4"):
+        r = leave(nodes, "exit 0", "sleep 4")
+        same((r.rc, r.out), (0, "result\n"), f"on {nodes} a rank works on after the others have ended well", r)
+
+
+def nobody_waits_for_ever():
+    for nodes, others, first in (("c1", "exit 3", "sleep 50"), ("c1,c2,c4", "exit 3", "sleep 50"), ("c1", "exit 0", "one cmd=barrier_in")):
+        r = leave(nodes, others, first)
+        like(r.err, r"task \d is gone without having finished: the step is killed", f"on {nodes}: {others} beside {first}", r)
+        same(r.out, "", "ends the step", r)
+
+
+main(one_program, several_programs, version_two, other_credentials, early_ends, *[refused, nobody_waits_for_ever] * OURS)
