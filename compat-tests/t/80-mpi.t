@@ -178,7 +178,7 @@ def pmix():
     for how, name in (("collect", "data of all ranks at a fence"), ("", "data of a rank when it is asked for")):
         r = run(f"{base} -n4 ./pmix {how}", cwd=shared(""), timeout=60)
         same(sorted(r.out.splitlines()), [f"{i}: rc 0 of 4 next {1000 + (i + 1) % 4}" for i in range(4)], name, r)
-    r = run(f"{base} -n{WIDE} env", timeout=60)
+    r = run(f"{base} -n{WIDE} -w c1 env", timeout=60)
     for name in ("PMIX_NAMESPACE=slurm.pmix.", "PMIX_RANK=0", "PMIX_SERVER_URI2=pmix-server.",
                  "PMIX_SERVER_TMPDIR=/", "PMIX_SYSTEM_TMPDIR=/tmp", "PMIX_HOSTNAME=c1",
                  "PMIX_SECURITY_MODE=", "PMIX_GDS_MODULE=", "PMIX_VERSION=",
