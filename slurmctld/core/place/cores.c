@@ -443,9 +443,8 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 	if (r->tps || r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn) ||
 	    !(r->cr_type & (CR_CORE | CR_SOCKET)))
 		return NULL;
-	by_tasks = *r;          /* limits say how many it gets, and must not push a task over the edge of a socket */
+	by_tasks = *r;          /* MaxCPUsPerNode says how many it gets, and must not push a task over the edge of a socket */
 	by_tasks.max_cpus_node = INFINITE;
-	by_tasks.mem_counts &= !r->mem_per_cpu;
 	left = (cpus_taken(r, tpc, cores_avail(&by_tasks, n, v)) + tpc - 1) / tpc;
 	used = bitset_new(n->cores);
 	for (uint32_t k = 0; k < n->cores; k++) {
