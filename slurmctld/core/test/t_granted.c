@@ -166,7 +166,7 @@ static void job_is_modest(const struct job *j, uint32_t gpus, const struct reque
 		holds(SPARE_CPUS, cpus <= larger(tasks * each, by_nodes), q);
 }
 
-/* Of the tasks that find their CPUs and GPUs on a node, those that also keep to so many on each core. */
+/* How many tasks fit the job's share of a node when a core takes at most per_core of them. */
 static uint32_t tasks_by_cores(const struct had *h, const struct node *n, const struct job_desc_msg *d, uint32_t per_core)
 {
 	uint32_t threads = d->threads_per_core == 1 ? 1 : node_tpc(n), cores = h->cores[0] + h->cores[1];
@@ -175,7 +175,7 @@ static uint32_t tasks_by_cores(const struct had *h, const struct node *n, const 
 	return tasks < h->tasks ? tasks : h->tasks;
 }
 
-/* The same for so many on each socket.  As in Slurm it is cores that are counted there, and their other threads take tasks, too. */
+/* How many tasks fit the job's sockets of a node under --ntasks-per-socket.  As in Slurm, that limit is rounded up to whole cores. */
 static uint32_t tasks_by_sockets(const struct had *h, const struct node *n, const struct job_desc_msg *d)
 {
 	uint32_t each = value_or16(d->cpus_per_task, 1), threads = node_tpc(n), cpus = 0;

@@ -293,15 +293,12 @@ static void do_node_attr_put(struct client *c, const char *text)
 /* --- published names --- */
 
 /* At node 0: the port, or NULL. */
-static const char *name_serve(enum name_verb verb, const char *name, const char *port, bool *ok)
+static const char *name_serve(enum name_verb verb, const char *name, const char *port)
 {
-	*ok = true;
 	if (verb == NAME_PUBLISH)
 		kvs_put(&pm.names, name, port);
 	else if (verb == NAME_UNPUBLISH)
 		kvs_remove(&pm.names, name);
-	else
-		*ok = kvs_get(&pm.names, name) != NULL;
 	return verb == NAME_LOOKUP ? kvs_get(&pm.names, name) : NULL;
 }
 
@@ -333,7 +330,6 @@ static void name_ask(struct client *c, enum name_verb verb, const char *text)
 	char *name = pmi_text_get(text, c->version == 1 ? "service" : "name", c->version);
 	char *port = pmi_text_get(text, "port", c->version);
 	struct mpi_frame f;
-	bool ok;
 
 	if (!name || (verb == NAME_PUBLISH && !port)) {
 		name_answer(c, verb, false, NULL);
@@ -347,7 +343,7 @@ static void name_ask(struct client *c, enum name_verb verb, const char *text)
 	free(c->asked_name);
 	c->asked_name = mem_strdup(name);
 	if (!pm.v->world.here) {
-		name_settle(c, name_serve(verb, name, port, &ok));
+		name_settle(c, name_serve(verb, name, port));
 	} else {
 		wire_init(&mpi_frame_desc, &f);
 		f.kind = MESH_ASK;
@@ -387,7 +383,6 @@ static void pmi_frame(struct server *v, const struct mpi_frame *f)
 {
 	const char *name = frame_text(&f->group), *port = frame_text(&f->data);
 	struct mpi_frame a;
-	bool ok;
 
 	if (f->kind == MESH_ASK && name && f->rank >= NAME_PUBLISH && f->rank <= NAME_UNPUBLISH &&
 	    (port || f->rank != NAME_PUBLISH)) {
@@ -395,8 +390,8 @@ static void pmi_frame(struct server *v, const struct mpi_frame *f)
 		a.kind = MESH_ANSWER;
 		a.id = f->id;
 		a.rank = f->rank;
-		port = name_serve((enum name_verb)f->rank, name, port, &ok);
-		a.status = ok;
+		port = name_serve((enum name_verb)f->rank, name, port);
+		a.status = f->rank != NAME_LOOKUP || port;      /* servers of earlier versions read it */
 		if (port)
 			a.data = (struct wire_mem){ (const uint8_t *)port,
 						    (uint32_t)strlen(port) + 1 };
