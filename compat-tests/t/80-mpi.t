@@ -210,9 +210,12 @@ def components():
          "PMI over two components", r)
     if OURS:
         r = run(f"srun --mpi=pmix {two} -w c1 ./pmix : {two} -w c2 ./pmix", cwd=shared(""), timeout=60)
-        same(sorted(r.out.splitlines()), ["0: rc 0 of 2 next 1001", "1: rc 0 of 2 next 1000"], "PMIx", r)
+        same((r.rc, sorted(r.out.splitlines())), (0, ["0: rc 0 of 2 next 1001", "1: rc 0 of 2 next 1000"]), "PMIx", r)
         r = run(f"srun --mpi=pmix {two} -w c1 ./about : -p normal -N1 -n2 -w c2 ./about", env=ENV, cwd=shared(""), timeout=60)
         same(sorted(r.out.splitlines()), ["0 app=0 topology=0", "1 app=1 topology=0", "2 app=1 topology=0"], "MPI_APPNUM is the component", r)
+    if OURS and REL <= "24.05":
+        r = run("srun --mpi=pmix " + " : ".join(f"{two} -w c{n} date +{n}:%s.%N" for n in (1, 2, 3, 4)), timeout=60)
+        ok(r.rc == 0 and time.time() - float(max(r.out.split())[2:]) >= 0.3, "an old srun hears of the components' ends in turn: together they make it hang", r)
 
 
 def topology():

@@ -145,6 +145,7 @@ struct step {
 	struct peer *peers;             /* first is srun */
 	struct io *io;
 	struct reporter *reporter;
+	uint32_t end_delay_ms;          /* for which the end of the last task here is kept from srun */
 
 	pid_t pgid;
 	struct strbuf bound;            /* --cpu-bind=verbose: what the first task is to say for all */

@@ -21,6 +21,7 @@
 #include "wire/proto/mpi.h"
 
 #define READY_MS 60000
+#define COMPONENT_GAP_MS 100
 #define END_TRIES 3000          /* 10 ms each */
 
 static struct mpi {
@@ -137,6 +138,14 @@ static void pmix_env(struct step *s)
 		envv_set(&s->env, key, "%08x%08x-%08x%08x", job, step, job, step);
 }
 
+/* The components of a program end together, after MPI_Finalize.  Before 24.05.4 srun then has a thread for each
+ * that joins the one thread of its PMIx plugin, and all but one wait for ever: it has to hear of them in turn. */
+static void pmix_end_in_turn(struct step *s, const struct world *w)
+{
+	if (wire_version_in(s->version, UNTIL(24_05)))
+		s->end_delay_ms = w->app_of[w->ranks[w->here][0]] * COMPONENT_GAP_MS;
+}
+
 enum err mpi_start(struct step *s)
 {
 	const char *type = envv_get(&s->env, "SLURM_MPI_TYPE");
@@ -155,6 +164,8 @@ enum err mpi_start(struct step *s)
 		pmix_env(s);
 	if (world_load(s, &v->world, &why) != E_OK)
 		return mpi_refuse(type, why.text);
+	if (v->kind == &server_pmix)
+		pmix_end_in_turn(s, &v->world);
 	if ((e = directory_make(s, v)) != E_OK)
 		return e;
 	v->door = mesh_door(s->start.spool_dir, s->start.node_name, &v->world, s->uid);

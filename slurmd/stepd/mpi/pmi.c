@@ -318,8 +318,10 @@ static void name_answer(struct client *c, enum name_verb verb, bool ok, const ch
 /* Node 0 has answered the client's question, or is gone.  port: what it has found for a lookup. */
 static void name_settle(struct client *c, const char *port)
 {
-	char *of_srun = c->asked == NAME_LOOKUP && !port ? pmi_srun_lookup(pm.v->step, c->asked_name) : NULL;
+	char *of_srun = NULL;
 
+	if (c->asked == NAME_LOOKUP && !port && pmi_srun_lookup(pm.v->step, c->asked_name, &of_srun))
+		server_say(pm.v, LVL_ERROR, "srun could not be asked for the name %s: task %u is told that there is none", c->asked_name, c->rank);
 	c->waits_name = 0;
 	name_answer(c, c->asked, c->asked != NAME_LOOKUP || port || of_srun, port ? port : of_srun);
 	free(of_srun);

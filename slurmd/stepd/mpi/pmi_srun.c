@@ -66,15 +66,16 @@ enum err pmi_srun_publish(const struct step *s, const char *name, const char *po
 	return e ? e : answer.rc ? E_FAIL : E_OK;
 }
 
-char *pmi_srun_lookup(const struct step *s, const char *name)
+enum err pmi_srun_lookup(const struct step *s, const char *name, char **port)
 {
 	struct wire_out body = { 0 };
 	struct arena mem = { 0 };
 	struct pmi_name answer;
-	char *port;
+	enum err e;
 
 	wire_pack(&body, &pmi_name_desc, &(struct pmi_name){ name }, s->version);
-	port = srun_ask(s, SRUN_LOOKUP, &body, &pmi_name_desc, &answer, &mem) ? NULL : mem_strdup(answer.text);
+	e = srun_ask(s, SRUN_LOOKUP, &body, &pmi_name_desc, &answer, &mem);
+	*port = e ? NULL : mem_strdup(answer.text);
 	arena_fini(&mem);
-	return port;
+	return e;
 }

@@ -14,7 +14,7 @@ struct pmi_spawn;
 enum err pmi_srun_spawn(const struct step *s, const struct pmi_spawn *m, uint32_t *number, struct err_text *why);
 /* port NULL withdraws the name. */
 enum err pmi_srun_publish(const struct step *s, const char *name, const char *port);
-/* The port, on the heap; NULL: srun knows no such name, or does not answer. */
-char *pmi_srun_lookup(const struct step *s, const char *name);
+/* *port is on the heap; NULL: srun knows no such name, or has not answered. */
+enum err pmi_srun_lookup(const struct step *s, const char *name, char **port);
 
 #endif

@@ -50,6 +50,7 @@ struct message {
 	uint16_t manager_port;
 	struct step_complete_msg *complete;     /* body, when it is one */
 	time_t ctld_first_until;        /* until then it lets messages to the controller go first */
+	uint32_t delay_ms;              /* before its first try */
 	time_t patient_until;           /* until then a host that is not reached is tried again */
 	bool unreached;                 /* at the last try */
 	uint32_t tries;                 /* failures so far */
@@ -169,6 +170,8 @@ static void send_peer(struct reporter *r, struct message *m)
 
 	while (atomic_load(&r->ctld_lane.pending) && clock_mono_sec() < m->ctld_first_until)
 		usleep(10000);
+	if (m->delay_ms)
+		usleep(m->delay_ms * 1000);
 	for (uint32_t i = 1;; i++) {
 		e = send_once(r, &m->addr, m->version, m->uid, m);
 		if (e == E_OK)
@@ -519,6 +522,8 @@ static void exit_message(struct step *s, const struct peer *p, const uint32_t *i
 		b->return_code = SIG_OOM;
 		m->ctld_first_until = s->reporter->oom_told + CTLD_FIRST_SEC;
 	}
+	if (p == s->peers && !s->task_alive)
+		m->delay_ms = s->end_delay_ms;
 	b->num_tasks = b->task_id_list_count = n;
 	b->task_id_list = arena_alloc(&m->mem, n * sizeof *ids);
 	memcpy(b->task_id_list, ids, n * sizeof *ids);
