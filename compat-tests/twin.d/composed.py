@@ -5,6 +5,7 @@
 import random
 import re
 
+import library
 from rarer import rows
 from site_of_both import NAMES
 
@@ -43,6 +44,7 @@ endtime=now+3hours\nstarttime=now+2hours\nlicenses=lic:2\npartitionname=gpu\nfea
 GrpJobs={0-5}\nGrpJobs=-1\nMaxJobs={1-3}\nMaxJobs=-1\nGrpTRES=cpu=4\nGrpTRES=cpu=-1\nGrpTRES=gres/gpu=2,node=3\nMaxWall=60\nPriority=3
 Fairshare=10\nFairshare=parent\nQOS<sign>{Q}\nQOS<sign>high,small\nDefaultQOS={Q}\nDefaultQOS=-1""",
     "personal": "DefaultAccount=<account> DefaultWCKey=w{1-2} AdminLevel=none",
+    **library.RULES,
 }.items()}
 MARK = re.compile(rf"<({'|'.join(RULES)})(\?)?>")
 

@@ -14,6 +14,7 @@ import later
 import rarer
 import sight
 import site_of_both as site
+import slcall
 import slcluster
 import sldbd
 import traces
@@ -186,6 +187,8 @@ class Half(slcluster.Cluster):
         """One line of the stream."""
         if not NO_COMMAND.match(line):
             who, command = line.split(None, 1)
+            if "./call " in command and not os.path.exists(self.path("shared", "call")) and not slcall.build(self.clients, self.path("shared", "call")):
+                raise slcluster.ClusterError(f"{self.clients} has no libslurm-dev: run setup-stock")
             self.others |= bool(re.match(r"sacctmgr -i (add|delete)|sacctmgr .*AdminLevel", command))
             said = self.run(self.clients, ["sh", "-c", self.put(command)], timeout=30,
                             user=None if who == "root#" else who.rstrip("$"))

@@ -94,6 +94,18 @@ LIMIT = r"(QOS|Assoc|Max)\w+"
 BOOKLESS = "^conf AccountingStorageType=$"
 ONE_THREAD = r"(--threads-per-core=1|--hint=(nomultithread|\w+_bound))"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"call (kill|terminate)_job_step \S+batch", r"^sacct \S+ \S+batch$", r".*\|CANCELLED by .*", r".*\|CANCELLED\|.*",
+          "who has killed a script is noted of its job alone"),
+    Known(ANY, r"call terminate_job_step \S+batch", r"^job \S+ output$", "", ".*DUE to SIGNAL Killed.*", "ours says why the script has ended"),
+    Known(ANY, r"call update_step \S+(batch|extern)", "^command (err|status)$", "0?", "Invalid job id specified|1",
+          "the script and the extern step have the time limit of their job"),
+    Known(ANY, r"call update_step ", r"^sacct \S+ \S+(batch|extern)$", r"(\S+\|){4}[\d:]+\|.*", ".*", "the same"),
+    Known(ANY, r"call signal_job", "^command (err|status)$", "0?|Job step not running", "Job step is suspended|1", "neither has sent the signal, and ours says so"),
+    Known(ANY, "call notify_job", "^command err$", "Job/step already completing.*", "Requested operation is presently disabled", "the job is suspended, not over"),
+    Known(ANY, r"call get_job_steps \S+batch", "^command out$", "", r"(j\d+_\d+\.-5 .*\n?)+", "an array's id stands for all its tasks, also where a step is named"),
+    Known(ANY, "-J ", r"^job \S+ (Features|ExcNodeList|ReqNodeList|Comment|Licenses|Reservation|Dependency|WCKey)$", "", r"\(null\)",
+          "a program has sent an empty text: ours keeps none"),
+    Known(ANY, "-p main,main", r"^(job|sacct \S+) \S+ Partition$", "main,main", "main", "a partition that is named twice is shown once"),
     Known(ANY, "^in .*--cpus-per-gpu", "^command (err|status)$", ".*Unable to layout tasks on given cpus.*|193", ".*More processors requested.*|1",
           "a step with more tasks than its job has CPUs: stock launches it and the node fails, ours refuses it"),
     Known(ANY, r"^in .*--cpus-per-gpu", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED\|0:65\|.*", "", "the same"),
@@ -902,6 +914,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"-J (j\d+) .*-q( |$)(?![a-z]+\b(?![.=_]))", "Invalid qos specification", r"\1", "a program sends an empty text for no QOS"),
+    Better(ANY, r"-J (j\d+) .*tres_per_node=gpu:", r"Invalid Trackable RESource|Invalid generic resource", r"\1", "programs for earlier releases name gres so"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun ", "More processors requested|Requested nodes are busy", r"\1",
            "stock takes idle threads off CPUs that are whole cores already, and refuses a job's own tasks", f"(CR_CPU|b1 CPUs=8).*{ONE_THREAD}"),
     Better(ANY, rf"in \{{(j\d+)\S*\}}: srun .*{ONE_THREAD}", "More processors requested|Requested nodes are busy", r"\1", "the same", "b1 CPUs=8"),

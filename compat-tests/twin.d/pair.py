@@ -11,6 +11,7 @@ from typing import Self, TypeVar
 
 import breaches
 import known
+import library
 import newest
 import referee
 import sight
@@ -20,7 +21,7 @@ from known import Differences
 T = TypeVar("T")
 MOST, QUIET = 16.0, 3.0                 # seconds to look: at most, and without a change
 SOON, SURE = .35, 2.5                   # at least, until both have begun to act, and until backfill has
-LATER = re.compile(r"end |scancel|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart |^kill |^boot ")
+LATER = re.compile(r"end |scancel|call (kill|signal|complete|terminate)|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart |^kill |^boot ")
 STEADY = 1.2                            # a difference that is younger is none yet
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
@@ -123,7 +124,8 @@ class Pair:
 
     def told(self) -> list[str]:
         """All that the clusters were told; for the table every submission is one of sbatch."""
-        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell|\./behind\.sh \w+) ", " sbatch ", re.sub("^edit ", "set ", line)) for line in self.typed]
+        return self.site() + [re.sub(r" (srun -I|salloc -I --no-shell|\./behind\.sh \w+) ", " sbatch ", re.sub("^edit ", "set ", library.as_command(line)))
+                              for line in self.typed]
 
     def unknown(self, found: Differences) -> Differences:
         """Without what was told already and what the table explains."""

@@ -79,7 +79,7 @@ class Stream:
         draw, self.jobs = self.random, self.jobs + 1
         gpu = draw.random() < self.area.gpu
         words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
-        words = words[bool({"inpart", "anywhere", "host", "gpuhost"} & set(self.area.options)):]       # these pools name the partition
+        words = words[bool({"inpart", "anywhere", "host", "gpuhost", "rawpart"} & set(self.area.options)):]       # these pools name the partition
         for pool, chance in self.area.options.items():
             if draw.random() < chance:
                 words.append(draw.choice(OPTIONS[pool]))
@@ -101,8 +101,8 @@ class Stream:
             return self.first.pop(0)
         draw, running = self.random, [j for j, s in job_states(seen).items() if s == "RUNNING"]
         kind = draw.choices(list(self.area.kinds), list(self.area.kinds.values()))[0]
-        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move", "shift")
-        of_running = kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "nested", "mishap", "layout", "pinned")
+        of_a_job = kind in ("update", "rareupdate", "order", "cancel", "question", "ofbob", "filter", "meanwhile", "client", "away", "move", "shift", "call", "rootcall")
+        of_running = kind in ("end", "step", "rarestep", "join", "beside", "ofsteps", "task", "nested", "mishap", "layout", "pinned", "stepcall")
         if of_running and not running or of_a_job and not job_states(seen):
             kind = "sbatch"
         if len(running) > RUNNING_MAX and draw.random() < .4:

@@ -10,6 +10,7 @@ import around
 import composed
 import dials
 import later
+import library
 import pinning
 import rarer
 import ways
@@ -72,7 +73,7 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
            "shares": ["-s"], "delayed": rarer.DELAYED, "timed": later.OPTIONS, "waking": later.WAKING,
-           "waiting": later.OF_WAITING, **dials.OPTIONS, **ways.OPTIONS, **pinning.OPTIONS}
+           "waiting": later.OF_WAITING, **dials.OPTIONS, **ways.OPTIONS, **pinning.OPTIONS, **library.OPTIONS}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -166,7 +167,8 @@ POOLS = {"update": UPDATE, "order": JOB_ORDER, "cancel": CANCEL, "node": NODE, "
          "grant": around.GRANTS, "try": around.TRIES, "mishap": rarer.MISHAPS, "meanwhile": rarer.MEANWHILE, "edit": rarer.EDITS,
          "pass": later.PASS, "away": later.AWAY, "intime": later.ORDERS, "power": later.OF_POWER, "client": later.OF_CLIENTS,
          "failure": later.FAILURES, "trigger": later.TRIGGERS, "minutes": later.MINUTES, "move": dials.MOVES, "rebook": dials.REBOOK,
-         "joiner": ways.JOINERS, "nested": around.NESTED, "turn": dials.TURNS, "swap": ["restart slurmctld moved"], **composed.POOLS}
+         "joiner": ways.JOINERS, "nested": around.NESTED, "turn": dials.TURNS, "swap": ["restart slurmctld moved"], **composed.POOLS,
+         **library.POOLS}
 TYPED = {"update": "{who} scontrol update jobid={J} ", "order": "root# scontrol ", "cancel": "{who} scancel ",
          "node": "root# scontrol ", "partition": "root# scontrol ", "reserve": "root# scontrol ", "change": "",
          "limit": "root# sacctmgr -i modify ", "preempt": "root# sacctmgr -i modify ", "ask": "alice$ "}
@@ -175,11 +177,13 @@ TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps":
           "shown": "root# sacctmgr -P ", "filter": "root# sleep 1; sacct -a -nP -X -o JobName,State -j {ALL} ", "tool": "root# ",
           "grant": "root# sacctmgr -i ", "try": "bob$ sacctmgr -i ", "mishap": "root# ", "meanwhile": "root# ",
           "move": TYPED["update"], "rebook": TYPED["reserve"], "nested": "in {R}: ",
-          "claim": TYPED["reserve"], "shift": TYPED["update"], "tree": "root# sacctmgr -i ",
+          "claim": TYPED["reserve"], "shift": TYPED["update"], "tree": "root# sacctmgr -i ", "call": "{who} ./call ", "stepcall": "{who} ./call ",
+          "rootcall": "root# ./call ",
           "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes", "joiner", "turn", "swap"), "")}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
-          "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh")}
+          "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh"),
+          **{call: (f"./call {call}", "") for call in ("submit", "allocate", "will_run")}}
 
 
 class Area(NamedTuple):
@@ -276,6 +280,8 @@ AREAS = {
     "claims": area("sbatch=26 end=14 claim=54 cancel=6", "cpu=.4 reserved=.6 time=.2", .35),
     "shifts": area("sbatch=34 shift=56 cancel=10", "cpu=.5 time=.5 when=.8"),
     "contests": area("sbatch=52 end=36 turn=12", "anyqos=.6 anywhere=.55", 0)._replace(panels=dials.CONTESTS),
+    "fields": area("submit=52 allocate=8 will_run=6 end=26 step=4 cancel=4", "rawpart=.4 rawsize=.85 rawmemory=.3 rawgpu=.2 rawmore=.6 rawscript=.08", 0),
+    "calls": area("sbatch=22 salloc=4 end=6 beside=10 call=32 stepcall=20 rootcall=8", "cpu=.5 array=.2 het=.1 when=.25", 0),
     "trees": area("tree=100", ""),
     "swaps": area("sbatch=40 end=12 swap=14 step=4 update=4 order=4 cancel=2", "cpu=.6 mem=.3 time=.2", .1),
     "bookless": area("sbatch=44 end=14 step=4 update=8 rareupdate=5 order=5 cancel=4 reserve=6 partition=5 node=3 tool=2",

@@ -16,6 +16,8 @@ struct stats_response_msg;
 
 int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 		 struct job_info_members *m, struct arena *mem);
+/* Clients before 23.11 write "gres:gpu:2" where later ones read "gres/gpu:2".  NULL ends the texts. */
+void fill_gres_spelling(const char **const *texts, enum wire_version client, struct arena *mem);
 void fill_node(const struct core *c, const struct node *n, uint16_t show_flags,
 	       enum wire_version v, struct node_info_members *m, struct arena *mem);
 void fill_part(const struct core *c, const struct part *p,

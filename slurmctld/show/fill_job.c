@@ -498,6 +498,19 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	return fill_times(c, j, m);
 }
 
+void fill_gres_spelling(const char **const *texts, enum wire_version client, struct arena *mem)
+{
+	for (; *texts && wire_version_in(client, SINCE(23_11)); texts++) {
+		char *text = **texts && strstr(**texts, "gres:") ? arena_strdup(mem, **texts) : NULL;
+
+		for (char *at = text; at && (at = strstr(at, "gres:")); at += 5)
+			if (at == text || at[-1] == ',')
+				at[4] = '/';
+		if (text)
+			**texts = text;
+	}
+}
+
 /* ---- as a view --------------------------------------------------------- */
 
 static bool jobs_at(const struct core *c, const struct job *j, struct view_record *at)
@@ -542,6 +555,8 @@ static int64_t jobs_fill(const struct core *c, const void *object, uint16_t flag
 
 	if (m->state_reason == FAIL_SIGNAL && HAS_NO_FAIL_SIGNAL >> v & 1)
 		m->state_reason = FAIL_LAUNCH;
+	fill_gres_spelling((const char **[]){ &m->cpus_per_tres, &m->mem_per_tres, &m->tres_per_job, &m->tres_per_node,
+					      &m->tres_per_socket, &m->tres_per_task, NULL }, v, mem);
 	return expires;
 }
 

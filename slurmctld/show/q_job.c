@@ -369,34 +369,10 @@ void rpc_q_job_state(struct ctld *c, struct request *r)
 
 /* ---- steps ------------------------------------------------------------- */
 
-/* Steps that every job of a kind has: shown, but nothing is kept of them. */
-static bool own_step(const struct core *c, const struct job *j, uint32_t id)
-{
-	if (!j->alloc || job_is_completing(j) ||
-	    !(job_is_running(j) || job_base(j) == JOB_SUSPENDED))
-		return false;
-	if (id == STEP_BATCH)
-		return j->batch && !het_is_part(j);
-	return c->conf->prologflags & PROLOG_FLAG_CONTAIN;
-}
-
 static void fill_own_step(const struct core *c, const struct job *j, uint32_t id,
 			  struct job_step_info_members *m, struct arena *mem)
 {
-	uint32_t nodes = id == STEP_BATCH ? 1 : j->alloc->node_count;
-	uint32_t *index = arena_alloc(mem, nodes * sizeof *index);
-	struct step s = {
-		.id = id, .het_comp = NO_VAL, .state = JOB_RUNNING, .uid = j->uid,
-		.num_tasks = nodes, .time_limit_min = INFINITE, .start_time = j->start_time,
-		.start_protocol = j->start_protocol, .node_count = nodes, .node = index,
-		.pre_sus_sec = j->run->pre_sus_sec,
-		.name = id == STEP_BATCH ? (char[]){ "batch" } : (char[]){ "extern" },
-	};
-
-	for (uint32_t i = 0; i < nodes; i++)
-		index[i] = id == STEP_BATCH ? job_batch_node(c, j) : j->alloc->share[i].node;
-	show_step(c, j, &s, m, mem);
-	m->name = id == STEP_BATCH ? "batch" : "extern";
+	show_step(c, j, show_own_step(c, j, id, mem), m, mem);
 	if (id == STEP_BATCH) {
 		m->container = job_str(j, JS_CONTAINER);
 		m->container_id = job_str(j, JS_CONTAINER_ID);
@@ -434,12 +410,14 @@ static uint32_t manager_show(const struct core *c, const struct job *j,
 
 /* sstat asks the nodes in the release of the step's srun, which may be one that it does not
  * know: nodes of ours speak its own as well. */
-static void step_speaks(struct job_step_info_members *m, enum wire_version client)
+static void step_for_client(struct job_step_info_members *m, struct request *r)
 {
 	enum wire_version v;
 
-	if (!wire_version_find(m->start_protocol_ver, &v) || !wire_stock_speaks(client, v))
-		m->start_protocol_ver = wire_version_number(client);
+	if (!wire_version_find(m->start_protocol_ver, &v) || !wire_stock_speaks(r->version, v))
+		m->start_protocol_ver = wire_version_number(r->version);
+	fill_gres_spelling((const char **[]){ &m->cpus_per_tres, &m->mem_per_tres, &m->tres_per_step, &m->tres_per_node,
+					      &m->tres_per_socket, &m->tres_per_task, NULL }, r->version, &r->mem);
 }
 
 void rpc_q_steps(struct ctld *c, struct request *r)
@@ -478,7 +456,7 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 				continue;
 			managers += manager_show(c->core, j, q, pass ? &m : NULL);
 			for (uint32_t id = STEP_EXTERN; id >= STEP_BATCH; id--) {
-				if (!own_step(c->core, j, id) ||
+				if (!shows_own_step(c->core, j, id) ||
 				    (q->step_id.step_id != NO_VAL && id != q->step_id.step_id))
 					continue;
 				if (!pass) {
@@ -487,8 +465,8 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 				}
 				wire_init(&job_step_info_members_desc,
 					  &m.job_steps[m.job_step_count]);
-				fill_own_step(c->core, j, id,
-					      &m.job_steps[m.job_step_count++], &r->mem);
+				fill_own_step(c->core, j, id, &m.job_steps[m.job_step_count], &r->mem);
+				step_for_client(&m.job_steps[m.job_step_count++], r);
 			}
 			for (const struct step *s = j->steps; s; s = s->next) {
 				if (q->step_id.step_id != NO_VAL && s->id != q->step_id.step_id)
@@ -501,7 +479,7 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 					  &m.job_steps[m.job_step_count]);
 				show_step(c->core, j, s, &m.job_steps[m.job_step_count],
 					  &r->mem);
-				step_speaks(&m.job_steps[m.job_step_count++], r->version);
+				step_for_client(&m.job_steps[m.job_step_count++], r);
 			}
 		}
 	}
@@ -536,7 +514,7 @@ static void container_steps_find(struct ctld *c, struct request *r, struct conta
 	for (const struct job *j = c->core->job_first; j; j = j->next) {
 		if (!j->alloc || (q->uid != AUTH_NOBODY && q->uid != NO_VAL && q->uid != j->uid) || choose(c->core, j, &w) != VIEW_SHOW)
 			continue;
-		if (own_step(c->core, j, STEP_BATCH) && streq(job_str(j, JS_CONTAINER_ID), q->container_id))
+		if (shows_own_step(c->core, j, STEP_BATCH) && streq(job_str(j, JS_CONTAINER_ID), q->container_id))
 			container_step_add(m, j, STEP_BATCH, NO_VAL);
 		for (const struct step *s = j->steps; s; s = s->next)
 			if (streq(s->container_id, q->container_id))

@@ -191,6 +191,8 @@ static bool end_word(uint32_t state, enum node_job_how how, uint32_t *out)
 		*out = 2;
 	else if (how == HOW_TERMINATE && state == JOB_STATE_PENDING)
 		*out = 3;
+	else if (how == HOW_TERMINATE && state == JOB_STATE_FAILED)
+		*out = 4;
 	else
 		return false;
 	return true;
@@ -226,7 +228,7 @@ static void step_end(struct daemon *d, const struct step *s, const struct req *q
 	if (!at_once && end_word(state, how, &word)) {
 		a = ask_new(d, STEPD_TIMELIMIT, 0);
 		a->q.signal = word;
-		a->q.text = how == HOW_TIMELIMIT && m ? arena_strdup(&a->mem, m->details) : NULL;
+		a->q.text = m && (how == HOW_TIMELIMIT || state == JOB_STATE_FAILED) ? arena_strdup(&a->mem, m->details) : NULL;
 	} else {
 		a = ask_new(d, STEPD_TERMINATE, 0);
 		a->q.signal = at_once ? SIGKILL : 0;

@@ -45,7 +45,8 @@ enum stepd_op {
 	STEPD_REATTACH,         /* body: REQUEST_REATTACH_TASKS */
 	STEPD_COMPLETE,         /* body: REQUEST_STEP_COMPLETE of a child in the reverse tree */
 	STEPD_NOTIFY,           /* text for the batch script's or srun's stderr */
-	STEPD_TIMELIMIT,        /* say why, then end it: text, with KILL_FULL_JOB, is more about it; signal: 0 time limit, 1 preempted, 2 node fail */
+	STEPD_TIMELIMIT,        /* say why, then end it: text, with KILL_FULL_JOB, is more about it; signal: 0 time limit, 1 preempted, 2 node fail,
+				 * 3 requeued, 4 the job has failed */
 	STEPD_SET_DEBUG,        /* flags: level */
 	STEPD_MANAGE,           /* extern step, the job's step manager: type, body: any of its requests */
 	STEPD_MEMORY,           /* the job has less memory now; flags: MB */

@@ -152,10 +152,10 @@ static enum err do_memory(struct step *s, uint64_t job_mb)
 static void do_timelimit(struct step *s, const struct stepd_request *q)
 {
 	static const uint32_t words[] = { WSIG_TIME_LIMIT, WSIG_PREEMPTED, WSIG_NODE_FAIL,
-					  WSIG_REQUEUED };
+					  WSIG_REQUEUED, WSIG_FAILURE };
 	bool said = s->cancel_said;
 
-	if (q->signal < 4)
+	if (q->signal < sizeof words / sizeof *words)
 		life_say_cancelled(s, words[q->signal]);
 	if (!said && s->cancel_said && q->text && q->flags & KILL_FULL_JOB)
 		log_error("*** REASON: %s ***", q->text);

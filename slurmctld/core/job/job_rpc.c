@@ -134,12 +134,14 @@ void rpc_batch_script(struct core *c, const struct core_event *ev, struct effect
 	const struct job *j = job_find(c, m->step_id.job_id);
 	struct effect *e;
 
+	if (j && het_is_part(j))        /* the components have one script */
+		j = het_leader(c, j);
 	if (!j) {
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 	} else if (!ev->caller.operator_ && !ev->caller.root_or_slurm &&
 		   ev->caller.uid != j->uid) {
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
-	} else if (!j->batch || het_is_part(j)) {
+	} else if (!j->batch) {
 		effect_reply_rc(out, ev, E_JOB_SCRIPT_MISSING);
 	} else {
 		e = effects_add(out, EFF_SCRIPT_REPLY);

@@ -8,6 +8,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
+#include "slurmctld/core/job/show.h"
 #include "slurmctld/core/state/past.h"
 #include "wire/proto/job.h"
 #include "wire/proto/step.h"
@@ -236,6 +237,8 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 	if (!job_is_running(j) || !j->alloc)
 		return E_TRANSITION_STATE_NO_UPDATE;    /* scancel asks again */
 	if (m->step_id.step_id == STEP_BATCH || m->step_id.step_id == STEP_EXTERN) {
+		if (!shows_own_step(c, j, m->step_id.step_id))
+			return E_INVALID_JOB_ID;
 		set = effects_bitset(out, c->node_count);
 		if (m->step_id.step_id == STEP_BATCH)
 			bitset_set(set, job_batch_node(c, j));
@@ -304,7 +307,7 @@ void rpc_cancel_step(struct core *c, const struct core_event *ev, struct effects
 	if (!j)
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 	else if (!job_may_act(c, ev, j))
-		effect_reply_rc(out, ev, E_USER_ID_MISSING);
+		effect_reply_rc(out, ev, wire_version_in(ev->caller.version, SINCE(25_05)) ? E_ACCESS_DENIED : E_USER_ID_MISSING);
 	else
 		effect_reply_rc(out, ev, steps_kill(c, j, m, ev->caller.uid, out));
 }

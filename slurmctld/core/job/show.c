@@ -127,6 +127,31 @@ void show_step(const struct core *c, const struct job *j, const struct step *s,
 	m->tres_per_task = s->tres_per_task;
 }
 
+bool shows_own_step(const struct core *c, const struct job *j, uint32_t id)
+{
+	if (!j->alloc || job_is_completing(j) || !(job_is_running(j) || job_base(j) == JOB_SUSPENDED))
+		return false;
+	if (id == STEP_BATCH)
+		return j->batch && !het_is_part(j);
+	return id == STEP_EXTERN && c->conf->prologflags & PROLOG_FLAG_CONTAIN;
+}
+
+struct step *show_own_step(const struct core *c, const struct job *j, uint32_t id, struct arena *mem)
+{
+	uint32_t nodes = id == STEP_BATCH ? 1 : j->alloc->node_count;
+	struct step *s = arena_alloc(mem, sizeof *s);
+
+	*s = (struct step){
+		.id = id, .het_comp = NO_VAL, .state = JOB_RUNNING, .uid = j->uid,
+		.num_tasks = nodes, .time_limit_min = INFINITE, .start_time = j->start_time,
+		.start_protocol = j->start_protocol, .node_count = nodes, .node = arena_alloc(mem, nodes * sizeof *s->node),
+		.pre_sus_sec = j->run->pre_sus_sec, .name = arena_strdup(mem, id == STEP_BATCH ? "batch" : "extern"),
+	};
+	for (uint32_t i = 0; i < nodes; i++)
+		s->node[i] = id == STEP_BATCH ? job_batch_node(c, j) : j->alloc->share[i].node;
+	return s;
+}
+
 /* How it holds its nodes: with others, with jobs of its kind, alone. */
 static uint32_t node_use(const struct job *j)
 {

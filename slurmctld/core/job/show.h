@@ -12,6 +12,10 @@ const char *show_nodes(const struct core *c, const struct bitset *nodes, struct 
 /* The same in the order of their numbers. */
 const char *show_nodes_in_order(const struct core *c, const struct bitset *nodes,
 				struct arena *mem);
+/* Steps that every job of a kind has, STEP_BATCH and STEP_EXTERN: shown, but nothing is kept of them. */
+bool shows_own_step(const struct core *c, const struct job *j, uint32_t id);
+/* One of these, in mem, without a layout. */
+struct step *show_own_step(const struct core *c, const struct job *j, uint32_t id, struct arena *mem);
 /* Both fill initialised structures, borrowing from the core. */
 void show_step(const struct core *c, const struct job *j, const struct step *s,
 	       struct job_step_info_members *m, struct arena *mem);

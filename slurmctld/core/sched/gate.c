@@ -48,9 +48,11 @@ static bool is_of_account(enum err access)
 static uint32_t part_nodes_refuse(const struct core *c, const struct job *j, const struct part *p)
 {
 	uint32_t min = gate_number(j->min_nodes), max = gate_number(j->max_nodes);
+	uint32_t each = value_or16(j->rare->ntasks_per_node, 0), filled = each ? (gate_number(j->num_tasks) + each - 1) / each : 0;
 
+	/* sbatch counts the nodes that the tasks fill, other users of libslurm do not */
 	if (p->max_nodes != INFINITE && p->max_nodes != NO_VAL &&
-	    !assoc_lifts(c, j, QOS_PART_MAX_NODES) && (min > p->max_nodes || max > p->max_nodes))
+	    !assoc_lifts(c, j, QOS_PART_MAX_NODES) && (min > p->max_nodes || (max ? max : filled) > p->max_nodes))
 		return WAIT_PART_NODE_LIMIT;
 	if (min > p->total_nodes)
 		return WAIT_PART_NODE_LIMIT;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/job/orders.h"
+#include "slurmctld/core/job/show.h"
 #include "slurmctld/core/place/steps.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/step/steps.h"
@@ -577,11 +578,28 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	step_ended(c, j, s, out);
 }
 
+/* libslurm asks for the layout of any step whose nodes its caller has not named: for its use and processes, or to signal it. */
+static const struct step *own_step_laid_out(const struct core *c, const struct job *j, uint32_t id, struct arena *mem)
+{
+	struct step *s = show_own_step(c, j, id, mem);
+	uint32_t *tid = arena_alloc(mem, s->node_count * sizeof *tid);
+
+	s->node_list = arena_strdup(mem, id == STEP_BATCH ? c->node[s->node[0]]->name : show_nodes(c, j->alloc->nodes, mem));
+	s->tasks = arena_alloc(mem, s->node_count * sizeof *s->tasks);
+	s->tids = arena_alloc(mem, s->node_count * sizeof *s->tids);
+	for (uint32_t i = 0; i < s->node_count; i++) {
+		tid[i] = i;
+		s->tasks[i] = 1;
+		s->tids[i] = &tid[i];
+	}
+	return s;
+}
+
 void rpc_step_layout(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct step_id_members *id = ev->body;
 	const struct job *j = job_find(c, id->job_id);
-	const struct step *s = j ? step_find(j, id) : NULL;
+	const struct step *s = !j ? NULL : shows_own_step(c, j, id->step_id) ? own_step_laid_out(c, j, id->step_id, &out->mem) : step_find(j, id);
 	struct step_layout *l;
 	struct err_text why;
 

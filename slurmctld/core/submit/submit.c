@@ -118,6 +118,8 @@ static void derive_size(struct draft *t)
 
 	if (t->num_tasks != NO_VAL)
 		t->bitflags |= JOB_NTASKS_SET;
+	if (d->cpus_per_task != NO_VAL16)       /* commands say so themselves, libslurm and slurmrestd do not */
+		t->bitflags |= JOB_CPUS_SET;
 	if (t->min_nodes == NO_VAL)
 		t->min_nodes = 1;
 	if (t->num_tasks == NO_VAL) {
@@ -197,6 +199,8 @@ static enum err check_request(struct core *c, struct draft *t)
 	if (rc != E_OK)
 		return rc;
 	if (d->array_inx && *d->array_inx) {
+		if (!t->batch)
+			return E_INVALID_ARRAY;
 		rc = array_parse(d->array_inx, c->conf->maxarraysize, &t->array);
 		if (rc != E_OK)
 			return rc;
@@ -276,8 +280,6 @@ static enum err check_job(struct core *c, struct draft *t)
 	bool external = d->bitflags & EXTERNAL_JOB;     /* resources that others than Slurm use */
 	enum err rc;
 
-	if (t->min_cpus == NO_VAL && d->min_nodes == NO_VAL && !d->req_nodes)
-		return E_JOB_MISSING_SIZE_SPECIFICATION;
 	if (external && d->script)
 		return E_INVALID_EXTERNAL_JOB;
 	if (t->batch && !d->script && !external)
@@ -375,8 +377,9 @@ static enum err check_nodes(struct core *c, struct draft *t)
 	bitset_free(exc);
 	if (rc == E_OK && t->max_nodes != NO_VAL && t->max_nodes && t->max_nodes < t->min_nodes)
 		rc = E_INVALID_NODE_COUNT;
-	/* its GPUs need more nodes than it has tasks */
-	if (rc == E_OK && t->d->tres_per_job && t->d->num_tasks && t->d->num_tasks < t->min_nodes && t->num_tasks < t->min_nodes)
+	/* it has more nodes than tasks: by its GPUs, or by its own word, which Slurm refuses from 26.05 on */
+	if (rc == E_OK && t->d->num_tasks && t->d->num_tasks < t->min_nodes && t->num_tasks < t->min_nodes &&
+	    (t->d->tres_per_job || (t->d->min_nodes == t->min_nodes && wire_version_in(t->ev->caller.version, SINCE(26_05)))))
 		rc = E_BAD_TASK_COUNT;
 	return rc == E_OK && !places_are_tasks(t) ? E_BAD_TASK_COUNT : rc;
 }

@@ -260,6 +260,19 @@ void submit_batch_enter(struct core *c, const struct job_desc_msg *d, struct job
 		submit_keep_script(d, j, out);
 }
 
+/* The field `immediate` of a batch job, which sbatch does not set: is there room now, beside the jobs ahead? */
+static bool would_start_now(struct core *c, const struct job *j)
+{
+	struct placement p = { 0 };
+	int64_t start = 0;
+	bool now = j->priority && !j->array && !(j->bitflags & JOB_DEPENDENT) && !assoc_may_try(c, j, j->part) &&
+		   sched_estimate(c, j, true, &c->scratch, &start, &p) == E_OK && start <= c->now &&
+		   !part_refuses(c, j, p.part ? p.part : j->part);
+
+	arena_reset(&c->scratch);
+	return now;
+}
+
 void rpc_submit_batch(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_desc_msg *d = ev->body;
@@ -269,7 +282,7 @@ void rpc_submit_batch(struct core *c, const struct core_event *ev, struct effect
 	struct job *j;
 
 	rc = submit_batch_prepare(c, ev, &j, &later, &why);
-	if (rc == E_OK && d->immediate && d->immediate != NO_VAL16) {
+	if (rc == E_OK && d->immediate && d->immediate != NO_VAL16 && !would_start_now(c, j)) {
 		job_free(j);
 		rc = E_CAN_NOT_START_IMMEDIATELY;
 	}

@@ -709,6 +709,8 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 	bool refused = false;
 	enum err rc = job_targets_of(c, d->job_id_str, &d->step_id, &mem, &t), *each;
 
+	if (rc == E_OK && !d->job_id_str)       /* a number is one record, also a leader's */
+		t.count = 1;
 	if (rc != E_OK && !t.missing) {
 		effect_reply_rc(out, ev, rc);
 		arena_fini(&mem);

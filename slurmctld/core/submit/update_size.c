@@ -197,6 +197,10 @@ enum err update_size(struct core *c, struct job *j, const struct change *k)
 			return E_INVALID_NODE_COUNT;
 		want.min_nodes = d->min_nodes;
 		want.max_nodes = max;
+	} else if (d->max_nodes != NO_VAL && d->max_nodes) {    /* no command sends it alone */
+		if (d->max_nodes < j->min_nodes)
+			return E_INVALID_NODE_COUNT;
+		want.max_nodes = d->max_nodes;
 	}
 	cpus_wanted(j, d, &want);
 	if (want.max_cpus && want.max_cpus != NO_VAL && want.max_cpus < want.min_cpus)
