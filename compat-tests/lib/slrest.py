@@ -56,12 +56,13 @@ def token(key, alg="HS256", kid=None, **claims):
 
 
 class Rest:
-    """One slurmrestd that serves one user on a socket."""
+    """One slurmrestd that serves one user on a socket: with the controller's part of the API, or that of the accounts."""
 
-    def __init__(self, c, auth="rest_auth/local", user="alice"):
+    def __init__(self, c, auth="rest_auth/local", user="alice", accounts=False):
+        self.part = "slurmdb" if accounts else "slurm"
         self.sock = c.path("shared", f"restd-{user}-{auth[10:]}")
         self.log = c.path("out", os.path.basename(self.sock))
-        api = f"openapi/{API}" if VER < (23, 11) else "openapi/slurmctld"
+        api = f"openapi/{API}" if VER < (23, 11) else "openapi/slurmdbd" if accounts else "openapi/slurmctld"
         env = {"SLURM_JWT": "daemon"} if auth.endswith("jwt") else None
         with open(self.log, "w") as log:
             self.p = c.popen(REL, ["/usr/sbin/slurmrestd", "-s", api, "-a", auth,
@@ -73,7 +74,7 @@ class Rest:
     def ask(self, method, path, body=None, **headers):
         """(status, what came)"""
         data = json.dumps(body).encode() if body is not None else b""
-        head = [f"{method} /slurm/{API}/{path} HTTP/1.1", "Host: x", "Accept: application/json",
+        head = [f"{method} /{self.part}/{API}/{path} HTTP/1.1", "Host: x", "Accept: application/json",
                 "Content-Type: application/json", f"Content-Length: {len(data)}"]
         head += [f"X-SLURM-USER-{k.upper()}: {v}" for k, v in headers.items()]
         with socket.socket(socket.AF_UNIX) as s:
@@ -93,7 +94,7 @@ class Rest:
             end = got.find(b"\r\n\r\n")
             if want is None and end >= 0:
                 want = end + 4 + next((int(x.split(b":")[1]) for x in got[:end].split(b"\r\n")
-                                       if x.lower().startswith(b"content-length:")), 1 << 30)
+                                       if x.lower().startswith(b"content-length:")), 0 if got[9:12] == b"304" else 1 << 30)
         head, _, text = got.partition(b"\r\n\r\n")
         try:
             return int(head.split()[1]), json.JSONDecoder().raw_decode(text.decode())[0]

@@ -435,6 +435,6 @@ enum err account_remove(struct request *r)
 			 arena_printf(r->mem, "name in('%s')", name[i]), NULL);
 		answer_name(r, name[i]);
 	}
-	answer_end(r, rc);
+	answer_end(r, n ? rc : (uint32_t)E_NO_CHANGE_IN_DATA);     /* an empty list without a code crashes slurmrestd */
 	return e;
 }

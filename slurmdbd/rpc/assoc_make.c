@@ -16,6 +16,11 @@ static const char *or_empty(const char *s)
 	return s ? s : "";
 }
 
+static const char *or_none(const char *s)
+{
+	return s && *s ? s : NULL;
+}
+
 /* "1","2" becomes ",1,2," and "+1","-2" the same in the column of changes. */
 static void qos_set(struct request *r, struct slurmdb_assoc_rec *rec, struct words *info)
 {
@@ -202,6 +207,9 @@ enum err assoc_add(struct request *r)
 	for (uint32_t i = 0; i < m->count && !e; i++) {
 		struct slurmdb_assoc_rec rec = m->list[i];
 
+		/* slurmrestd passes on the empty texts with which it shows an account's own association */
+		rec.user = or_none(rec.user);
+		rec.parent_acct = or_none(rec.parent_acct);
 		if (!rec.cluster || !rec.cluster[0] || !rec.acct || !rec.acct[0])
 			e = E_FAIL;
 		else

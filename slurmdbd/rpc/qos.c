@@ -355,7 +355,7 @@ enum err qos_remove(struct request *r)
 		change_add(r->changes, CHANGE_REMOVE_QOS, &f.v[i]);
 		answer_name(r, f.v[i].name);
 	}
-	answer_end(r, 0);
+	answer_end(r, f.count ? 0 : (uint32_t)E_NO_CHANGE_IN_DATA);
 	return E_OK;
 }
 

@@ -600,6 +600,6 @@ enum err user_remove(struct request *r)
 			 NULL);
 		answer_name(r, name[i]);
 	}
-	answer_end(r, rc);
+	answer_end(r, n ? rc : (uint32_t)E_NO_CHANGE_IN_DATA);
 	return e;
 }
