@@ -62,6 +62,10 @@ def fields():
     wait_state(j, "RUNNING", c=c)
     same(job(j, c=c)["NumCPUs"], "2", "cpus_per_task goes before DefCpuPerGPU")
     away(j, submit("immediate=1"), submit("overcommit=0"))
+    if OURS:                        # stock refuses it, and with it slurm-drmaa's --gres
+        j = submit("priority=0 tres_per_node=gpu:2")
+        same(job(j, c=c)["TresPerNode"].strip(), f"{GRES}gpu:2", "a gres that is not called one is one for limits and steps, too")
+        away(j)
     call("submit immediate=1 priority=0", "immediate, but held", err="Job can not start immediately")
     call("allocate array_inx=0-2", "an array needs a script", err="Invalid job array specification")
     if REL >= "26.05":

@@ -6,6 +6,7 @@ import re
 
 from rarer import rows
 
+SUBMIT = {call: (f"./call {call}", "") for call in ("submit", "allocate", "will_run")}
 OPTIONS = {name: rows(text) for name, text in {
     "rawpart": "partition=main partition=main partition=short partition=shared partition=short,main partition=",
     "rawsize": """
@@ -16,7 +17,7 @@ min_nodes=1 max_nodes=1 ntasks_per_node=4 cpus_per_task=2 min_cpus=8\nnum_tasks=
     "rawmemory": "pn_min_memory=1000 pn_min_memory=0 pn_min_memory=12000 mem_per_cpu=300 mem_per_cpu=3000 mem_per_cpu=0",
     "rawgpu": """
 partition=gpu tres_per_node=gres/gpu:{1-4}\npartition=gpu tres_per_job=gres/gpu:{1-6}\npartition=gpu tres_per_node=gres:gpu:2
-partition=learn tres_per_node=gres/gpu:a100:1\npartition=gpu tres_per_task=gres/gpu:1\npartition=gpu tres_per_node=gpu:1
+partition=learn tres_per_node=gres/gpu:a100:1\npartition=learn tres_per_job=gres/gpu:{1-5}\npartition=gpu tres_per_task=gres/gpu:1\npartition=gpu tres_per_node=gpu:1
 partition=gpu tres_per_job=gres/gpu:2 cpus_per_tres=gres/gpu:3\npartition=gpu tres_per_job=gres/gpu:2 mem_per_tres=gres/gpu:900""",
     "rawmore": """
 shared=0\nshared=1\nshared=2\ncontiguous=1\novercommit=1\novercommit=0\ntask_dist=1\ntask_dist=2\nthreads_per_core=1\nntasks_per_core=1\nntasks_per_socket=2

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 
 import composed
 import dials
+import library
 import pinning
 import rarer
 import ways
@@ -77,11 +78,11 @@ class Stream:
     def submit(self, kind: str, seen: Seen) -> str:
         """A submission."""
         draw, self.jobs = self.random, self.jobs + 1
-        gpu = draw.random() < self.area.gpu
+        gpu, called = draw.random() < self.area.gpu, kind in library.SUBMIT
         words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
-        words = words[bool({"inpart", "anywhere", "host", "gpuhost", "rawpart"} & set(self.area.options)):]       # these pools name the partition
+        words = words[bool({"inpart", "anywhere", "host", "gpuhost"} & set(self.area.options)):] * (not called)       # these pools name the partition
         for pool, chance in self.area.options.items():
-            if draw.random() < chance:
+            if draw.random() < chance and called == (pool in library.OPTIONS):
                 words.append(draw.choice(OPTIONS[pool]))
         words.sort(key=lambda w: w.startswith(":"))         # parts of heterogeneous jobs come last
         name = "" if any("-J " in w for w in words) else f"-J j{self.jobs} "

@@ -182,8 +182,7 @@ TYPED |= {"rareupdate": TYPED["update"], "rarelimit": TYPED["limit"], "ofsteps":
           "intime": "root# ", **dict.fromkeys(("edit", "pass", "away", "power", "client", "failure", "trigger", "minutes", "joiner", "turn", "swap"), "")}
 # How a job is asked for, and what follows its options.  Who would wait gives up at once, or does so behind the user's back.
 SUBMIT = {"sbatch": ("sbatch", "job.sh"), "srun": ("srun -I", "./task.sh"), "salloc": ("salloc -I --no-shell", ""),
-          "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh"),
-          **{call: (f"./call {call}", "") for call in ("submit", "allocate", "will_run")}}
+          "srunning": ("./behind.sh srun", "sleep 900"), "sallocing": ("./behind.sh salloc", "./job.sh"), **library.SUBMIT}
 
 
 class Area(NamedTuple):
@@ -280,7 +279,7 @@ AREAS = {
     "claims": area("sbatch=26 end=14 claim=54 cancel=6", "cpu=.4 reserved=.6 time=.2", .35),
     "shifts": area("sbatch=34 shift=56 cancel=10", "cpu=.5 time=.5 when=.8"),
     "contests": area("sbatch=52 end=36 turn=12", "anyqos=.6 anywhere=.55", 0)._replace(panels=dials.CONTESTS),
-    "fields": area("submit=52 allocate=8 will_run=6 end=26 step=4 cancel=4", "rawpart=.4 rawsize=.85 rawmemory=.3 rawgpu=.2 rawmore=.6 rawscript=.08", 0),
+    "fields": area("submit=60 allocate=8 will_run=6 end=30 step=8 cancel=4", "rawpart=.4 rawsize=.85 rawmemory=.3 rawgpu=.2 rawmore=.6 rawscript=.08", 0),
     "calls": area("sbatch=22 salloc=4 end=6 beside=10 call=32 stepcall=20 rootcall=8", "cpu=.5 array=.2 het=.1 when=.25", 0),
     "trees": area("tree=100", ""),
     "swaps": area("sbatch=40 end=12 swap=14 step=4 update=4 order=4 cancel=2", "cpu=.6 mem=.3 time=.2", .1),

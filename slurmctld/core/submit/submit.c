@@ -716,10 +716,14 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 		.num_tasks = d->num_tasks, .time_limit = d->time_limit, .mem = d->pn_min_memory,
 		.cpus_per_task = d->cpus_per_task, .why = why,
 	};
+	const char **tres[] = { &own.cpus_per_tres, &own.mem_per_tres, &own.tres_per_job, &own.tres_per_node, &own.tres_per_socket,
+				&own.tres_per_task };
 	enum err rc = submit_valid_id(ev, d, &t.uid, &t.gid);
 	struct arena mem = { 0 };
 	struct job *j = NULL;
 
+	for (size_t i = 0; i < sizeof tres / sizeof *tres; i++)
+		*tres[i] = tres_named(*tres[i], ev->caller.version, &mem);
 	/* The credential's host, whatever the request says: AllocNodes= of a
 	 * partition rests on it. */
 	t.alloc_node = ev->caller.host;

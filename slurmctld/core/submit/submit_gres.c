@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/submit/submit_i.h"
+#include "wire/base/strbuf.h"
 
 static bool gres_set16(uint16_t v)
 {
@@ -213,4 +214,32 @@ enum err gres_shape_settle(struct core *c, const struct gres_texts *x, struct gr
 	}
 	free(need);
 	return rc;
+}
+
+bool tres_is_named(const char *text)
+{
+	static const char *const known[] = { "gres", "cpu", "mem", "license", "node", "billing", "bb" };
+	size_t n = text ? strcspn(text, "/:=") : 0;
+
+	for (size_t i = 0; n && i < sizeof(known) / sizeof(*known); i++)
+		if (strlen(known[i]) == n && strncmp(text, known[i], n) == 0)
+			return true;
+	return !n;
+}
+
+const char *tres_named(const char *text, enum wire_version client, struct arena *mem)
+{
+	struct strbuf b = { 0 };
+	const char *named;
+
+	if (!text || !*text || !strcasecmp(text, "none"))
+		return text;
+	for (const char *p = text; *p; p += strcspn(p, ","), p += *p == ',') {
+		strbuf_sep(&b, ",");
+		strbuf_printf(&b, "%s%.*s", *p == ',' || tres_is_named(p) ? "" : wire_version_in(client, SINCE(23_11)) ? "gres/" : "gres:",
+			      (int)strcspn(p, ","), p);
+	}
+	named = arena_strdup(mem, b.s);
+	strbuf_fini(&b);
+	return named;
 }

@@ -31,18 +31,6 @@ bool update_asks_gres(const struct job_desc_msg *d)
 	       d->tres_per_socket || d->tres_per_task;
 }
 
-/* "gpu:2" is no TRES, "gres/gpu:2" is. */
-static bool tres_is_named(const char *text)
-{
-	static const char *const known[] = { "gres", "cpu", "mem", "license", "node", "billing", "bb" };
-	size_t n = text ? strcspn(text, "/:=") : 0;
-
-	for (size_t i = 0; n && i < sizeof(known) / sizeof(*known); i++)
-		if (strlen(known[i]) == n && strncmp(text, known[i], n) == 0)
-			return true;
-	return !n;
-}
-
 static bool has_tasks_per_gpu(const struct job *j)
 {
 	return j->rare->ntasks_per_tres && j->rare->ntasks_per_tres != NO_VAL16;
