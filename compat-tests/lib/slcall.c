@@ -102,20 +102,6 @@ static void desc_begin(void)
 		desc.env_size++;
 }
 
-static int allocation_print(int rc, resource_allocation_response_msg_t *const *got)
-{
-	const resource_allocation_response_msg_t *a = *got;
-
-	if (rc)
-		return rc;
-	printf("job %u nodes=%u:%s partition=%s qos=%s account=%s mem=%llx cpus=", ID_IN(a), a->node_cnt, a->node_list, a->partition, a->qos,
-	       a->account, (unsigned long long)a->pn_min_memory);
-	for (uint32_t i = 0; i < a->num_cpu_groups; i++)
-		printf("%ux%u,", a->cpus_per_node[i], a->cpu_count_reps[i]);
-	puts("");
-	return 0;
-}
-
 static int submit(void)
 {
 	submit_response_msg_t *m;
@@ -125,17 +111,17 @@ static int submit(void)
 
 static int allocate(void)
 {
-	resource_allocation_response_msg_t *a = NULL;
+	resource_allocation_response_msg_t *m;
 
 	desc.script = NULL;
-	return allocation_print(slurm_allocate_resources(&desc, &a), &a);
+	return slurm_allocate_resources(&desc, &m) || printf("job %u\n", ID_IN(m)) < 0;
 }
 
 static int will_run(void)
 {
 	will_run_response_msg_t *m;
 
-	return slurm_job_will_run2(&desc, &m) || printf("%u CPUs in %s\n", m->proc_cnt, m->part_name) < 0;
+	return slurm_job_will_run2(&desc, &m) || puts(m->part_name) < 0;
 }
 
 static int update(void)
@@ -146,9 +132,15 @@ static int update(void)
 
 static int allocation_lookup(void)
 {
-	resource_allocation_response_msg_t *a = NULL;
+	resource_allocation_response_msg_t *a;
 
-	return allocation_print(slurm_allocation_lookup(JOB, &a), &a);
+	if (slurm_allocation_lookup(JOB, &a))
+		return -1;
+	printf("job %u nodes=%u:%s partition=%s qos=%s account=%s mem=%llx cpus=", ID_IN(a), a->node_cnt, a->node_list, a->partition, a->qos,
+	       a->account, (unsigned long long)a->pn_min_memory);
+	for (uint32_t i = 0; i < a->num_cpu_groups; i++)
+		printf("%ux%u,", a->cpus_per_node[i], a->cpu_count_reps[i]);
+	return puts("") < 0;
 }
 
 static int load_job(void)

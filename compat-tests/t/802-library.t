@@ -62,14 +62,21 @@ def fields():
     wait_state(j, "RUNNING", c=c)
     same(job(j, c=c)["NumCPUs"], "2", "cpus_per_task goes before DefCpuPerGPU")
     away(j, submit("immediate=1"), submit("overcommit=0"))
-    if OURS:                        # stock refuses it, and with it slurm-drmaa's --gres
+    if OURS:                        # stock refuses the first, which is slurm-drmaa's --gres, and gives the second 2 CPUs
         j = submit("priority=0 tres_per_node=gpu:2")
         same(job(j, c=c)["TresPerNode"].strip(), f"{GRES}gpu:2", "a gres that is not called one is one for limits and steps, too")
+        away(j)
+        j = submit("min_cpus=3 cpus_per_task=2")
+        wait_state(j, "RUNNING", c=c)
+        same([job(j, c=c)[key] for key in ("NumNodes", "NumCPUs")], ["1", "4"], "CPUs are counted up to whole tasks")
         away(j)
     call("submit immediate=1 priority=0", "immediate, but held", err="Job can not start immediately")
     call("allocate array_inx=0-2", "an array needs a script", err="Invalid job array specification")
     if REL >= "26.05":
         call("submit num_tasks=1 min_nodes=2", "more nodes than tasks", err="Task count specification invalid")
+        j = submit("partition=one num_tasks=2 ntasks_per_node=1")
+        ok(wait_for(lambda: job(j, c=c)["Reason"] == "PartitionNodeLimit"), "tasks fill more nodes than the partition allows", job(j, c=c)["Reason"])
+        away(j)
     if REL >= "24.11":
         j = submit("priority=0 tres_per_node=gres:gpu:1")
         same(job(j, c=c)["TresPerNode"].strip(), "gres/gpu:1", "gres are shown as this release writes them")

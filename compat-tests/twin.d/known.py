@@ -914,8 +914,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
-    Better(ANY, r"-J (j\d+) .*-q( |$)(?![a-z]+\b(?![.=_]))", "Invalid qos specification", r"\1", "a program sends an empty text for no QOS"),
-    Better(ANY, r"-J (j\d+) .*tres_per_node=gpu:", r"Invalid Trackable RESource|Invalid generic resource", r"\1", "programs for earlier releases name gres so"),
+    Better(ANY, r"-J (j\d+) .*(min_cpus=|-n)\d.* -p learn ", "CPU count per node can not", r"\1",
+           "a program names more CPUs than DefCpuPerGPU comes to: stock refuses what it grants to sbatch"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun ", "More processors requested|Requested nodes are busy", r"\1",
            "stock takes idle threads off CPUs that are whole cores already, and refuses a job's own tasks", f"(CR_CPU|b1 CPUs=8).*{ONE_THREAD}"),
     Better(ANY, rf"in \{{(j\d+)\S*\}}: srun .*{ONE_THREAD}", "More processors requested|Requested nodes are busy", r"\1", "the same", "b1 CPUs=8"),
@@ -1035,6 +1035,7 @@ BETTER: tuple[Better, ...] = (
            "each node of the job has a GPU and room for a task: stock refuses a step on fewer of them"),
 )
 APART: tuple[Apart, ...] = (
+    Apart(ANY, r" min_cpus=.* -O ", "AllocTRES", ".+", ".+", "a program names CPUs and overcommits: stock gives one a node, ours those that were named"),
     Apart(ANY, f"-wa2,b1 --exclusive .*{ONE_THREAD}", r"on \w+ Mem|env SLURM_CPUS_ON_NODE|JobState", r"\d+|PENDING", r"\d+|RUNNING",
           "on whole nodes with unequal cores stock counts twice the CPUs of one, and half those of the other"),
     Apart(ANY, r"^(?!.* -n\d).* -c[3-7] ", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole sockets: stock gives memory for its tasks alone where these fill the node",

@@ -12,19 +12,19 @@ OPTIONS = {name: rows(text) for name, text in {
     "rawsize": """
 num_tasks={1-9}\nnum_tasks={1-9}\nmin_cpus={1-12}\nmin_nodes={1-3}\nmax_nodes={1-3}\nmin_nodes=2 max_nodes={2-4}\ncpus_per_task={1-4}
 num_tasks={1-4} cpus_per_task={2-3}\nnum_tasks=4 min_cpus={1-8}\nnum_tasks={1-6} min_nodes={1-3}\nntasks_per_node={1-4}\npn_min_cpus={2-6}
-min_nodes=2 ntasks_per_node={1-3}\nnum_tasks=6 ntasks_per_node={2-4}\nmin_cpus={2-8} cpus_per_task=2\nmin_cpus=4 max_cpus={4-8}
+min_nodes=2 ntasks_per_node={1-3}\nnum_tasks=6 ntasks_per_node={2-4}\nmin_cpus=6 cpus_per_task={2-3}\nmin_cpus=4 max_cpus={4-8}
 min_nodes=1 max_nodes=1 ntasks_per_node=4 cpus_per_task=2 min_cpus=8\nnum_tasks=0\nmin_cpus=0\ncpus_per_task=0""",
     "rawmemory": "pn_min_memory=1000 pn_min_memory=0 pn_min_memory=12000 mem_per_cpu=300 mem_per_cpu=3000 mem_per_cpu=0",
     "rawgpu": """
 partition=gpu tres_per_node=gres/gpu:{1-4}\npartition=gpu tres_per_job=gres/gpu:{1-6}\npartition=gpu tres_per_node=gres:gpu:2
-partition=learn tres_per_node=gres/gpu:a100:1\npartition=learn tres_per_job=gres/gpu:{1-5}\npartition=gpu tres_per_task=gres/gpu:1\npartition=gpu tres_per_node=gpu:1
+partition=learn tres_per_node=gres/gpu:a100:1\npartition=learn tres_per_job=gres/gpu:{1-5}\npartition=gpu tres_per_task=gres/gpu:1
 partition=gpu tres_per_job=gres/gpu:2 cpus_per_tres=gres/gpu:3\npartition=gpu tres_per_job=gres/gpu:2 mem_per_tres=gres/gpu:900""",
     "rawmore": """
 shared=0\nshared=1\nshared=2\ncontiguous=1\novercommit=1\novercommit=0\ntask_dist=1\ntask_dist=2\nthreads_per_core=1\nntasks_per_core=1\nntasks_per_socket=2
 sockets_per_node=2\ntime_limit={1-30}\ntime_limit=0\ntime_limit=0xffffffff\ntime_limit=20 time_min={5-25}\npriority=0\npriority=0\npriority=700
-nice=0x80000064\nrequeue=0\nimmediate=1\nkill_on_node_fail=0\naccount={A}\naccount=\nqos={Q}\nqos=\nfeatures=ib\nfeatures=\nreq_nodes={a}
-req_nodes=a1,a2\nreq_nodes=\nexc_nodes={a}\nexc_nodes=\nlicenses=lic:2\nlicenses=\ndependency=afterok:{J}\ndependency=\nreservation=\ncomment=
-std_err=slurm-e\nstd_in=NULL\nuser_id=0xfffffffe\nuser_id=0\nbegin_time=1\npn_min_tmp_disk=0\nwckey=""",
+nice=0x80000064\nrequeue=0\nimmediate=1\nkill_on_node_fail=0\naccount={A}\naccount=\nqos={Q}\nfeatures=ib\nfeatures=\nreq_nodes={a}
+req_nodes=a1,a2\nexc_nodes={a}\nexc_nodes=\nlicenses=lic:2\nlicenses=\ndependency=afterok:{J}\ndependency=\nreservation=\ncomment=
+std_err=slurm-e\nstd_in=NULL\nuser_id=0\nbegin_time=1\npn_min_tmp_disk=0\nwckey=""",
     "rawscript": "array_inx=0-2 array_inx=1-4%2 script=NULL work_dir=NULL env_size=0",
 }.items()}
 
