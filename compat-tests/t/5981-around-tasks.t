@@ -61,7 +61,8 @@ def binding():
 
 def many_masks():
     r = run(["script", "-qec", "srun -n380 -O --mem=500 --cpu-bind=v --pty echo hi", "/dev/null"], c=c, timeout=100)
-    same(r.out.count("cpu-bind="), 380, "more lines about binding than a terminal holds", r.err)
+    # script sends the end of its input to the terminal, which echoes it in the middle of some line
+    same(r.out.replace("^@", "").count("cpu-bind="), 380, "more lines about binding than a terminal holds", r.err)
     if len(os.sched_getaffinity(0)) > 1:
         r = run("srun -n2 --exclusive --cpu-bind=v,mask_cpu:0,1 true", c=c)
         same((r.err.count(" set"), "FAILED" in r.err), (2, False), "a mask of 0 is all that the step has", r)

@@ -93,7 +93,7 @@ def cancelled_while_away():
         c = with_programs(PrologFlags=flags)
         c.kill("c1")
         j = sbatch("-p normal -w c1 -o out", wrap="echo", c=c)
-        wait_state(j, "RUNNING", c=c)
+        same(wait_state(j, "RUNNING", c=c), "RUNNING", "a job starts on a node that is not missed yet", slurp(c.path("log", "slurmctld.log"))[-2000:])
         run(f"scancel {j}", c=c)
         time.sleep(1)
         c.start_node("c1")
