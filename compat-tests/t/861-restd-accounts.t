@@ -28,6 +28,9 @@ def accounts():
          "and its association, which has an empty user")
     if OURS:        # stock loses the parent
         same(shown("parentname"), ["ops"], "below its parent")
+        r.ask("POST", "accounts", {"accounts": [{"name": "chem", "description": "d", "organization": "o",
+                                                 "associations": [{"account": "chem", "cluster": "linux", "user": "", "partition": ""}]}]})
+        same(run("sacctmgr -nP show assoc account=chem format=parentname", c=c).out, "root\n", "an account comes with its association")
     r.ask("POST", "users", {"users": [{"name": "bob"}]})
     r.ask("POST", "associations", {"associations": [{"account": "phys", "cluster": "linux", "user": "bob", "parent_account": "phys"}]})
     same(sorted(shown("user")), ["", "bob"], "a user gets one there")

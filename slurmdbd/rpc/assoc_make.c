@@ -16,11 +16,6 @@ static const char *or_empty(const char *s)
 	return s ? s : "";
 }
 
-static const char *or_none(const char *s)
-{
-	return s && *s ? s : NULL;
-}
-
 /* "1","2" becomes ",1,2," and "+1","-2" the same in the column of changes. */
 static void qos_set(struct request *r, struct slurmdb_assoc_rec *rec, struct words *info)
 {
@@ -117,10 +112,19 @@ static enum err made_tell(struct request *r, const struct slurmdb_assoc_rec *rec
 	return E_OK;
 }
 
+/* slurmrestd passes on the empty texts with which it shows an account's own association. */
+static const char *parent_settle(struct slurmdb_assoc_rec *rec)
+{
+	if (rec->user && *rec->user)
+		return rec->acct;
+	rec->user = rec->partition = NULL;
+	return rec->parent_acct && *rec->parent_acct ? rec->parent_acct : "root";
+}
+
 enum err assoc_make(struct request *r, struct slurmdb_assoc_rec *rec)
 {
+	const char *parent = parent_settle(rec);
 	bool root = !rec->user && streq(rec->acct, "root");
-	const char *parent = rec->user ? rec->acct : rec->parent_acct ? rec->parent_acct : "root";
 	struct slurmdb_assoc_rec above;
 	struct words info = { .mem = r->mem };
 	struct query q;
@@ -207,9 +211,6 @@ enum err assoc_add(struct request *r)
 	for (uint32_t i = 0; i < m->count && !e; i++) {
 		struct slurmdb_assoc_rec rec = m->list[i];
 
-		/* slurmrestd passes on the empty texts with which it shows an account's own association */
-		rec.user = or_none(rec.user);
-		rec.parent_acct = or_none(rec.parent_acct);
 		if (!rec.cluster || !rec.cluster[0] || !rec.acct || !rec.acct[0])
 			e = E_FAIL;
 		else

@@ -578,7 +578,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	step_ended(c, j, s, out);
 }
 
-/* libslurm asks for the layout of any step whose nodes its caller has not named: for its use and processes, or to signal it. */
+/* libslurm asks for the layout of any step whose nodes its caller has not named, to find its use and processes. */
 static const struct step *own_step_laid_out(const struct core *c, const struct job *j, uint32_t id, struct arena *mem)
 {
 	struct step *s = show_own_step(c, j, id, mem);
