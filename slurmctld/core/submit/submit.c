@@ -131,7 +131,8 @@ static void derive_size(struct draft *t)
 	if (d->overcommit != NO_VAL8)
 		return;
 	/* whole tasks, where a program has named CPUs alone */
-	if (t->num_tasks == NO_VAL && t->min_cpus < NO_VAL - NO_VAL16 && value_or16(d->cpus_per_task, 0) && t->min_cpus % d->cpus_per_task)
+	if (t->num_tasks == NO_VAL && !(d->bitflags & JOB_CPUS_SET) && t->min_cpus < NO_VAL - NO_VAL16 &&
+	    value_or16(d->cpus_per_task, 0) && t->min_cpus % d->cpus_per_task)
 		t->min_cpus += d->cpus_per_task - t->min_cpus % d->cpus_per_task;
 	if (t->min_cpus != NO_VAL && (t->num_tasks == NO_VAL || t->num_tasks <= t->min_cpus))
 		return;
