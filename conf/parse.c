@@ -134,8 +134,7 @@ static int word_find(enum line_kind kind, const struct keyvalue *kv)
 	for (int i = 0; i < kinds[kind].count; i++) {
 		const char *w = kinds[kind].words[i];
 
-		if (strlen(w) == kv->key_len &&
-		    strncasecmp(w, kv->key, kv->key_len) == 0)
+		if (strncasecmp(w, kv->key, kv->key_len) == 0 && !w[kv->key_len])
 			return i;
 	}
 	return -1;

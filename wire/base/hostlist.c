@@ -470,10 +470,29 @@ static int run_cmp(const void *va, const void *vb)
 	return (a->lo > b->lo) - (a->lo < b->lo);
 }
 
+static bool is_digit(char ch)
+{
+	return ch >= '0' && ch <= '9';
+}
+
+/* Do the names differ in nothing but a number at their end, of one width?  Such are in the order of their bytes. */
+static bool are_siblings(const char *a, const char *b)
+{
+	while (*a && *a == *b)
+		a++, b++;
+	while (is_digit(*a) && is_digit(*b))
+		a++, b++;
+	return !*a && !*b;
+}
+
 int hostlist_name_cmp(const char *a, const char *b)
 {
-	struct run ra = run_of(a), rb = run_of(b);
+	struct run ra, rb;
 
+	if (are_siblings(a, b))
+		return strcmp(a, b);
+	ra = run_of(a);
+	rb = run_of(b);
 	return run_cmp(&ra, &rb);
 }
 

@@ -140,6 +140,27 @@ static void spans(void)
 	ok(joined && !wrong, "lists from spans are those from names (%u differ)", wrong);
 }
 
+/* Pairs are compared by a shorter way than lists are sorted. */
+static void order_of_pairs(void)
+{
+	static const char *const all[] = { "7", "8", "m2", "n", "n1", "n9", "n10", "n19", "n20", "n100", "n1a", "n1b", "n1b2", "n2a",
+					   "n2b1", "n9x", "n10x", "n1000000000000000000", "n9000000000000000000" };
+	enum { N = sizeof(all) / sizeof(*all) };
+	uint32_t wrong = 0;
+
+	for (uint32_t i = 0; i < N; i++)
+		for (uint32_t k = 0; k < N; k++) {
+			const char *const pair[] = { all[i], all[k] };
+			char *given = hostlist_compress(pair, 2), *sorted = hostlist_compress_sorted(pair, 2);
+			int order = hostlist_name_cmp(all[i], all[k]);
+
+			wrong += i == k ? order != 0 : !order || (order < 0) != streq(given, sorted);
+			free(given);
+			free(sorted);
+		}
+	ok(!wrong, "two names are in the order of a sorted list (%u are not)", wrong);
+}
+
 /* Spans are found a word at a time. */
 static void ends_of_runs(void)
 {
@@ -187,6 +208,7 @@ int main(void)
 			   &mem, &names, &count, NULL) != E_OK,
 	   "one more is too many");
 	spans();
+	order_of_pairs();
 	ends_of_runs();
 	arena_fini(&mem);
 	return tap_done();
