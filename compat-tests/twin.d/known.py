@@ -945,7 +945,7 @@ BETTER: tuple[Better, ...] = (
            "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
     Better(ANY, r"sbatch -J (\w+) .*-n\d+ -C '\w+\*\d'", "Requested nodes are busy", r"\1",
            "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
-    Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*(--ntasks-per-node=3 -n4|-n[1-4] .*--ntasks-per-node=5|-n3 .*--ntasks-per-node=4)",
+    Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*(--ntasks-per-node=3 -n4|-n[1-4] .*--ntasks-per-node=5|-n3 .*--ntasks-per-node=4|-n6 .*--ntasks-per-node=[45])",
            "Requested node configuration is not available", r"\1",
            "with GPUs for the whole job the last node may not have fewer tasks on stock"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gpus=0", "More processors requested", r"\1",
