@@ -47,9 +47,19 @@ static bool is_of_devices(const struct resv *r)
 	return r->flags & RESV_MAINT && r->gres && r->core_text;
 }
 
+/* Whole nodes may be reserved where cores are already.  The jobs of those cores then stay away, so somebody must have them. */
+static bool has_whole_nodes_over(const struct resv *own, const struct resv *r)
+{
+	return r->core_text && !(r->flags & RESV_OVERLAP) && !own->core_text && !(own->flags & (RESV_FLEX | RESV_ANY_NODES));
+}
+
 bool resv_goes_over(const struct resv *own, const struct resv *r)
 {
-	return own && (r == own || own->flags & RESV_MAINT || (own->flags & RESV_OVERLAP && !(r->flags & RESV_MAINT)));
+	if (!own)
+		return false;
+	if (r == own || own->flags & RESV_MAINT)
+		return true;
+	return !(r->flags & RESV_MAINT) && (own->flags & RESV_OVERLAP || has_whole_nodes_over(own, r));
 }
 
 static enum resv_answer window_own(const struct core *c, const struct job *j, const struct part *p,
