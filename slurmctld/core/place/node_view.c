@@ -71,19 +71,59 @@ static void view_socket_limit(struct core *c, const struct requirements *r, cons
 	v->used = used;
 }
 
+static uint32_t cores_left(uint32_t max_cpus, const struct node *n, uint32_t had)
+{
+	uint32_t most = value_or(max_cpus, INFINITE) / node_tpc(n);
+
+	return most > had ? most - had : 0;
+}
+
+/* The limits count cores, however many jobs share them.  A job that may join others of its partition finds their
+ * cores open, and of the rest as many as the limits leave.  own: the partition's; those that it may join are taken out. */
+static void view_joining(struct core *c, const struct requirements *r, const struct node *n, struct bitset *own,
+			 struct core_view *v)
+{
+	uint32_t cps = n->cores_per_socket, in_node = cores_left(r->max_cpus_node, n, bitset_count(own));
+	struct bitset *beyond = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
+	bool joins = false;
+
+	bitset_init(beyond, n->cores);
+	for (uint32_t first = 0; first < n->sockets * cps; first += cps) {
+		uint32_t in_socket = cores_left(r->part->max_cpus_per_socket, n, bitset_count_range(own, first, cps));
+
+		for (uint32_t k = first; k < first + cps; k++) {
+			if (bitset_test(v->used, k))
+				continue;
+			if (bitset_test(own, k)) {
+				bitset_clear(own, k);
+				joins = true;
+			} else if (in_node && in_socket) {
+				in_node--;
+				in_socket--;
+			} else {
+				bitset_set(beyond, k);
+			}
+		}
+	}
+	if (joins)
+		view_use(c, n, beyond, v);
+}
+
 /* The cores that jobs have, now or else `later`, and those that the partition's limits close. */
 static void view_cores(struct core *c, const struct requirements *r, const struct node *n, const struct bitset *later,
 		       struct core_view *v)
 {
 	v->used = later ? later : share_view(c, r, n);
+	v->used_cores = bitset_count(v->used);
 	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE) {
 		struct bitset *own = share_part_cores(c, r->part, n);
 
 		if (later)
 			bitset_and(own, later);
+		else if (r->share && r->rows > 1 && !r->whole)
+			view_joining(c, r, n, own, v);
 		v->part_used = own;
 	}
-	v->used_cores = bitset_count(v->used);
 	view_socket_limit(c, r, n, v);
 }
 
