@@ -314,7 +314,7 @@ static void limit_note(struct gate *g, enum limit kind, uint32_t tres, uint64_t 
 	g->hit.unit = tres >= g->c->tres_count || !tres_is_megabytes(g->c, tres) ? minutes ? " minutes" : "" : minutes ? " MB minutes" : " MB";
 }
 
-/* An administrator chose how much of it the job has. */
+/* An administrator chose how much of it the job has.  As in Slurm, assoc_most_nodes() holds all the same. */
 static bool is_lifted(const struct job *j, uint32_t tres)
 {
 	uint64_t bit = tres == TRES_CPU ? JOB_LIFT_CPUS : tres == TRES_MEM ? JOB_LIFT_MEM :
@@ -606,7 +606,7 @@ uint32_t assoc_most_nodes(const struct core *c, const struct job *j, const struc
 	struct gate g;
 
 	*reason = 0;
-	if (!gate_open(&g, c, j, p) || is_lifted(j, TRES_NODE))
+	if (!gate_open(&g, c, j, p))
 		return UINT32_MAX;
 	for (size_t i = 0; i < sizeof(of_job) / sizeof(*of_job); i++) {
 		n = qos_nodes(&g, of_job[i].kind);
