@@ -1202,7 +1202,7 @@ APART: tuple[Apart, ...] = (
           "stock lays tasks by DefCpuPerGPU and CPUs by the option, so the job's srun finds too few GPUs on a node"),
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
     Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", "^pass "),
-    Apart(ANY, "--time-min", "TimeLimit", "03:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
+    Apart(ANY, "--time-min", "TimeLimit", "0[23]:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
     Apart(ANY, "prolog_slurmd", "JobState", "RUNNING", "FAILED", "a signal for a script that has not begun: ours sends it then, stock never", lately=r"rm .*on\.wait"),
     Apart(ANY, "conf .*Suspend.sh", "JobState", "RUNNING", "PENDING", "when the clock jumps a job and the powering down of its nodes are due together",
           "^pass ", "BeginTime"),

@@ -252,11 +252,31 @@ static void hold_back_resvs(struct core *c, const struct job *j, struct part *co
 		if (v->held_in != c->sched->pass)
 			v->held_by = j->id;
 		v->held_in = c->sched->pass;
-		if (v->nodes)
-			bitset_or(c->placer->closed_nodes, v->nodes);
 		for (uint32_t i = 0; v->flags & (RESV_FLEX | RESV_ANY_NODES) && i < parts; i++)
 			hold_back_unreserved(c, part[i]);
 	}
+}
+
+/* Who waits in a reservation holds back its other jobs, and those of none that might borrow its nodes.  The cores that it
+ * leaves and the reservations that overlap it stay open.  Closes what j may not have so, and returns what was closed before. */
+static const struct bitset *close_held_resvs(struct core *c, const struct job *j)
+{
+	const struct bitset *before = c->placer->blocked;
+	const char *names = job_str(j, JS_RESERVATION);
+	struct bitset *more = NULL;
+
+	for (const struct resv *v = before ? c->resv_first : NULL; v; v = v->next) {
+		if (!v->nodes || v->held_in != c->sched->pass || (names ? !resv_listed(names, v->name) : v->core_text != NULL))
+			continue;
+		if (!more) {
+			more = arena_alloc(&c->sched->out_mem, bitset_sizeof(c->node_count));
+			bitset_init(more, c->node_count);
+			bitset_copy(more, before);
+			c->placer->blocked = more;
+		}
+		bitset_or(more, v->nodes);
+	}
+	return before;
 }
 
 static bool magnet_draws_only_others(const struct core *c, const struct job *j)
@@ -389,10 +409,12 @@ static bool main_het_try(struct core *c, struct job *j, struct placement *pl, vo
 {
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t n = job_parts(c, j, part, JOB_PARTS_MAX);
+	const struct bitset *blocked = close_held_resvs(c, j);
 	struct main_het *m = arg;
 
 	m->ask = (struct gate_ask){ .mem = &c->sched->out_mem, .place = pl, .desc = &m->desc };
 	m->err = place_job(c, j, part, n, &m->ask);
+	c->placer->blocked = blocked;
 	return m->err == E_OK;
 }
 
@@ -455,6 +477,7 @@ static bool fits_in_later_turn(struct core *c, const struct part_queue *q, struc
 static enum err main_start(struct core *c, const struct sched_ops *ops, struct effects *out, const struct part_queue *q,
 			   struct job *j, struct job *as, struct gate_ask *t)
 {
+	const struct bitset *blocked = close_held_resvs(c, as);
 	struct placement pl;
 	enum err err;
 
@@ -465,6 +488,7 @@ static enum err main_start(struct core *c, const struct sched_ops *ops, struct e
 		c->placer->usable_valid = false;
 		err = place_job(c, as, q->part, q->part_count, t);
 	}
+	c->placer->blocked = blocked;
 	if (err == E_OK) {
 		pl.qos_id = as == j ? 0 : as->qos_id;
 		ops->start(c, j, &pl, false, out);
