@@ -94,6 +94,8 @@ LIMIT = r"(QOS|Assoc|Max)\w+"
 BOOKLESS = "^conf AccountingStorageType=$"
 ONE_THREAD = r"(--threads-per-core=1|--hint=(nomultithread|\w+_bound))"
 TABLE: tuple[Known, ...] = (
+    Known(ANY, r"srun .*(-c1|--exact)", r"^sacct \S+ \S+\.\d+$", r".*\|cpus\.sh\|.*\|cpu=16,.*", r".*\|cpu=8,.*",
+          "a step has a task for each core of the node, and its job fewer cores: stock counts more CPUs than the job has"),
     Known(ANY, "scontrol u?hold ", r"^job \S+ Reason$", "JobHeld(Admin|User)", "Prolog", "a hold is for the job's next run: ours goes on telling what this one waits for"),
     Known(ANY, "requeue", r"^job \S+ Preempt(Eligible)?Time$", "", f"None|{TIME}", "a job is cancelled while its last run is cleaned up: ours shows the times of that run",
           "COMPLETING|CANCELLED"),
@@ -925,6 +927,9 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*(-G|--gpus)).*--spread-job", "Requested node configuration is not available", r"\1",
+           "with --spread-job stock finds no way to share out GPUs that do not divide by the nodes"),
+    Better(ANY, r"in \{(j\d+)\}: srun -n2 --gpus-per-task", "Unspecified error", r"\1", "stock fails on a step that has fewer tasks than its job has nodes", " -N3 "),
     Better(ANY, r"in \{(j\d+)\}: srun -w \w+ \./task", "Cancelled pending job step", r"\1",
            "a step with -c names one of its job's nodes and is to have all: on stock it waits for ever", r"-w 'a\[1-3\]' -c\d"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--reservation=).* -C ", "Requested node configuration is not available", r"\1",
