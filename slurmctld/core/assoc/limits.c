@@ -314,13 +314,14 @@ static void limit_note(struct gate *g, enum limit kind, uint32_t tres, uint64_t 
 	g->hit.unit = tres >= g->c->tres_count || !tres_is_megabytes(g->c, tres) ? minutes ? " minutes" : "" : minutes ? " MB minutes" : " MB";
 }
 
-/* An administrator chose how much of it the job has.  As in Slurm, assoc_most_nodes() holds all the same. */
-static bool is_lifted(const struct job *j, uint32_t tres)
+/* An administrator chose how much of it the job has.  As in Slurm, assoc_most_nodes() and the limits on minutes
+ * still to run hold all the same. */
+static bool is_lifted(const struct job *j, enum limit kind, uint32_t tres)
 {
 	uint64_t bit = tres == TRES_CPU ? JOB_LIFT_CPUS : tres == TRES_MEM ? JOB_LIFT_MEM :
 		tres == TRES_NODE ? JOB_LIFT_NODE : 0;
 
-	return j->bitflags & bit;
+	return j->bitflags & bit && kind != LIMIT_GRP_RUN_MINS && kind != LIMIT_ACCT_RUN_MINS && kind != LIMIT_USER_RUN_MINS;
 }
 
 /* Would it have less of that on a node if it had more nodes? */
@@ -352,7 +353,7 @@ uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 		uint64_t use;
 
 		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && (!limit[t] || (w->least && may_get_more(g, w, t)))) ||
-		    limit_hidden(g, kind, limit, t) || is_lifted(g->j, t))
+		    limit_hidden(g, kind, limit, t) || is_lifted(g->j, kind, t))
 			continue;
 		/* on how many nodes it will lie is still open */
 		if (kind == LIMIT_NODE && w->least && g->j->max_nodes != g->j->min_nodes && may_spread(g, t))
