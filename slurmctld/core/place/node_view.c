@@ -116,7 +116,7 @@ static void view_cores(struct core *c, const struct requirements *r, const struc
 	v->used = later ? later : share_view(c, r, n);
 	v->used_cores = bitset_count(v->used);
 	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE) {
-		struct bitset *own = share_part_cores(c, r->part, n);
+		struct bitset *own = share_part_cores(c, r->part, n, r->kept_key);
 
 		if (later)
 			bitset_and(own, later);
@@ -174,7 +174,7 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 		else if (s->load_cores && s->load_cores[n->index])
 			view_later(c, r, n, l, v);
 		else if (s->trial && r->max_cpus_node != INFINITE)
-			v->part_used = share_part_cores(c, r->part, n);
+			v->part_used = share_part_cores(c, r->part, n, r->kept_key);
 		return;
 	}
 	view_cores(c, r, n, NULL, v);

@@ -73,6 +73,7 @@ struct requirements {
 	bool whole, whole_user, share, overcommit, contiguous, lln, spread, serial_end, cyclic,
 	     pack;
 	uint32_t sharer_key;            /* not 0: it may have the cores of suspended sharers whose open_to is this */
+	uint32_t kept_key;              /* not 0: suspended jobs whose closed_to is this keep their cores from it */
 	uint16_t rows;                  /* jobs that may share a core */
 	uint16_t plane;
 	uint32_t max_cpus_node;
@@ -174,7 +175,7 @@ struct placer {
 	uint64_t work;                  /* nodes looked at, ever */
 	const struct bitset *coming;    /* nodes that view FIT_LOAD counts on */
 	bool busy_first;                /* and it rather takes nodes that are in use now */
-	uint32_t sharer_key;            /* the last requirements.sharer_key that was given out */
+	uint32_t sharer_key;            /* the last requirements.sharer_key or kept_key that was given out */
 	uint32_t trials;                /* number of the last trial of preemption (job_alloc.gone_in) */
 	uint32_t trial;                 /* the same while that trial asks, by FIT_LOAD; else 0 */
 	bool trial_lifted;              /* its victims are off the nodes: which cores and devices are free is known */
@@ -324,8 +325,10 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 /* Are there both jobs that share cores and jobs that do not, were this one there as well? */
 bool share_mixed(struct core *c, const struct requirements *r, const struct node *n);
 /* Cores of a node that jobs of one partition use, for its MaxCPUsPerNode and
- * MaxCPUsPerSocket.  In scratch space. */
-struct bitset *share_part_cores(struct core *c, const struct part *p, const struct node *n);
+ * MaxCPUsPerSocket.  In scratch space.  Suspended jobs count if their closed_to is kept_key: else they might never go on. */
+struct bitset *share_part_cores(struct core *c, const struct part *p, const struct node *n, uint32_t kept_key);
+/* Do those limits leave room for the cores of this suspended job? */
+bool share_part_has_room(struct core *c, const struct job *j);
 /* Units by type that jobs of a reservation have of a node now.  In scratch space. */
 const uint64_t *share_resv_gres(struct core *c, const struct resv *v, const struct node *n);
 /* Ids of the jobs that hold something of the node, ascending, in mem. */

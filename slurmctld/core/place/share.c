@@ -226,7 +226,7 @@ const uint64_t *share_resv_gres(struct core *c, const struct resv *v, const stru
 	return units;
 }
 
-struct bitset *share_part_cores(struct core *c, const struct part *p, const struct node *n)
+struct bitset *share_part_cores(struct core *c, const struct part *p, const struct node *n, uint32_t kept_key)
 {
 	struct placer *s = c->placer;
 	struct bitset *set = arena_zalloc(&s->mem, bitset_sizeof(n->cores));
@@ -236,13 +236,43 @@ struct bitset *share_part_cores(struct core *c, const struct part *p, const stru
 	links_foreach(i, s, n) {
 		const struct job_share *sh = s->link[i].share;
 		const struct job_alloc *a = s->link[i].job->alloc;
+		bool yields = a->yields_cores && !a->shares_cores && !(kept_key && a->closed_to == kept_key);
 
-		if (!s->link[i].job->part || s->link[i].job->part->index != p->index || (a->yields_cores && !a->shares_cores) ||
-		    gone_in_trial(s, a))
+		if (!s->link[i].job->part || s->link[i].job->part->index != p->index || yields || gone_in_trial(s, a))
 			continue;
 		for (uint32_t k = 0; k < sh->cores && k < n->cores; k++)
 			if (bitset_test(a->cores, sh->core_off + k))
 				bitset_set(set, k);
 	}
 	return set;
+}
+
+/* Would the job's cores and those of others, from `first` on, be more than `most` CPUs?  Alone a job always has room. */
+static bool is_beyond(const struct job_alloc *a, const struct job_share *sh, const struct node *n, const struct bitset *others,
+		      uint32_t first, uint32_t count, uint32_t most)
+{
+	uint32_t theirs = bitset_count_range(others, first, count);
+	uint32_t own = first + count <= sh->cores ? bitset_count_range(a->cores, sh->core_off + first, count) : 0;
+
+	return theirs && own && (theirs + own) * node_tpc(n) > most;
+}
+
+bool share_part_has_room(struct core *c, const struct job *j)
+{
+	uint32_t of_node = j->part ? value_or(j->part->max_cpus_per_node, INFINITE) : INFINITE;
+	uint32_t of_socket = j->part ? value_or(j->part->max_cpus_per_socket, INFINITE) : INFINITE;
+	struct arena_mark before = arena_mark(&c->placer->mem);
+	bool beyond = false;
+
+	for (uint32_t i = 0; (of_node != INFINITE || of_socket != INFINITE) && i < j->alloc->node_count && !beyond; i++) {
+		const struct job_share *sh = &j->alloc->share[i];
+		const struct node *n = c->node[sh->node];
+		const struct bitset *others = share_part_cores(c, j->part, n, 0);
+
+		beyond = is_beyond(j->alloc, sh, n, others, 0, n->cores, of_node);
+		for (uint32_t s = 0; s < n->sockets; s++)
+			beyond |= is_beyond(j->alloc, sh, n, others, s * n->cores_per_socket, n->cores_per_socket, of_socket);
+	}
+	arena_back(&c->placer->mem, before);
+	return !beyond;
 }

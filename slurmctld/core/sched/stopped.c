@@ -51,7 +51,7 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	bool reboots = n && job_reboots_nodes(c, r->job);
 	struct preempt_rank mine, its;
 
-	r->sharer_key = 0;
+	r->sharer_key = r->kept_key = 0;
 	if (!n || (!suspends && !reboots && !c->placer->resumed_count))
 		return;
 	preempt_rank_of(c, r->job, r->part, &mine);
@@ -68,6 +68,9 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 		/* The cores of a job that shares stay counted while it is suspended; those of others are free. */
 		if (!may && !k->alloc->shares) {
 			close_cores(c, r, k->alloc);
+			while (!r->kept_key)
+				r->kept_key = ++c->placer->sharer_key;
+			k->alloc->closed_to = r->kept_key;
 		} else if (may && k->alloc->shares && preempt_mode_of(c, k) == PREEMPT_MODE_SUSPEND) {
 			while (!r->sharer_key)
 				r->sharer_key = ++c->placer->sharer_key;
@@ -110,7 +113,7 @@ void stopped_take_back(struct core *c)
 }
 
 /* Components were stopped together and go on together. */
-static bool may_go_on(const struct core *c, const struct job *j)
+static bool may_go_on(struct core *c, const struct job *j)
 {
 	uint32_t waiting = 0;
 
@@ -119,6 +122,8 @@ static bool may_go_on(const struct core *c, const struct job *j)
 			continue;
 		/* scontrol release gives it a priority, but is no resume */
 		if (!alloc_cores_free(c, k->alloc) || (k->bitflags & JOB_STOPPED_FOR_GOOD && !(c->conf->preemptmode & PREEMPT_MODE_GANG)))
+			return false;
+		if (!share_part_has_room(c, k))         /* who has preempted it may run on other cores */
 			return false;
 		waiting++;
 	}

@@ -16,7 +16,7 @@ static const char conf_text[] =
 static struct world W;
 
 /* "urgent" may preempt "cheap"; "firm" has to do with nobody. */
-static void begin(void)
+static void begin_with(const char *text)
 {
 	static const char *const all_ids[] = { "1", "2", "3" };
 	struct slurmdb_assoc_rec a[3];
@@ -26,7 +26,7 @@ static void begin(void)
 	struct core_event ev = { .kind = EV_ACCOUNTS, .accounts = &all };
 	struct bitset *below = bitset_new(4);
 
-	world_begin(&W, conf_text);
+	world_begin(&W, text);
 	assoc(&a[0], 1, 0, "root", NULL, NO_VAL);
 	assoc(&a[1], 2, 1, "phys", NULL, NO_VAL);
 	assoc(&a[2], 3, 2, "phys", "ann", 1000);
@@ -47,6 +47,11 @@ static void begin(void)
 	bitset_free(below);
 	register_all(&W);
 	W.uid = 1000;
+}
+
+static void begin(void)
+{
+	begin_with(conf_text);
 }
 
 static uint32_t put_for(const char *name, uint32_t nodes, uint32_t minutes)
@@ -134,6 +139,42 @@ static void own_task(bool ahead)
 	world_end(&W);
 }
 
+static uint32_t put_tasks(const char *name, uint32_t tasks)
+{
+	struct job_desc_msg *d = desc(&W, true);
+
+	d->qos = name;
+	d->num_tasks = d->min_cpus = tasks;
+	return submit(&W, d);
+}
+
+/* The node has cores for all, and the partition may use half of them. */
+static void test_suspended_within(const char *limit)
+{
+	char text[512];
+	uint32_t cheap, urgent, other;
+
+	snprintf(text, sizeof(text), "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
+		 "SelectTypeParameters=CR_Core\nPriorityType=priority/basic\nPreemptType=preempt/qos\nPreemptMode=SUSPEND,GANG\n"
+		 "AccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageEnforce=qos\n"
+		 "NodeName=c1 Sockets=1 CoresPerSocket=8 RealMemory=4000\nPartitionName=p Nodes=ALL Default=YES %s=4\n", limit);
+	begin_with(text);
+	cheap = put_tasks("cheap", 4);
+	sched(&W);
+	urgent = put_tasks("urgent", 2);
+	later();
+	later();
+	ok(runs(urgent) && job_base(job_find(W.c, cheap)) == JOB_SUSPENDED, "%s: who was suspended does not go on beyond it", limit);
+	other = put_tasks("firm", 2);
+	later();
+	ok(!runs(other), "%s: nobody else takes its share meanwhile", limit);
+	batch_complete(&W, urgent, 0);
+	clean(&W, urgent);
+	later();
+	ok(runs(cheap) && !runs(other), "%s: it goes on afterwards", limit);
+	world_end(&W);
+}
+
 int main(void)
 {
 	uint32_t cheap[4], firm, wide, urgent, more;
@@ -191,5 +232,8 @@ int main(void)
 	ok(runs(urgent) && runs(cheap[0]), "nodes that wait for a job that would have to give way are used");
 	ok(!runs(wide), "it waits on");
 	world_end(&W);
+
+	test_suspended_within("MaxCPUsPerNode");
+	test_suspended_within("MaxCPUsPerSocket");
 	return tap_done();
 }
