@@ -782,7 +782,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		if (rounded <= q->usable[k] || q->by_tasks || (q->gres && rounded <= cpus_by_mem(q, k, s->cpus - cpus_taken(q, k), false)))
 			cpus = rounded;
 		else if (rounded > cpus_of_cores(q, k) && by_core && !q->whole && !q->overcommit && !q->external && out->tasks[i] != s->cores)
-			return E_TOO_MANY_REQUESTED_CPUS;       /* a core would get more tasks than --ntasks-per-core */
+			return E_TOO_MANY_REQUESTED_CPUS;       /* a core would get more tasks than --ntasks-per-core; Slurm allows it with one for each core of the node */
 		e = step_gres_give(q, out, i, k);
 		if (e)
 			break;

@@ -123,7 +123,7 @@ static bool may_go_on(struct core *c, const struct job *j)
 		/* scontrol release gives it a priority, but is no resume */
 		if (!alloc_cores_free(c, k->alloc) || (k->bitflags & JOB_STOPPED_FOR_GOOD && !(c->conf->preemptmode & PREEMPT_MODE_GANG)))
 			return false;
-		if (!share_part_has_room(c, k))         /* who has preempted it may run on other cores */
+		if (!share_part_has_room(c, k))         /* its cores are free, but its preemptor may have used up the limit on others */
 			return false;
 		waiting++;
 	}

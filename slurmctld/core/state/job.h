@@ -87,7 +87,7 @@ struct job_alloc {
 	enum { ORDER_UNKNOWN, ORDER_SENT, ORDER_UNSENT } prolog_order;  /* unknown after a start; unsent: it could not be signed */
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
-	uint32_t closed_to;             /* of another suspended job: the kept_key of the request that may not */
+	uint32_t closed_to;             /* of a suspended job that shares no cores: the kept_key of a request that may not have them */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
 	bool gone_whole;                /* ... from its nodes, not only from its cores */
 	bool whole_node;

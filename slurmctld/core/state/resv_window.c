@@ -47,7 +47,7 @@ static bool is_of_devices(const struct resv *r)
 	return r->flags & RESV_MAINT && r->gres && r->core_text;
 }
 
-/* Whole nodes may be reserved where cores are already.  The jobs of those cores then stay away, so somebody must have them. */
+/* Whole nodes may be reserved where cores are already.  The cores then go to the jobs of the whole nodes. */
 static bool has_whole_nodes_over(const struct resv *own, const struct resv *r)
 {
 	return r->core_text && !(r->flags & RESV_OVERLAP) && !own->core_text && !(own->flags & (RESV_FLEX | RESV_ANY_NODES));
