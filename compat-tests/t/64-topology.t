@@ -200,9 +200,8 @@ def blocks_used():
     idle()
     busy("c1")
     j = sbatch("-o none -N4 -n8", wrap="sleep 1000")
-    # stock 26.05 has words of its own for it
-    ok(wait_for(lambda: reason(j) in ("(Resources)", "(No suitable topology unit found)"), 15),
-       "no block has room for four", reason(j))
+    told = "(No suitable topology unit found)" if OURS or VER >= (26, 5) else "(Resources)"
+    ok(wait_for(lambda: reason(j) == told, 15), "no block has room for four", reason(j))
     run(["scancel", j])
     lies_on("-N4 -n8 --segment=2", "c[3-4],q[1-2]", "in two segments they have")
     idle()

@@ -350,6 +350,8 @@ TABLE: tuple[Known, ...] = (
           "a step that asks for as many CPUs as the job has gets all of its cores on both: stock counts those of its own GPUs"),
     Known("26.05", "topology/", r"^job \S+ Reason$", r"Insufficient_resources_in_topology_unit|No_suitable_topology_unit\w+", WAITS,
           "nodes are busy: 26.05 has these words for it when it came as far as to the switches"),
+    Known("26.05", "topology/", r"^job \S+ Reason$", "Insufficient_resources_in_topology_unit", r"No_suitable_topology_unit\w+",
+          "no block has room: 26.05 has other words where one had enough nodes, and too few CPUs"),
     Known(ANY, "scontrol show step", "^command (err|out)$", "(Job step .* not found|.*Invalid job id specified)?",
           "(Job step .* not found|.*Invalid job id specified)?",
           "a controller without any job says the first, one with a record of a refused submission the second"),

@@ -279,13 +279,19 @@ static bool take_counted(struct attempt *a)
 	return true;
 }
 
+/* --contiguous goes before weights, and has no effect beside --spread-job, nor in blocks, rings and tori. */
+static bool wants_row(const struct requirements *r, uint32_t node)
+{
+	return r->contiguous && !r->spread && !(r->topo && r->topo->kind != CONF_TOPO_TREE && bitset_test(r->topo->nodes, node));
+}
+
 uint64_t attempt_weight(const struct attempt *a, uint32_t i)
 {
 	const struct node *n = a->c->node[i];
 	const struct resv *own = a->r->own;
 	uint64_t weight = n->weight;
 
-	if (a->r->contiguous)
+	if (wants_row(a->r, i))
 		return 0;
 	if (a->r->counted)
 		weight = weight << 1 | !bitset_test(a->r->counted, i);

@@ -4,6 +4,7 @@
  * away, or for its turn. */
 #include <stdlib.h>
 
+#include "conf/topo.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "wire/base/strbuf.h"
@@ -252,6 +253,27 @@ static bool only_on_kept(struct core *c, struct requirements *r)
 	return c->placer->blocked && !sched_has_backfill(c) && !r->must && !fit_up_possible(c, r, c->placer->blocked) && fit_alone(c, r);
 }
 
+static bool fit_without_network(struct core *c, const struct requirements *r)
+{
+	struct requirements anywhere = *r;
+	struct placement pl;
+
+	anywhere.topo = NULL;
+	anywhere.max_switches = anywhere.segment = 0;
+	return fit_request(c, &anywhere, FIT_NOW, &c->placer->mem, &pl) == E_OK;
+}
+
+/* Enough nodes may be free, but in no one block, ring or torus. */
+static uint32_t nodes_are_busy(struct core *c, const struct requirements *r, struct err_text *desc)
+{
+	if (r->topo && r->topo->kind != CONF_TOPO_TREE && !r->must && fit_without_network(c, r)) {
+		bool segments = r->topo->kind == CONF_TOPO_BLOCK && r->segment && r->segment < r->min_nodes;
+
+		err_set(desc, E_OK, "%s", err_str(segments ? E_TOPO_SEGMENT_NO_FIT : E_TOPO_NO_FIT));
+	}
+	return WAIT_RESOURCES;
+}
+
 uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *desc, bool *passed)
 {
 	/* Nobody knows when a device or a node comes back: the others have work until then. */
@@ -271,5 +293,5 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 		*passed = true;         /* nor does anybody wait behind it */
 		return is_to_blame(c, r) ? FAIL_BAD_CONSTRAINTS : WAIT_RESOURCES;
 	}
-	return kept_by_others(c, r, true) ? nodes_are_kept(r, desc) : WAIT_RESOURCES;
+	return kept_by_others(c, r, true) ? nodes_are_kept(r, desc) : nodes_are_busy(c, r, desc);
 }
