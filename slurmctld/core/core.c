@@ -697,6 +697,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	topo_follow(c);
 	if (c->parts_changed)
 		defaults_follow(c);
+	c->resv_look |= c->parts_changed;       /* nodes may have left a reservation's partition */
 	c->parts_changed = false;
 	if (c->job_reboots)
 		reboot_for_jobs(c, out);

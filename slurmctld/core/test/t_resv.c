@@ -347,6 +347,28 @@ static void replaced_once(void)
 	world_end(&w);
 }
 
+static void replaced_outside_partition(void)
+{
+	struct update_resv_msg m = blank("r");
+	struct update_partition_msg p;
+	struct world w;
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	m.start_time = w.now;
+	m.duration = 60;
+	m.node_cnt = 1;
+	m.users = "alice";
+	m.flags = RESV_REPLACE_DOWN;
+	request(&w, REQUEST_CREATE_RESERVATION, &m);
+	part_unchanged(&p);
+	p.name = "normal";
+	p.nodes = "c[2-4]";
+	rpc_as(&w, 0, REQUEST_UPDATE_PARTITION, &p);
+	ok(streq(resv_find(w.c, "r")->node_text, "c2"), "a node that leaves the partition is replaced at once: %s", resv_find(w.c, "r")->node_text);
+	world_end(&w);
+}
+
 /* Does a trigger of that type for a running job go off, when its node goes down or else its time is up? */
 static bool job_trigger_fires(uint32_t type)
 {
@@ -502,6 +524,7 @@ int main(void)
 	several();
 	licensed();
 	replaced_once();
+	replaced_outside_partition();
 	triggers();
 	ok(job_trigger_fires(TRIGGER_TIME), "a trigger for the time limit goes off in the second in which the job is ended");
 	ok(job_trigger_fires(TRIGGER_DOWN), "and one for a lost node when the job has gone back to the queue");
