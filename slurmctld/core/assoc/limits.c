@@ -233,8 +233,8 @@ uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct p
 
 /* ---- with what it would get -------------------------------------------- */
 
-/* How many of the group's nodes could have room for the job now. */
-static uint64_t nodes_to_share(const struct gate *g, const struct used *u)
+/* How many of the group's nodes could have room for the job now.  `but` may be NULL. */
+static uint64_t nodes_with_room(const struct gate *g, const struct used *u, const struct bitset *but)
 {
 	bool makes_room = g->c->conf->preemptmode || (g->p->max_share & (uint16_t)~SHARED_FORCE) > 1;
 	uint64_t n = 0;
@@ -242,8 +242,30 @@ static uint64_t nodes_to_share(const struct gate *g, const struct used *u)
 	if (!makes_room && part_gives_whole_nodes(g->p, g->j))
 		return 0;
 	bitset_foreach(i, u->nodes)
-		n += bitset_test(g->p->nodes, i) && (makes_room || g->c->node[i]->cpus_alloc < g->c->node[i]->cpus);
+		n += bitset_test(g->p->nodes, i) && !(but && bitset_test(but, i)) &&
+			(makes_room || g->c->node[i]->cpus_alloc < g->c->node[i]->cpus);
 	return n;
+}
+
+/* How many of the job's nodes could be the group's already.  For those that it has named it waits, however busy they are. */
+static uint64_t nodes_to_share(const struct gate *g, const struct used *u, uint64_t wanted)
+{
+	const char *names = job_str(g->j, JS_REQ_NODES);
+	uint64_t count, others;
+	struct bitset *named;
+
+	if (!names)
+		return nodes_with_room(g, u, NULL);
+	named = bitset_new(u->nodes->bits);
+	(void)nodes_parse(g->c, names, named, NULL);
+	count = bitset_count(named);
+	others = count < wanted ? nodes_with_room(g, u, named) : 0;
+	if (others && others > wanted - count)
+		others = wanted - count;
+	bitset_and(named, u->nodes);
+	count = bitset_count(named);
+	bitset_free(named);
+	return count + others;
 }
 
 /* Nodes that the group does not have yet: one that is shared counts once. */
@@ -252,7 +274,7 @@ static uint64_t new_nodes(const struct gate *g, const struct used *u, const stru
 	uint64_t n = 0;
 
 	if (w->least && u->node_jobs) {
-		n = nodes_to_share(g, u);
+		n = nodes_to_share(g, u, w->tres[TRES_NODE]);
 		return w->tres[TRES_NODE] > n ? w->tres[TRES_NODE] - n : 0;
 	}
 	if (!w->nodes || !u->node_jobs)
