@@ -394,6 +394,8 @@ bool window_gres_maintained(struct core *c, struct requirements *r, struct err_t
 bool tres_bind_valid(const char *text);
 /* --tres-per-task=cpu:3,license/a:2: CPUs and licenses have a number and no type. */
 bool per_task_is_counted(const char *per_task);
+/* Licenses per task and the like are counted only where they are a TRES.  text may be NULL. */
+bool licenses_are_tres(const struct core *c, const char *text);
 /* Cores for a reservation: of these nodes, of all of must when it is set, but not
  * those taken (per node, NULL: none), and not those units of gres; whatever runs there. */
 enum err sched_place_cores(struct core *c, const struct job *like, const struct part *p,

@@ -35,6 +35,21 @@ static bool says_gres(const char *text)
 	return text && strstr(text, "gres");
 }
 
+/* What is no other TRES is a gres, also without its prefix. */
+static bool list_has_gres(const char *text)
+{
+	for (const char *p = text; p && *p; p += strcspn(p, ","), p += *p == ',')
+		if (*p != ',' && !tres_is_named(p))
+			return true;
+	return says_gres(text);
+}
+
+bool step_names_gres(const struct job_step_create_request_msg *m)
+{
+	return list_has_gres(m->tres_per_step) || list_has_gres(m->tres_per_node) || list_has_gres(m->tres_per_socket) ||
+		list_has_gres(m->tres_per_task);
+}
+
 static bool job_names_type(const struct job *j, const char *type)
 {
 	static const enum job_string asked[] = { JS_TRES_PER_JOB, JS_TRES_PER_NODE, JS_TRES_PER_SOCKET, JS_TRES_PER_TASK };
@@ -160,8 +175,7 @@ static enum err per_gpu(struct step_req *q)
 enum err step_gres_parse(struct step_req *q, struct err_text *why)
 {
 	const struct job_step_create_request_msg *m = q->msg;
-	const bool own = says_gres(m->tres_per_step) || says_gres(m->tres_per_node) ||
-		says_gres(m->tres_per_socket) || says_gres(m->tres_per_task);
+	const bool own = step_names_gres(m);
 	const struct { const char *text; enum job_string job; size_t at; } kind[] = {
 		{ m->tres_per_node, JS_TRES_PER_NODE, offsetof(struct gres_need, node) },
 		{ m->tres_per_task, JS_TRES_PER_TASK, offsetof(struct gres_need, task) },

@@ -106,6 +106,8 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 			return E_BAD_DIST;
 		if (!tres_bind_valid(m->tres_bind) || !per_task_is_counted(m->tres_per_task))
 			return E_INVALID_TRES;
+		if (!q->c->stepmgr && !licenses_are_tres(q->c, m->tres_per_task))       /* a step manager has no list of them */
+			return E_INVALID_TRES;
 		if (requirements_set16(q->job->rare->threads_per_core) &&
 		    requirements_set16(m->threads_per_core) > q->job->rare->threads_per_core)
 			return E_BAD_THREAD_PER_CORE;

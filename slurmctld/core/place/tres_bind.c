@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/state/tres.h"
 
 static bool starts(const char *text, const char *with, const char **rest)
 {
@@ -88,5 +89,13 @@ bool per_task_is_counted(const char *per_task)
 		if (!n || (p[n] && p[n] != ','))
 			return false;
 	}
+	return true;
+}
+
+bool licenses_are_tres(const struct core *c, const char *text)
+{
+	for (const char *at = text; at && (at = strstr(at, "license/")); at++)
+		if (tres_find(c, at, strcspn(at, "=:,")) == NO_VAL)
+			return false;
 	return true;
 }

@@ -64,6 +64,8 @@ static enum err item_parse(const struct core *c, const char *item, size_t len,
 	for (const char *p = item; p < end; p++)
 		if (*p == ':' || *p == '=')
 			cut = p;
+	if (len == 1 && *item == '0')   /* Gres=0 takes all away */
+		return E_OK;
 	if (cut && count_parse(cut + 1, (size_t)(end - cut - 1), &count))
 		name_len = (size_t)(cut - item);
 	else if (cut && (*cut == '=' || (cut[1] >= '0' && cut[1] <= '9' && type_find(c, item, len) == UINT32_MAX)))
@@ -86,6 +88,17 @@ static size_t prefix_len(const char *s)
 	if (strncmp(s, "gres:", 5) == 0 || strncmp(s, "gres/", 5) == 0)
 		return 5;
 	return 0;
+}
+
+bool tres_is_named(const char *text)
+{
+	static const char *const known[] = { "gres", "cpu", "mem", "license", "node", "billing", "bb" };
+	size_t n = text ? strcspn(text, "/:=") : 0;
+
+	for (size_t i = 0; n && i < sizeof(known) / sizeof(*known); i++)
+		if (strlen(known[i]) == n && strncmp(text, known[i], n) == 0)
+			return true;
+	return !n || streq(text, "0") || streq(text, "none");
 }
 
 enum err gres_parse(const struct core *c, const char *text, uint64_t *units,

@@ -374,6 +374,8 @@ bool gres_is_bare(const struct core *c, uint32_t t);
 bool gres_same_name(const struct core *c, uint32_t a, uint32_t b);
 /* The sum of v, which has a count for each type, over all types with the name of type t. */
 uint64_t gres_sum(const struct core *c, uint32_t t, const uint64_t *v);
+/* "gpu:2" is no TRES, "gres/gpu:2" is.  So are "0" and "none", which ask for nothing. */
+bool tres_is_named(const char *text);
 /* "gres/qpu:1", "gres:qpu:1", "qpu:1", "gpu:tesla:2,qpu": units per gres_type.
  * E_INVALID_GRES for a name nobody configured. */
 enum err gres_parse(const struct core *c, const char *text, uint64_t *units,

@@ -111,10 +111,8 @@ static void tres_copy(struct step *s, const struct job *j,
 		{ &s->tres_per_task, m->tres_per_task, JS_TRES_PER_TASK },
 	};
 	bool none = step_wants_no_gres(m);
-	bool own = false;
+	bool own = step_names_gres(m);
 
-	for (size_t i = 0; i < 4; i++)
-		own |= all[i].own && strstr(all[i].own, "gres");
 	for (size_t i = 0; i < 4; i++) {
 		if (none)
 			copy_items(all[i].to, all[i].to == &s->tres_per_node ? NULL : all[i].own);

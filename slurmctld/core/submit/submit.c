@@ -307,15 +307,6 @@ static enum err check_job(struct core *c, struct draft *t)
 	return rc == E_OK && !acctg_freq_valid(c, t) ? E_D_INVALID_ACCT_FREQ : rc;
 }
 
-/* Licenses per task and the like are counted where they are a TRES. */
-static bool names_license(const struct core *c, const char *text)
-{
-	for (const char *at = text; (at = strstr(at, "license/")); at++)
-		if (tres_find(c, at, strcspn(at, "=:,")) == NO_VAL)
-			return true;
-	return false;
-}
-
 static enum err check_gres(struct core *c, struct draft *t)
 {
 	struct job_desc_msg *d = t->d;
@@ -334,7 +325,7 @@ static enum err check_gres(struct core *c, struct draft *t)
 	enum err rc;
 
 	for (size_t i = 0; i < 4; i++)
-		if (texts[i] && names_license(c, texts[i]))
+		if (!licenses_are_tres(c, texts[i]))
 			return E_INVALID_TRES;
 	if (!per_task_is_counted(d->tres_per_task) || !tres_bind_valid(d->tres_bind) || !tres_freq_valid(d->tres_freq))
 		return E_INVALID_TRES;

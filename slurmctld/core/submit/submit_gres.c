@@ -216,17 +216,6 @@ enum err gres_shape_settle(struct core *c, const struct gres_texts *x, struct gr
 	return rc;
 }
 
-bool tres_is_named(const char *text)
-{
-	static const char *const known[] = { "gres", "cpu", "mem", "license", "node", "billing", "bb" };
-	size_t n = text ? strcspn(text, "/:=") : 0;
-
-	for (size_t i = 0; n && i < sizeof(known) / sizeof(*known); i++)
-		if (strlen(known[i]) == n && strncmp(text, known[i], n) == 0)
-			return true;
-	return !n;
-}
-
 const char *tres_named(const char *text, enum wire_version client, struct arena *mem)
 {
 	struct strbuf b = { 0 };

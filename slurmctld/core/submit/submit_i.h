@@ -52,8 +52,6 @@ struct gres_shape {
  * they contradict each other. */
 enum err gres_shape_settle(struct core *c, const struct gres_texts *x, struct gres_shape *s,
 			   struct err_text *why);
-/* "gpu:2" is no TRES, "gres/gpu:2" is. */
-bool tres_is_named(const char *text);
 /* The list with the client's word for gres before those items that lack it, as slurm-drmaa's do.  Limits and steps go by that word. */
 const char *tres_named(const char *text, enum wire_version client, struct arena *mem);
 

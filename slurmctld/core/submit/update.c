@@ -367,8 +367,10 @@ static enum err change_throttle(struct core *c, struct job *j, const struct chan
 		return E_OK;
 	if (*t == '%')
 		t++;
+	if (!*t || !strcasecmp(t, "none") || !strcasecmp(t, "unlimited") || !strcasecmp(t, "infinite"))
+		t = "0";
 	n = strtoul(t, &end, 10);
-	if (end == t || *end)
+	if (end == t || *end || n > INT32_MAX)
 		return E_BAD_TASK_COUNT;
 	if (head->array)
 		head->array->max_running = (uint32_t)n;

@@ -59,6 +59,28 @@ static void large_amounts(void)
 	world_end(&w);
 }
 
+static void step_without_prefix(void)
+{
+	struct job_step_create_request_msg *m;
+	const struct step *s;
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, conf);
+	register_node(&w, "n1", 5000, NULL, 0);
+	id = run(&w, "n1", "gres/bw:5");
+	m = step_desc(&w, id);
+	m->tres_per_task = "nosuch=1";
+	rpc_as(&w, w.uid, REQUEST_JOB_STEP_CREATE, m);
+	ok(reply_rc(&w) == E_INVALID_GRES, "a step that asks for what is no TRES and no gres is refused");
+	m->tres_per_task = "bw=2";
+	rpc_as(&w, w.uid, REQUEST_JOB_STEP_CREATE, m);
+	for (s = job_find(w.c, id)->steps; s && s->id >= STEP_MAX_NORMAL; s = s->next)
+		continue;
+	ok(s && s->gres && s->gres[0][0] == 2, "one that leaves out gres/ gets what it names, not all of its job's");
+	world_end(&w);
+}
+
 static bool no_more_than(const uint64_t *units, uint32_t types, uint64_t first)
 {
 	bool good = units[0] == first;
@@ -106,6 +128,7 @@ int main(void)
 {
 	mallopt(M_PERTURB, 0x5a);       /* what was never written is not 0 */
 	large_amounts();
+	step_without_prefix();
 	more_types();
 	return tap_done();
 }
