@@ -39,6 +39,7 @@ int main(int argc, char **argv)
 		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
 		run(62123, steps, true);        /* whole nodes, and one thread of each core */
 		run(73407, steps, true);        /* whole nodes with specialized cores */
+		run(7611162, steps, true);      /* a new limit takes a waiting job's AccrueTime away */
 		for (uint64_t s = 0; s < 48; s++)
 			if (vkind_of(BUFFER_SEEDS + s)->site)
 				run(BUFFER_SEEDS + s, 2 * steps, true);

@@ -375,10 +375,12 @@ static void charge_linger(struct core *c, struct job *j)
 
 void assoc_job_follow(struct core *c, struct job *j)
 {
-	int64_t counted = 0;
+	int64_t counted = 0, accrued = j->accrue_time;
 
 	if (c->started)
 		assoc_job_age(c, j);
+	if (j->accrue_time != accrued)
+		job_touch(c, j);
 	if (!c->accounts || !c->started || (!j->charge && job_is_finished(j)) ||
 	    (!job_is_finished(j) && charge_is_right(c, j)))
 		return;
