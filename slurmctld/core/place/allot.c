@@ -264,10 +264,12 @@ static uint64_t gres_give(struct core *c, const struct requirements *r, const st
 {
 	uint32_t t = of->type[k];
 	uint64_t before = gres_asked_sum(c, t, s->gres), got = 0;
+	bool numbered = v->live || r->by_number;
+	bool near_only = numbered && gres_bound(c, r->job) && !conf_gres_shared(c->gres_name[t]);
 
-	if (want && (v->live || r->by_number))
+	if (want && numbered)
 		got = (rest ? devices_more : devices_take)(c, r, t, want, v, cores, s);
-	if (want > got && !(got && of->now[s->node]->gres[k].placed))
+	if (want > got && !((got || near_only) && of->now[s->node]->gres[k].placed))
 		gres_take(c, c->node[s->node], t, want - got, v, s->gres);
 	return gres_asked_sum(c, t, s->gres) - before;
 }
@@ -383,7 +385,7 @@ static uint64_t units_with_cpus(const struct core *c, const struct requirements 
 	return s->cpus / of->cpus[k] > has ? s->cpus / of->cpus[k] - has : 0;
 }
 
-/* What one node could not have beside its cores another one gives, whatever its cores are. */
+/* What one node could not have beside its cores another one gives: whatever its cores are, unless binding is enforced. */
 static void share_rest(struct core *c, struct requirements *r, const struct offers *of,
 		       enum fit_view view, const struct bitset *cores, struct job_share *share,
 		       uint32_t count, uint64_t *left)

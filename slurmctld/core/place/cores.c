@@ -285,6 +285,10 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 		if (used >= r->max_cpus_node || (r->whole && cpus > r->max_cpus_node))
 			return 0;
 		if (cpus > r->max_cpus_node - used) {
+			uint32_t all = tasks;
+
+			if (r->cpt > 1 && !r->tpn && !r->any_gres && cpus_for_tasks(r, cpus, tpc, &all) < least)
+				return 0;       /* it would not do without the limit */
 			cpus = r->max_cpus_node - used;
 			/* beside -n, --mincpus only says which nodes will do: the job takes no more than its tasks */
 			least = r->tasks_set && !r->tpn && !r->overcommit ? r->mem_cpus : least;

@@ -331,7 +331,7 @@ static uint64_t for_job_more(struct choice *x, uint64_t want)
 		links_count(x, bits_first(left));
 	links_sort(x);
 	for (uint32_t k = 0; k < x->sockets; k++)
-		got += take(x, x->near[k], want - got);
+		got += x->bound && !x->cores[k] ? 0 : take(x, x->near[k], want - got);
 	return got + take(x, x->any, want - got);
 }
 

@@ -262,6 +262,8 @@ int main(int argc, char **argv)
 	seed = argc > 1 ? (uint32_t)atoi(argv[1]) : 1;
 	for (int sites = argc > 2 ? atoi(argv[2]) : 300; sites > 0; sites--)
 		site_run(sites % 2 ? 1 : RUNNING_MOST);
+	seed = 1425205550;      /* under enforce-binding, the last GPU of --gpus is free only on a socket without the job's cores */
+	site_run(RUNNING_MOST);
 	for (enum law law = 0; law < LAWS; law++)
 		ok(looked[law] && !broken[law], "%s: wrong %u times in %u", law_text[law], broken[law], looked[law]);
 	return tap_done();
