@@ -320,21 +320,28 @@ static uint32_t runs_on(struct world *w, const char *node, const char *reservati
 	return id;
 }
 
-/* Flags=REPLACE wants idle nodes.  One whose job is ending is none. */
-static void replaced_once(void)
+/* A cluster with the reservation "r" of any one node. */
+static void begin_with_one_node(struct world *w, uint64_t flags)
 {
 	struct update_resv_msg m = blank("r");
-	struct world w;
-	uint32_t ending;
 
-	world_begin(&w, NULL);
-	register_all(&w);
-	m.start_time = w.now;
+	world_begin(w, NULL);
+	register_all(w);
+	m.start_time = w->now;
 	m.duration = 60;
 	m.node_cnt = 1;
 	m.users = "alice";
-	m.flags = RESV_REPLACE;
-	request(&w, REQUEST_CREATE_RESERVATION, &m);
+	m.flags = flags;
+	request(w, REQUEST_CREATE_RESERVATION, &m);
+}
+
+/* Flags=REPLACE wants idle nodes.  One whose job is ending is none. */
+static void replaced_once(void)
+{
+	struct world w;
+	uint32_t ending;
+
+	begin_with_one_node(&w, RESV_REPLACE);
 	runs_on(&w, "c2", NULL);
 	runs_on(&w, "c3", NULL);
 	ending = runs_on(&w, "c4", NULL);
@@ -349,18 +356,10 @@ static void replaced_once(void)
 
 static void replaced_outside_partition(void)
 {
-	struct update_resv_msg m = blank("r");
 	struct update_partition_msg p;
 	struct world w;
 
-	world_begin(&w, NULL);
-	register_all(&w);
-	m.start_time = w.now;
-	m.duration = 60;
-	m.node_cnt = 1;
-	m.users = "alice";
-	m.flags = RESV_REPLACE_DOWN;
-	request(&w, REQUEST_CREATE_RESERVATION, &m);
+	begin_with_one_node(&w, RESV_REPLACE_DOWN);
 	part_unchanged(&p);
 	p.name = "normal";
 	p.nodes = "c[2-4]";
