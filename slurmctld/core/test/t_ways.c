@@ -124,6 +124,23 @@ static void run(uint32_t kind, uint32_t jobs)
 	world_end(&W);
 }
 
+static void spread_beside_contiguous(void)
+{
+	struct job_desc_msg d;
+	const struct job *j;
+
+	begin("CR_Core_Memory", false, false);
+	W.c->node[0]->weight = 9;
+	sched_nodes_changed(W.c);
+	d = *desc(&W, true);
+	d.min_nodes = d.max_nodes = d.min_cpus = d.num_tasks = 2;
+	d.bitflags |= SPREAD_JOB;
+	d.contiguous = 1;
+	j = submit_and_look(d);
+	ok(j && j->alloc && !bitset_test(j->alloc->nodes, 0), "beside --spread-job, --contiguous does not switch weights off");
+	world_end(&W);
+}
+
 int main(int argc, char **argv)
 {
 	seed = argc > 1 ? (uint32_t)strtoul(argv[1], NULL, 10) : 1;
@@ -131,5 +148,6 @@ int main(int argc, char **argv)
 		run(kind, argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 1500);
 	for (enum way way = 0; way < WAYS; way++)
 		ok(lost[way] * ONE_IN < tried[way], "%s: %u of %u jobs are lost", way_name[way], lost[way], tried[way]);
+	spread_beside_contiguous();
 	return tap_done();
 }
