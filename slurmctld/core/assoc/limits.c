@@ -247,7 +247,8 @@ static uint64_t nodes_with_room(const struct gate *g, const struct used *u, cons
 	return n;
 }
 
-/* How many of the job's nodes could be the group's already.  For those that it has named it waits, however busy they are. */
+/* How many of the job's nodes could be ones that the group has already.  A node that the job names (-w) counts however
+ * busy it is: the job waits for it. */
 static uint64_t nodes_to_share(const struct gate *g, const struct used *u, uint64_t wanted)
 {
 	const char *names = job_str(g->j, JS_REQ_NODES);
@@ -257,7 +258,7 @@ static uint64_t nodes_to_share(const struct gate *g, const struct used *u, uint6
 	if (!names)
 		return nodes_with_room(g, u, NULL);
 	named = bitset_new(u->nodes->bits);
-	(void)nodes_parse(g->c, names, named, NULL);
+	(void)nodes_parse(g->c, names, named, NULL);    /* a name that is gone is left out; placement tells of it */
 	count = bitset_count(named);
 	others = count < wanted ? nodes_with_room(g, u, named) : 0;
 	if (others && others > wanted - count)

@@ -3,7 +3,7 @@
  * RestrictedCoresPerGPU: a job has restricted cores only of GPUs that it has, so that a free GPU always has its own.
  *
  * At first a request sees the cores of every GPU that it could get.  Whenever its number of GPUs on a node falls, the
- * cores of the others leave the offer.  In the end its devices follow its cores.  As in Slurm none of this holds for
+ * cores of the others leave the offer.  In the end its devices follow its cores.  None of this holds for
  * jobs with whole nodes, whole sockets or parts of GPUs. */
 #include "slurmctld/core/place/offer.h"
 

@@ -35,7 +35,7 @@ static bool says_gres(const char *text)
 	return text && strstr(text, "gres");
 }
 
-/* What is no other TRES is a gres, also without its prefix. */
+/* An item that names no other TRES is a gres, with or without "gres/" before it. */
 static bool list_has_gres(const char *text)
 {
 	for (const char *p = text; p && *p; p += strcspn(p, ","), p += *p == ',')

@@ -21,7 +21,7 @@ enum err step_place_interactive(struct core *c, const struct job *j, struct step
 void step_cores_spread(const struct core *c, const struct job *j, const struct step *s, struct bitset *cores);
 /* --gres=none.  The srun of 22.05 writes that behind the --gpus-per-node that it has inherited. */
 bool step_wants_no_gres(const struct job_step_create_request_msg *m);
-/* If not, it asks for what its job asked for. */
+/* Does the step ask for gres itself?  One that does not asks for those of its job. */
 bool step_names_gres(const struct job_step_create_request_msg *m);
 /* Ports for a step that was placed (ports.c), so many as asked; NO_VAL16: as many as it
  * needs where there are any.  E_PORTS_BUSY: srun tries again; E_PORTS_INVALID: more than

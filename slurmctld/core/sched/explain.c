@@ -133,9 +133,7 @@ static void say_why_not(struct core *c, struct sched *s, struct requirements *r,
 		explain_say(s, "; it would hold up jobs ahead of it");
 		return;
 	}
-	r->topo = NULL;
-	r->max_switches = r->segment = 0;
-	if (fit_request(c, r, FIT_NOW, &c->placer->mem, &pl) == E_OK)
+	if (fit_without_network(c, r))
 		explain_say(s, "; these are too far apart in the network");
 	else
 		explain_say(s, "; these %s in all", obstacle_text[by_shortage[shortage_in_all(c, r, of, open)]]);

@@ -267,6 +267,8 @@ void sched_priority_seen(struct sched *s, const struct job *j);
 /* unavailable.c.  Why not now: for a request that does not fit.  *passed: others need not wait
  * behind it. */
 uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *desc, bool *passed);
+/* Takes the network out of the request.  Would it fit now? */
+bool fit_without_network(struct core *c, struct requirements *r);
 /* Would the request have the reason FAIL_BAD_CONSTRAINTS even if no node were reserved? */
 bool fit_is_hopeless(struct core *c, const struct requirements *r);
 /* Does it wait for nodes or devices that are not there?  first: it would be its turn. */

@@ -253,20 +253,21 @@ static bool only_on_kept(struct core *c, struct requirements *r)
 	return c->placer->blocked && !sched_has_backfill(c) && !r->must && !fit_up_possible(c, r, c->placer->blocked) && fit_alone(c, r);
 }
 
-static bool fit_without_network(struct core *c, const struct requirements *r)
+bool fit_without_network(struct core *c, struct requirements *r)
 {
-	struct requirements anywhere = *r;
 	struct placement pl;
 
-	anywhere.topo = NULL;
-	anywhere.max_switches = anywhere.segment = 0;
-	return fit_request(c, &anywhere, FIT_NOW, &c->placer->mem, &pl) == E_OK;
+	r->topo = NULL;
+	r->max_switches = r->segment = 0;
+	return fit_request(c, r, FIT_NOW, &c->placer->mem, &pl) == E_OK;
 }
 
 /* Enough nodes may be free, but in no one block, ring or torus. */
 static uint32_t nodes_are_busy(struct core *c, const struct requirements *r, struct err_text *desc)
 {
-	if (r->topo && r->topo->kind != CONF_TOPO_TREE && !r->must && fit_without_network(c, r)) {
+	struct requirements anywhere = *r;
+
+	if (r->topo && r->topo->kind != CONF_TOPO_TREE && !r->must && fit_without_network(c, &anywhere)) {
 		bool segments = r->topo->kind == CONF_TOPO_BLOCK && r->segment && r->segment < r->min_nodes;
 
 		err_set(desc, E_OK, "%s", err_str(segments ? E_TOPO_SEGMENT_NO_FIT : E_TOPO_NO_FIT));
