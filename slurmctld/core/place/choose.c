@@ -74,6 +74,13 @@ static bool units_enough(const struct attempt *a, const uint64_t *units)
 	return true;
 }
 
+/* Under CR_Socket whole sockets are kept back for later nodes, so what a node gives may end inside a task.  No task lies
+ * on two nodes: round up. */
+static uint32_t whole_tasks(const struct requirements *r, uint32_t cpus)
+{
+	return r->cr_type & CR_SOCKET && r->tasks_set && !r->mem_cpus && !r->overcommit ? (cpus + r->cpt - 1) / r->cpt * r->cpt : cpus;
+}
+
 /* CPUs to take of node i: as many as are left, less a core for each node that is still to come,
  * but those that its devices need. */
 static uint32_t cpus_with_gres(const struct attempt *a, uint32_t i)
@@ -95,7 +102,7 @@ static uint32_t cpus_with_gres(const struct attempt *a, uint32_t i)
 	if ((int64_t)o->cpus <= left)
 		return o->cpus;
 	least = least > (int64_t)r->pn_cpus ? least : r->pn_cpus;
-	left = left > least ? left : least;
+	left = whole_tasks(r, (uint32_t)(left > least ? left : least));
 	return left < (int64_t)o->cpus ? (uint32_t)left : o->cpus;
 }
 
@@ -162,11 +169,7 @@ static uint32_t cpus_to_take(const struct attempt *a, uint32_t i)
 		cpus = left > (int64_t)least ? (uint32_t)left : least;
 		if (cpus > r->unit_cpus)
 			cpus -= cpus % r->unit_cpus;
-		if (cpus < r->pn_cpus)
-			cpus = r->pn_cpus;
-		/* Sockets are kept back for later nodes, so a node may give just --mincpus.  No task lies on two nodes: round up. */
-		if (r->cr_type & CR_SOCKET && r->tasks_set && !r->mem_cpus && !r->overcommit)
-			cpus = (cpus + r->cpt - 1) / r->cpt * r->cpt;
+		cpus = whole_tasks(r, cpus < r->pn_cpus ? r->pn_cpus : cpus);
 	}
 	return cpus < a->cand[i].cpus ? cpus : a->cand[i].cpus;
 }

@@ -96,6 +96,8 @@ static void random_jobs(const char *select, uint16_t each, uint32_t slots, uint3
 			job_gone(j->id);
 		stranded += gpu_is_stranded(W.c->node[rnd(NODES)], each);
 		strbuf_fini(&q.words);
+		if (jobs % 1000 == 999)         /* those that have ended make room under MaxJobCount */
+			tick(&W, 3);
 	}
 	ok(started && !wrong && !stranded, "%s, %u cores a GPU, %u jobs at once: %u started, %u wrong, %u free GPUs without their cores",
 	   select, each, slots, started, wrong, stranded);

@@ -3,7 +3,7 @@
  * More nodes never hurt: a job that would be taken, or would start, with some nodes excluded
  * (--exclude) is taken, and starts, without that.  Requests and loads are drawn at random.
  * No job that starts takes memory that its node does not have.
- * Other seeds show a breach about once in 50,000 requests, for GPUs with --mincpus or under CR_Socket.
+ * Other seeds show a breach about once in 50,000 requests, for GPUs with --mincpus.
  *
  *   t_subsets [SEED [JOBS [SITE]]]       SITE: SelectTypeParameters, and more lines of slurm.conf */
 #include "slurmctld/core/test/requests.h"
@@ -106,6 +106,25 @@ static void run(const char *select, bool weights, bool near, uint32_t jobs)
 	world_end(&W);
 }
 
+static void sockets_end_inside_tasks(void)
+{
+	struct job_desc_msg d;
+	const struct job *j;
+
+	begin("CR_Socket_Memory", false, false);
+	d = *desc(&W, true);
+	d.min_nodes = 3;
+	d.max_nodes = 4;
+	d.num_tasks = 10;
+	d.pn_min_cpus = d.cpus_per_task = 3;
+	d.min_cpus = 30;
+	d.bitflags |= JOB_NTASKS_SET | JOB_CPUS_SET;
+	d.tres_per_node = "gres/gpu:2";
+	j = submit_and_look(d);
+	ok(j && j->alloc, "CR_Socket: -N3-4 -n10 -c3 --gpus-per-node=2 starts");
+	world_end(&W);
+}
+
 int main(int argc, char **argv)
 {
 	static const char *const select[] = { "CR_Core_Memory", "CR_CPU_Memory", "CR_Socket_Memory" };
@@ -114,5 +133,6 @@ int main(int argc, char **argv)
 	seed = argc > 1 ? (uint32_t)atoi(argv[1]) : 1;
 	for (uint32_t i = 0; i < (argc > 3 ? 4 : 12); i++)
 		run(argc > 3 ? argv[3] : select[i / 4], i & 1, i & 2, jobs);
+	sockets_end_inside_tasks();
 	return tap_done();
 }
