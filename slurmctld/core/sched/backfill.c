@@ -228,6 +228,12 @@ static struct promise *promise_lift(struct core *c, struct backfill *b, const st
 	return own;
 }
 
+/* The job has started somewhere else than it was promised: those who kept off that place need not wait for the next period. */
+static void promise_void(struct core *c)
+{
+	c->sched->again_at = c->now;
+}
+
 static bool start_in_other_qos(struct core *c, struct backfill *b, const struct sched_ops *ops,
 			       struct effects *out, const struct part_queue *q, struct job *j)
 {
@@ -242,6 +248,8 @@ static bool start_in_other_qos(struct core *c, struct backfill *b, const struct 
 		start_placed(c, ops, out, j, &a.place);
 	else if (own)
 		plan_add(c, &b->plan, own);
+	if (own && a.start == c->now)
+		promise_void(c);
 	return a.start == c->now;
 }
 
@@ -459,8 +467,10 @@ static enum outcome bf_try_elsewhere(struct core *c, struct backfill *b, const s
 	struct promise *own = b->later_sorted && q->part_all > 1 && !sched_is_het(j) ? promise_lift(c, b, j) : NULL;
 
 	if (own) {
-		if (start_now(c, b, ops, out, q, j))
+		if (start_now(c, b, ops, out, q, j)) {
+			promise_void(c);
 			return BF_STARTED;
+		}
 		plan_add(c, &b->plan, own);
 	}
 	return bf_try_plain(c, b, ops, out, e);
@@ -732,7 +742,9 @@ static void comeback_step(struct core *c, struct backfill *b, const struct sched
 		struct promise *own = promise_lift(c, b, j);
 
 		started = bf_try(c, b, ops, out, e) == BF_STARTED;
-		if (own && !started && !promises_of(&b->plan, j, 1))
+		if (own && started)
+			promise_void(c);
+		else if (own && !promises_of(&b->plan, j, 1))
 			plan_add(c, &b->plan, own);
 		misses_clear(&b->misses);
 	}
@@ -764,6 +776,8 @@ static void qos_visit_step(struct core *c, struct backfill *b, const struct sche
 		a.place.qos_id = v->there.qos_id;
 		start_placed(c, ops, out, v->job, &a.place);
 		start_count(c, b);
+		if (own)
+			promise_void(c);
 	} else {
 		promise_note(c, b, ops, v->job, &v->key, &a.place, a.start, a.limit_sec);
 		parts_count(c, b, &v->queue, v->job);

@@ -249,6 +249,36 @@ static void oldest_is_never_late(void)
 	world_end(&W);
 }
 
+static void promise_is_void(void)
+{
+	struct job_desc_msg *d;
+	uint32_t behind, both;
+
+	world_begin(&W, SITE "NodeName=n[1-5] CPUs=4\nPartitionName=high Nodes=n[1-3] PriorityTier=5\n"
+		"PartitionName=low Nodes=n[3-5] Default=YES\nPartitionName=side Nodes=n2\n");
+	register_all(&W);
+	put("high", "n1", 4, 10);
+	d = desc(&W, true);
+	d->partition = "side";
+	d->min_cpus = d->pn_min_cpus = d->cpus_per_task = 4;
+	d->time_limit = 60;
+	behind = submit(&W, d);
+	d = desc(&W, true);
+	d->partition = "low,high";
+	d->min_nodes = 3;
+	d->min_cpus = 12;
+	d->pn_min_cpus = d->cpus_per_task = 4;
+	d->time_limit = 60;
+	both = submit(&W, d);
+	sched(&W);
+	ok(state_of(&W, both) == JOB_RUNNING, "a job starts in its second partition");
+	tick(&W, 0);
+	if (W.c->wants_sched)
+		sched(&W);
+	ok(state_of(&W, behind) == JOB_RUNNING, "the node that it was promised in the first is given to another at once");
+	world_end(&W);
+}
+
 int main(void)
 {
 	fits_one_of_two();
@@ -262,6 +292,7 @@ int main(void)
 	promise_moves("a[1-3],b[1-2]", "tiny,main", true);
 	promise_moves("a[2-3],b[1-2]", "tiny,main", false);
 	whole_promise_moves();
+	promise_is_void();
 	oldest_is_never_late();
 	return tap_done();
 }

@@ -239,6 +239,8 @@ static void check_first(void)
 	uint32_t reason;
 	struct err_text desc;
 
+	if (sched_next_time(W.c) <= W.c->now)          /* the pass has asked for another */
+		return;
 	queue_rewind(W.c->sched);
 	g = queue_next(W.c, NULL, &(struct sched_key){ 0 });
 	if (g && sched_place(W.c, group_head(g)->job, &mem, &pl, &reason, &desc) == E_OK && pl.part == g->queue->part[0])
