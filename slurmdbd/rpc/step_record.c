@@ -12,12 +12,14 @@
 #define STEP_BATCH 0xfffffffbu
 #define STEP_EXTERN 0xfffffffcu
 
-/* A job that changed its size has several records, and a step may have begun under any of them. */
-static void step_of_any_size(struct query *q, int64_t cl, const struct step_id_members *id)
+/* A job that changed its size has several records, and a step may have begun under any up to inx.  Not under a later one:
+ * that is of the job's next run when a controller tells the end of a step again. */
+static void step_of_any_size(struct query *q, int64_t cl, int64_t inx, const struct step_id_members *id)
 {
 	query_int(q, " WHERE db_index IN (SELECT db_index FROM job WHERE cl=", cl);
 	query_int(q, " AND jobid=", id->job_id);
-	query_int(q, ") AND step_id=", id->step_id);
+	query_int(q, " AND submit<=(SELECT submit FROM job WHERE db_index=", inx);
+	query_int(q, ")) AND step_id=", id->step_id);
 	query_int(q, " AND het_comp=", id->step_het_comp);
 }
 
@@ -32,8 +34,8 @@ enum err step_start(struct request *r)
 	    " :req_cpufreq_max, :req_cpufreq_min, :req_cpufreq_gov, :cwd, :std_err, :std_in,"
 	    " :std_out, :submit_line, :container, ?, ?, ?) ON CONFLICT DO UPDATE SET"
 	    " start=iif(start, start, excluded.start), nnodes=excluded.nnodes, ntasks=excluded.ntasks, end=0,"
-	    " timelimit=excluded.timelimit, state=excluded.state, nodes=excluded.nodes,"
-	    " node_inx=excluded.node_inx, task_dist=excluded.task_dist,"
+	    " timelimit=excluded.timelimit, state=iif(state=2, state, excluded.state),"     /* told again while it is suspended */
+	    " nodes=excluded.nodes, node_inx=excluded.node_inx, task_dist=excluded.task_dist,"
 	    " tres_alloc_str=excluded.tres_alloc_str";
 	const struct dbd_step_start *m = r->body;
 	int64_t cl = record_cluster(r), inx;
@@ -57,7 +59,7 @@ enum err step_start(struct request *r)
 	}
 	/* A step that has waited (srun --async) may have done so under the record of another size of its job. */
 	query_begin(&q, r->db, "DELETE FROM step");
-	step_of_any_size(&q, cl, &m->step_id);
+	step_of_any_size(&q, cl, inx, &m->step_id);
 	query_int(&q, " AND start=0 AND end=0 AND db_index!=", inx);
 	if (query_run(&q))
 		return E_FAIL;
@@ -135,7 +137,7 @@ enum err step_complete(struct request *r)
 		query_blob(&q, ", usage=", usage.p, usage.len);
 		query_int(&q, ", ntasks=", m->total_tasks);
 	}
-	step_of_any_size(&q, cl, &m->step_id);
+	step_of_any_size(&q, cl, inx, &m->step_id);
 	query_int(&q, " AND (end=0 OR db_index=", inx);
 	query_add(&q, ")");
 	e = query_run(&q);

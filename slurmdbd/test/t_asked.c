@@ -282,6 +282,86 @@ static void late_and_twice(void)
 	session_over(&k);
 }
 
+/* Two runs of a job: the first is suspended twice and requeued, the second is suspended and ends. */
+static const struct told {
+	uint16_t type;
+	uint32_t run, state;
+} story[] = {
+	{ DBD_JOB_START, 0, JOB_PENDING }, { DBD_JOB_START, 0, JOB_RUNNING }, { DBD_STEP_START, 0, JOB_RUNNING },
+	{ DBD_JOB_SUSPEND, 0, JOB_SUSPENDED }, { DBD_JOB_SUSPEND, 0, JOB_RUNNING },
+	{ DBD_JOB_SUSPEND, 0, JOB_SUSPENDED }, { DBD_JOB_SUSPEND, 0, JOB_RUNNING },
+	{ DBD_STEP_COMPLETE, 0, JOB_CANCELLED }, { DBD_JOB_COMPLETE, 0, JOB_REQUEUE },
+	{ DBD_JOB_START, 1, JOB_RUNNING }, { DBD_STEP_START, 1, JOB_RUNNING },
+	{ DBD_JOB_SUSPEND, 1, JOB_SUSPENDED }, { DBD_JOB_SUSPEND, 1, JOB_RUNNING },
+	{ DBD_STEP_COMPLETE, 1, JOB_COMPLETE }, { DBD_JOB_COMPLETE, 1, JOB_COMPLETE },
+};
+
+/* Tells record `at` of the story for this job. */
+static void tell(struct session *k, uint32_t job, uint32_t at)
+{
+	const struct told *t = &story[at];
+	const int64_t submit = 10000 + 900 * t->run, start = submit + 100, now = 10000 + 100 * at;
+	const uint64_t inx = 2 * job + t->run;
+	const struct step_id_members step = { .job_id = job, .step_het_comp = NO_VAL };
+	const uint32_t status = t->state == JOB_COMPLETE ? 0 : 15;
+	const struct dbd_job_start job_start = { .db_index = inx, .job_id = job, .job_state = t->state, .submit_time = submit,
+						 .eligible_time = submit, .start_time = t->state ? start : 0 };
+	const struct dbd_job_complete job_end = { .db_index = inx, .job_id = job, .job_state = t->state, .submit_time = submit,
+						  .start_time = start, .end_time = now, .exit_code = status };
+	const struct dbd_job_suspend pause = { .db_index = inx, .job_id = job, .job_state = t->state, .submit_time = submit,
+					       .suspend_time = now };
+	const struct dbd_step_start step_start = { .db_index = inx, .step_id = step, .state = t->state, .job_submit_time = submit,
+						   .start_time = start, .name = "s", .nodes = "n1" };
+	const struct dbd_step_complete step_end = { .db_index = inx, .step_id = step, .state = t->state, .job_submit_time = submit,
+						    .start_time = start, .end_time = now, .exit_code = status };
+	uint32_t n;
+
+	ask(k, t->type, t->type == DBD_JOB_START ? (const void *)&job_start : t->type == DBD_JOB_COMPLETE ? (const void *)&job_end :
+	    t->type == DBD_JOB_SUSPEND ? (const void *)&pause : t->type == DBD_STEP_START ? (const void *)&step_start : &step_end, &n);
+}
+
+static bool same_books(uint32_t a, uint32_t b)
+{
+	static const char rows[] =
+		"SELECT db_index%%2, j.state, j.start, j.end, j.exitcode, j.time_suspended, s.state, s.start, s.end, s.exitcode,"
+		" s.time_suspended, (SELECT group_concat(start || '-' || end) FROM suspend p WHERE p.db_index=j.db_index)"
+		" FROM job j LEFT JOIN step s USING (db_index) WHERE jobid=%u";
+	char *of_a = mem_printf(rows, a), *of_b = mem_printf(rows, b), *select = mem_printf("SELECT count(*) FROM (%s EXCEPT %s)", of_a, of_b);
+	bool same = !value_of(select);
+
+	free(of_a);
+	free(of_b);
+	free(select);
+	return same;
+}
+
+/* A controller that has crashed tells again all records since the last that it knows to have arrived. */
+static void told_again(void)
+{
+	const uint32_t count = sizeof story / sizeof *story, once = 100000;
+	struct session k = session_of("root", 0);
+	uint32_t job = once, wrong = 0;
+
+	for (uint32_t last = 0; last < count; last++) {
+		tell(&k, once, last);
+		for (uint32_t from = 0; from <= last; from++) {
+			job++;
+			for (uint32_t at = 0; at <= last; at++)
+				tell(&k, job, at);
+			for (uint32_t at = from; at <= last; at++)
+				tell(&k, job, at);
+			if (!same_books(once, job)) {
+				printf("# records %u to %u\n", from, last);
+				wrong++;
+			}
+		}
+	}
+	ok(value_of("SELECT sum(s.time_suspended) FROM step s JOIN job USING (db_index) WHERE jobid=100000 AND s.end") == 300,
+	   "the steps of two runs have their pauses");
+	ok(!wrong, "records that are told again change nothing (%u times they did)", wrong);
+	session_over(&k);
+}
+
 int main(void)
 {
 	char dir[] = "/tmp/t_askedXXXXXX";
@@ -301,6 +381,7 @@ int main(void)
 	usage_of_others();
 	in_vain();
 	late_and_twice();
+	told_again();
 	while (svc.readers)
 		db_close(svc.reader[--svc.readers]);
 	db_close(svc.write_db);

@@ -752,11 +752,11 @@ void record_everything(struct core *c, bool nodes_only)
 		if (job_is_finished(j))
 			continue;
 		record_job_start(c, j);
-		if (job_base(j) == JOB_SUSPENDED)
-			record_suspend(c, j);
 		for (struct step *s = j->steps; s; s = s->next)
 			if (s->id != STEP_PENDING)
 				record_step_start(c, j, s);
+		if (job_base(j) == JOB_SUSPENDED)       /* its steps are with it */
+			record_suspend(c, j);
 	}
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		c->node[i]->record_lost = false;
