@@ -890,6 +890,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ JOB_GRES$|^job \S+ on \S+ GRES$", r",?gpu:\w+:0(\(IDX:(N/A)?\))?(?!\w)",
          "stock also names the types of GPU of which a job has none"),
     Idle(r"^job \S+\+\d+ (Alloc)?TRES$", r",billing=\d+", UNBILLED),
+    Idle(r"^sacct \S+ \S+\+\d+\.extern$", r"\bbilling=\d+,", UNBILLED),
     Idle(r"^sacct \S+ \S+\+\d+$", r"\b(billing|mem)=\w+,?|(?<=\|)(\d+-)?\d\d:\d\d:\d\d(?=\|)",
          "the same as for the fields of these jobs: memory, bill, time"),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory there as it was until its scheduler looks at the job",

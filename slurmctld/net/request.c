@@ -189,7 +189,11 @@ static void request_submitter(struct request *r)
 	switch (r->frame.header.type) {
 	case REQUEST_SUBMIT_BATCH_JOB:
 	case REQUEST_RESOURCE_ALLOCATION:
+	case REQUEST_JOB_WILL_RUN:
 		owner = request_owner(r, r->body);
+		break;
+	case REQUEST_UPDATE_CRONTAB:
+		owner = r->caller.root_or_slurm ? ((const struct crontab_update_request_msg *)r->body)->uid : owner;
 		break;
 	case REQUEST_SUBMIT_BATCH_HET_JOB:
 	case REQUEST_HET_JOB_ALLOCATION:
@@ -205,6 +209,8 @@ static void request_submitter(struct request *r)
 		return;
 	}
 	uname_of(r->caller.uid, r->caller.user, sizeof r->caller.user);
+	if (owner != r->caller.uid)
+		uname_of(owner, r->caller.owner, sizeof r->caller.owner);
 	r->caller.labels = labels_of(owner, &r->mem);
 }
 

@@ -120,7 +120,7 @@ struct accounts {
 	struct license_part *license;   /* core->license_parts */
 	bool limits_minutes;            /* ... of what running jobs use up */
 	bool limits_aging;              /* there is a MaxJobsAccrue or one of its relatives */
-	const struct fellows *fellows;  /* NULL but while a heterogeneous job is looked at */
+	const struct fellows *fellows;  /* NULL but while a heterogeneous job or a crontab is looked at */
 };
 
 /* Lists of the database; users, associations and wckeys have their uids (NO_VAL: unknown here). */
@@ -301,6 +301,7 @@ struct fellow {
 	const uint64_t *tres;           /* NULL: it counts as a job only */
 	const struct placement *place;  /* NULL: nodes are not chosen yet */
 	uint32_t minutes;
+	uint32_t more;                  /* jobs like it, which count as jobs only */
 };
 struct fellows {
 	struct fellow *v;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * The components of a heterogeneous job come and start together, so limits are asked about each before
- * any of them is counted.  Those that were looked at already are its fellows, and count as if they ran. */
+ * any of them is counted.  Those that were looked at already are its fellows, and count as if they ran.
+ * The entries of a crontab come together, too. */
 #include "slurmctld/core/assoc/assoc.h"
 
 #include "slurmctld/core/state/records.h"
@@ -41,7 +42,7 @@ struct fellows_use fellows_in(const struct core *c, const struct used *u, uint32
 
 		if (!counts_in(c, f, u))
 			continue;
-		sum.jobs++;
+		sum.jobs += 1 + f->more;
 		if (!f->tres)
 			continue;
 		sum.tres += adds(f, u, tres);

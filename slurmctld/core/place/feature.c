@@ -190,7 +190,7 @@ static struct bitset *parse_expr(struct parser *ps, char close)
 {
 	struct bitset *set = feature_set_new(ps->c);
 	struct bitset **alt = close == ']' ? arena_alloc(&ps->c->placer->mem, (strlen(ps->p) + 1) * sizeof(*alt)) : NULL;
-	uint32_t n = 0;
+	uint32_t n = 0, counts = ps->out->need_count;
 	char op = '|';
 
 	for (;;) {
@@ -213,6 +213,7 @@ static struct bitset *parse_expr(struct parser *ps, char close)
 	}
 	if (!alt)
 		return set;
+	ps->bad |= n > 1 && ps->out->need_count > counts;       /* "[a*1|b*1]": counts hold for the whole job, not for a choice */
 	alternatives_note(ps, alt, n);
 	bitset_clear_all(set);
 	for (uint32_t i = 0; i < n; i++)

@@ -83,7 +83,7 @@ static uint32_t place_in_order(struct core *c, struct het *h, het_try *one, void
 			break;
 		for (uint32_t i = 0; i < pl->node_count; i++)
 			bitset_set(h->taken, pl->share[i].node);
-		before.v[before.count++] = (struct fellow){ j, pl->part, pl->tres, pl, request_limit_min(c, j, pl->part) };
+		before.v[before.count++] = (struct fellow){ j, pl->part, pl->tres, pl, request_limit_min(c, j, pl->part), 0 };
 	}
 	assoc_fellows_set(c, NULL);
 	c->placer->taken = NULL;

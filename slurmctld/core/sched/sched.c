@@ -204,6 +204,8 @@ static bool reason_is_of_nodes(uint32_t reason)
 void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_group *g,
 		     uint32_t wait)
 {
+	struct err_text desc = { "" };
+
 	if (queue_is_withheld(g->queue))
 		return;
 	/* The main pass knew better, unless others have used up a limit since. */
@@ -213,9 +215,11 @@ void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_g
 		return;
 	g->lead = NULL;
 	g->common = wait;
+	if ((wait == WAIT_QOS || wait == WAIT_ACCOUNT) && g->queue->part_count)
+		assoc_part_words(c, group_head(g)->job, g->queue->part[g->queue->part_count - 1], &desc);
 	free(g->desc);
-	g->desc = NULL;
-	note_all(c, ops, g->jobs, wait ? wait : WAIT_PRIORITY, NULL);
+	g->desc = *desc.text ? mem_strdup(desc.text) : NULL;
+	note_all(c, ops, g->jobs, wait ? wait : WAIT_PRIORITY, g->desc);
 }
 
 /* Backfill tells this reason: while nodes are busy, the main pass does not know which of them the job would get. */

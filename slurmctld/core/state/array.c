@@ -39,6 +39,8 @@ static bool number(const char **p, uint32_t max, uint32_t *out)
 	char *end;
 	unsigned long v;
 
+	*p += strspn(*p, " \t");        /* "1, 2" */
+	*p += **p == '+';
 	if (**p < '0' || **p > '9')
 		return false;
 	v = strtoul(*p, &end, 10);
@@ -61,6 +63,7 @@ static bool array_range(const char **p, uint32_t max, struct bitset *set)
 		++*p;
 		if (!number(p, max, &b))
 			return false;
+		*p += (*p)[0] == ']' && (*p)[1] == ':';
 		if (**p == ':') {
 			++*p;
 			if (!number(p, UINT32_MAX, &step) || !step)

@@ -49,6 +49,7 @@ struct caller {
 	char host[256];                 /* name the credential's address resolves to, or "" */
 	char user[64];                  /* name of who submits a job, "" unknown */
 	const char *identity;           /* the same user as a credential has described him (wire/identity.h); NULL: not */
+	char owner[64];                 /* name of the user for whom root submits it, "" unknown */
 	const char *labels;             /* MCSPlugin: "a|b", those that the caller may have, or the
 					 * owner of the job that is submitted or changed; NULL none */
 };

@@ -286,8 +286,8 @@ uint16_t job_shared(const struct job *j)
 	if ((j->shared == NO_VAL16 || j->shared == JOB_SHARED_USER || j->shared == JOB_SHARED_MCS) &&
 	    a && a->whole_node && !job_is_pending(j) && !(j->part && j->part->flags & PART_FLAG_EXCLUSIVE_TOPO))
 		return JOB_SHARED_NONE;
-	if (j->shared == JOB_SHARED_OK && a && a->whole_node && !job_is_pending(j) && j->part && !j->part->max_share)
-		return JOB_SHARED_NONE;         /* OverSubscribe=EXCLUSIVE goes before --oversubscribe */
+	if (j->shared == JOB_SHARED_OK && a && a->whole_node && !job_is_pending(j) && j->part && j->part->max_share <= 1)
+		return JOB_SHARED_NONE;         /* OverSubscribe=EXCLUSIVE, or NO under select/linear, goes before --oversubscribe */
 	return j->shared;
 }
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "conf/suboptions.h"
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/state/cron.h"
 #include "slurmctld/core/submit/submit.h"
 #include "wire/proto/base.h"
@@ -109,8 +110,9 @@ static enum err entry_build(struct core *c, const struct core_event *ev,
 	if (q->uid != ev->caller.uid) {
 		own.caller.uid = q->uid;
 		own.caller.gid = q->gid;
-		own.caller.root_or_slurm = q->uid == 0;
-		own.caller.operator_ = q->uid == 0;
+		own.caller.root_or_slurm = own.caller.super = own.caller.operator_ = q->uid == 0;
+		own.caller.identity = NULL;
+		memcpy(own.caller.user, ev->caller.owner, sizeof own.caller.user);
 	}
 	rc = submit_batch_prepare(c, &own, out, &later, why);
 	if (rc != E_OK)
@@ -121,6 +123,17 @@ static enum err entry_build(struct core *c, const struct core_event *ev,
 	job_rare(*out)->cron_line_end = d->crontab_entry.line_end;
 	(*out)->bitflags |= CRON_JOB;
 	return E_OK;
+}
+
+/* Limits on submitted jobs count the entry when they are asked about the next. */
+static void entry_count(struct fellows *checked, const struct job *j)
+{
+	for (struct fellow *f = checked->v; f < checked->v + checked->count; f++)
+		if (f->job->assoc_id == j->assoc_id && f->job->qos_id == j->qos_id && f->part == j->part) {
+			f->more++;
+			return;
+		}
+	checked->v[checked->count++] = (struct fellow){ .job = j, .part = j->part };
 }
 
 /* Which lines, and why.  An entry that is none has no lines either. */
@@ -140,6 +153,7 @@ static enum err crontab_update(struct core *c, const struct core_event *ev,
 	uint32_t n = q->crontab ? q->jobs.cnt : 0;
 	struct job_desc_msg *d = arena_alloc(&out->mem, (n + 1) * sizeof(*d));
 	struct job **made = arena_alloc(&out->mem, (n + 1) * sizeof(struct job *));
+	struct fellows checked = { .v = arena_alloc(&out->mem, (n + 1) * sizeof(*checked.v)) };
 	struct err_text why = { "" };
 
 	if ((q->uid != ev->caller.uid || q->gid != ev->caller.gid) && !ev->caller.root_or_slurm)
@@ -152,13 +166,17 @@ static enum err crontab_update(struct core *c, const struct core_event *ev,
 		enum err rc;
 
 		d[i] = q->jobs.tmp_msg[i];
+		assoc_fellows_set(c, &checked);
 		rc = entry_build(c, ev, q, &d[i], &made[i], &why);
+		assoc_fellows_set(c, NULL);
 		if (rc == E_OK && (uint64_t)c->job_count + i + 1 >= c->conf->maxjobcount) {
 			job_free(made[i]);
 			rc = (enum err)EAGAIN;
 		}
-		if (rc == E_OK)
+		if (rc == E_OK) {
+			entry_count(&checked, made[i]);
 			continue;
+		}
 		update_failed(&d[i].crontab_entry, rc, &why, m, out);
 		while (i-- > 0)
 			job_free(made[i]);

@@ -97,7 +97,7 @@ static enum err limits_check(struct core *c, struct het_submit *t, const struct 
 			continue;
 		v = arena_zalloc(&t->mem, c->tres_count * sizeof(*v));
 		tres_parse(c, job_str(j, JS_TRES_REQ), 0, v);
-		t->checked.v[t->checked.count++] = (struct fellow){ j, part[i], v, NULL, request_limit_min(c, j, part[i]) };
+		t->checked.v[t->checked.count++] = (struct fellow){ j, part[i], v, NULL, request_limit_min(c, j, part[i]), 0 };
 		break;
 	}
 	return reason ? err_set(&t->why, E_ACCOUNTING_POLICY, "%s", assoc_reason_name(reason)) : E_OK;

@@ -448,7 +448,7 @@ void submit_mail_user(const struct core *c, struct job *j, const struct core_eve
 {
 	const struct slurmdb_user_rec *known = account_user(c, j->uid);
 	const char *domain = c->conf->maildomain;
-	const char *user = j->uid == ev->caller.uid ? ev->caller.user : known ? known->name : "";
+	const char *user = j->uid == ev->caller.uid ? ev->caller.user : known ? known->name : ev->caller.owner;
 	char name[400];
 
 	if (job_str(j, JS_MAIL_USER) || !user || !*user)
@@ -690,7 +690,7 @@ static enum err check_record(struct core *c, struct job *j, struct draft *t)
 	if (rc == E_OK)
 		rc = depend_set(c, j, d->dependency, NULL);
 	if (rc == E_OK && d->batch_features && *d->batch_features) {
-		rc = feature_batch_valid(c, d->batch_features, d->features);
+		rc = feature_batch_valid(c, d->batch_features, d->features && *d->features ? d->features : d->prefer);
 		arena_reset(&c->placer->mem);
 	}
 	if (rc == E_OK)
@@ -734,11 +734,10 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 	copy_strings(c, j, &t);
 	job_str_set(j, JS_SCRIPT_HASH, ev->script_hash);
 	job_str_set(j, JS_ENV_HASH, ev->env_hash);
-	if (t.uid == ev->caller.uid) {
-		j->uid = t.uid;
-		submit_mail_user(c, j, ev);
+	j->uid = t.uid;
+	submit_mail_user(c, j, ev);
+	if (t.uid == ev->caller.uid)
 		job_str_set(j, JS_IDENTITY, ev->caller.identity);
-	}
 	set_wckey(c, j);
 	submit_parts_set(j, &t);
 	copy_layout(c, j, &t);
