@@ -38,6 +38,12 @@ struct resv {
 	double unused;      /* seconds */
 };
 
+/* The controller was away. */
+struct absence {
+	int64_t start, end;
+	struct absence *next;
+};
+
 struct roll {
 	struct db *db;
 	const struct settings *set;
@@ -49,6 +55,7 @@ struct roll {
 	struct shares shares;
 	struct resv *resv;
 	uint32_t resvs;
+	struct absence *absences;
 };
 
 static int64_t later(int64_t a, int64_t b)
@@ -68,7 +75,7 @@ static int64_t common(int64_t a, int64_t b, int64_t c, int64_t d)
 
 /* ---- sums -------------------------------------------------------------- */
 
-enum what { ALLOC, DOWN, PDOWN, TOTAL };
+enum what { ALLOC, DOWN, NOT_DOWN, PDOWN, TOTAL };
 
 struct adding {
 	struct tallies *to;
@@ -91,6 +98,8 @@ static void add_one(uint32_t tres, uint64_t count, void *arg)
 		t->total += (int64_t)count * a->secs;
 	} else if (a->what == DOWN) {
 		t->down += n;
+	} else if (a->what == NOT_DOWN) {
+		t->down -= earlier(n, t->down);
 	} else if (a->what == PDOWN) {
 		t->pdown += n;
 	} else {
@@ -189,7 +198,13 @@ static enum err registrations_count(struct roll *r)
 	query_int(&q, " AND period_start<", end);
 	query_int(&q, " AND (period_end=0 OR period_end>=", r->start);
 	query_add(&q, ") ORDER BY state, period_start");
-	while (query_next(&q))
+	while (query_next(&q)) {
+		if (query_col(&q, 3)) {
+			struct absence *a = arena_alloc(&r->mem, sizeof(*a));
+
+			*a = (struct absence){ query_col(&q, 0), query_col(&q, 1), r->absences };
+			r->absences = a;
+		}
 		for (uint32_t h = 0; h < r->hours; h++) {
 			int64_t from = r->start + h * HOUR, to = from + HOUR;
 			int64_t secs = common(query_col(&q, 0), query_col(&q, 1), from, to);
@@ -206,6 +221,7 @@ static enum err registrations_count(struct roll *r)
 			o->end = earlier(query_col(&q, 1), to);
 			add_text(&o->has, query_text(&q, 2), TOTAL, secs, 0, true);
 		}
+	}
 	return query_end(&q);
 }
 
@@ -286,10 +302,10 @@ static int64_t job_stopped(struct roll *r, const struct job *j, int64_t from, in
 }
 
 /* Time for which a job had to wait: it could have run if there had been room. */
-static void job_planned(const struct job *j, struct hour *o)
+static void job_planned(const struct job *j, struct hour *o, int64_t since, int64_t until)
 {
-	int64_t from = later(j->eligible, o->start),
-		to = j->start ? earlier(j->start, o->end) : o->end;
+	int64_t from = later(later(j->eligible, since), o->start),
+		to = earlier(j->start ? earlier(j->start, o->end) : o->end, until);
 	struct tally *t = o->end ? tally_of(&o->has, TRES_CPU, false) : NULL;
 
 	if (t && to > from && (!j->start || j->start >= o->start))
@@ -304,6 +320,8 @@ static void job_in_resv(struct roll *r, const struct job *j, uint32_t h, int64_t
 		int64_t secs = common(from, to, v->start, v->end);
 		struct tallies used = { 0 };
 
+		if (v->id == j->resv && v->flags & RESV_IGNORE_JOBS)
+			job_planned(j, &r->hour[h], v->start, v->end);
 		if (v->id != j->resv || !secs)
 			continue;
 		if (v->flags & RESV_IGNORE_JOBS && r->hour[h].end)
@@ -349,13 +367,15 @@ static void job_hour(struct roll *r, const struct job *j, uint32_t h)
 			tres_each(j->tres, share_one, &a);
 		}
 	}
+	for (const struct absence *away = secs ? r->absences : NULL; away; away = away->next)   /* it has run all the same */
+		add_text(&r->hour[h].has, j->tres, NOT_DOWN, common(start, end, away->start, away->end), 0, false);
 	if (j->resv) {
 		job_in_resv(r, j, h, start, end);
 		return;
 	}
 	if (r->hour[h].end)
 		add_text(&r->hour[h].has, j->tres, ALLOC, secs, stopped, false);
-	job_planned(j, &r->hour[h]);
+	job_planned(j, &r->hour[h], 0, INT64_MAX);
 }
 
 static enum err jobs_count(struct roll *r)
@@ -419,8 +439,10 @@ static void idle_charge(struct roll *r, struct resv *v, uint32_t assoc, int64_t 
 
 		for (const struct tally *t = v->has.v; secs && t < v->has.v + v->has.count; t++) {
 			int64_t idle = (int64_t)t->count * secs - tally_of(&v->used[h], t->tres, true)->alloc;
-			struct share s = { .hour = h, .kind = KIND_ASSOC, .id = assoc, .tres = t->tres, .secs = later(0, idle) / parts };
+			struct share s = { .hour = h, .kind = KIND_ASSOC, .id = assoc, .tres = t->tres, .secs = idle / parts };
 
+			if (idle <= 0)
+				continue;
 			share_add(&r->shares, s);
 			s.kind = KIND_QOS;
 			s.id_alt = qos;

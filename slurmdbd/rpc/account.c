@@ -371,10 +371,13 @@ enum err account_modify(struct request *r)
 			words_add(&info, "%sorganization='%s'", info.len ? ", " : "",
 				  m->rec.organization);
 		}
-		if (coord & ACCT_USER_COORD_NO)
-			query_add(&q, ", flags=flags & ~65536");
-		else if (coord)
-			query_add(&q, ", flags=flags | 65536");
+		if (coord) {
+			const char *flags = coord & ACCT_USER_COORD_NO ? "flags=flags&~65536" : "flags=flags|65536";
+
+			query_add(&q, ", ");
+			query_add(&q, flags);
+			words_add(&info, "%s%s", info.len ? ", " : "", flags);
+		}
 		query_str(&q, " WHERE name=", name[i]);
 		query_run(&q);
 		if (coord)

@@ -52,6 +52,23 @@ static enum err row_make(struct request *r, struct slurmdb_cluster_rec *rec)
 	return query_run(&q);
 }
 
+/* Without that nobody could be added to a cluster that has a DefaultQOS. */
+static void default_qos_allow(struct request *r, struct slurmdb_assoc_rec *root)
+{
+	const char *id = arena_printf(r->mem, "%u", root->def_qos_id), **list;
+
+	if (!root->def_qos_id || root->def_qos_id >= NO_VAL)
+		return;
+	list = arena_alloc(r->mem, (root->qos_list_count + 1) * sizeof(*list));
+	for (uint32_t i = 0; i < root->qos_list_count; i++) {
+		list[i] = root->qos_list[i];
+		if (list[i] && streq(list[i] + (*list[i] == '+'), id))
+			return;
+	}
+	list[root->qos_list_count++] = id;
+	root->qos_list = list;
+}
+
 enum err cluster_make(struct request *r, struct slurmdb_cluster_rec *rec, bool registers)
 {
 	struct slurmdb_assoc_rec root = rec->root_assoc, user;
@@ -71,6 +88,7 @@ enum err cluster_make(struct request *r, struct slurmdb_cluster_rec *rec, bool r
 	root.is_def = 0;
 	root.flags = registers ? ASSOC_NO_UPDATE : 0; /* the controller is about to ask */
 	e = root.qos_list_count ? E_OK : qos_defaults(r, &root.qos_list, &root.qos_list_count);
+	default_qos_allow(r, &root);
 	if (!e)
 		e = assoc_make(r, &root);
 	if (e)
@@ -221,6 +239,10 @@ enum err cluster_remove(struct request *r)
 		e = assoc_drop(r, cluster_all, (void *)(uintptr_t)name[i], false, &rc);
 		if (e || rc)
 			break;
+		query_begin(&q, r->db, "UPDATE wckey SET deleted=1, is_def=0, mod_time=");
+		query_int(&q, "", r->now);
+		query_str(&q, " WHERE deleted=0 AND cluster=", name[i]);
+		query_run(&q);
 		/* its history stays, in case it comes back */
 		query_begin(&q, r->db, "UPDATE cluster SET deleted=1, mod_time=");
 		query_int(&q, "", r->now);

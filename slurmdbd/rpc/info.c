@@ -244,22 +244,24 @@ enum err problems_get(struct request *r)
 {
 	static const struct {
 		uint32_t problem;
-		const char *text, *acct, *user;
+		const char *text;
+		const char *end;        /* follows the clusters that were named; NULL: they do not matter */
+		const char *acct, *user;
 	} looks[] = {
 		{ NO_ASSOC_ACCT,
 		  "SELECT name AS acct, 0 FROM account WHERE deleted=0 AND name NOT IN (SELECT acct"
-		  " FROM assoc WHERE deleted=0)",
-		  "name", NULL },
+		  " FROM assoc WHERE deleted=0",
+		  ")", "name", NULL },
 		{ NO_USERS,
 		  "SELECT cluster, acct, nullif(parent_acct,'') AS parent_acct FROM assoc a"
 		  " WHERE deleted=0 AND user='' AND NOT EXISTS (SELECT 1 FROM assoc u WHERE"
 		  " u.deleted=0 AND u.cluster=a.cluster AND u.acct=a.acct AND u.user<>'')",
-		  "acct", NULL },
-		{ NO_UID, "SELECT name AS user, 0 FROM user WHERE deleted=0", NULL, "name" },
+		  "", "acct", NULL },
+		{ NO_UID, "SELECT name AS user, 0 FROM user WHERE deleted=0", NULL, NULL, "name" },
 		{ NO_ASSOC_USER,
 		  "SELECT name AS user, 0 FROM user WHERE deleted=0 AND name NOT IN (SELECT user"
-		  " FROM assoc WHERE deleted=0)",
-		  NULL, "name" },
+		  " FROM assoc WHERE deleted=0",
+		  ")", NULL, "name" },
 	};
 	const struct slurmdb_assoc_cond *c = r->body;
 	enum err e = E_OK;
@@ -269,6 +271,10 @@ enum err problems_get(struct request *r)
 		struct query q;
 
 		query_begin(&q, r->db, looks[i].text);
+		if (looks[i].end) {
+			query_in(&q, "cluster", LIST_OF(c, cluster));
+			query_add(&q, looks[i].end);
+		}
 		if (looks[i].acct)
 			query_in(&q, looks[i].acct, LIST_OF(c, acct));
 		if (looks[i].user)

@@ -319,6 +319,11 @@ static enum err pass_run(struct pass *p, bool own)
 	return query_end(&q);
 }
 
+static bool sees_own_jobs_alone(struct request *r)
+{
+	return r->set->hide & PRIVATE_JOBS && !who_is_operator(r);
+}
+
 enum err jobs_each(struct request *r, struct slurmdb_job_cond *c,
 		   enum err (*each)(struct request *r, const struct slurmdb_job_rec *job,
 				    void *arg),
@@ -334,7 +339,7 @@ enum err jobs_each(struct request *r, struct slurmdb_job_cond *c,
 		uint32_t jobs = 0, cap = 0;
 		struct query q;
 
-		jobs_query(&q, &p, cluster_number(r, cluster[i]), false);
+		jobs_query(&q, &p, cluster_number(r, cluster[i]), sees_own_jobs_alone(r));
 		while (query_next(&q)) {
 			if (jobs == cap) {
 				cap = cap ? cap * 2 : 8;
@@ -343,8 +348,11 @@ enum err jobs_each(struct request *r, struct slurmdb_job_cond *c,
 			wire_init(&slurmdb_job_rec_desc, &job[jobs]);
 			query_load(&q, &slurmdb_job_rec_desc, &job[jobs], r->mem);
 			job[jobs].cluster = cluster[i];
-			if (job_wanted(&p, &job[jobs]))
-				p.last_job = job[jobs++].jobid;
+			if (!job_wanted(&p, &job[jobs]))
+				continue;
+			if (job[jobs].state != JOB_RESIZING)    /* the latest is still to come */
+				p.last_job = job[jobs].jobid;
+			jobs++;
 		}
 		e = query_end(&q);
 		/* the database is changed only after it was read */
@@ -383,7 +391,7 @@ enum err jobs_get(struct request *r)
 
 	if (e)
 		return e;
-	own = (heavy || r->set->hide & PRIVATE_JOBS) && !who_is_operator(r);
+	own = (heavy && !who_is_operator(r)) || sees_own_jobs_alone(r);
 	pending = c.state_list_count == 1 && !strcmp(c.state_list[0] ? c.state_list[0] : "", "0");
 	jobs_cond_times(&c, r->now);
 	if (c.used_nodes && hostlist_expand(c.used_nodes, r->mem, &nodes, &node_count, &why))

@@ -210,6 +210,8 @@ static enum err res_row(struct request *r, struct slurmdb_res_rec *rec)
 		    " ifnull(:description,:name), ifnull(:manager,''), ?, ?, ?, ?, ?, ?) ON CONFLICT"
 		    " (name, server) DO UPDATE SET deleted=0, count=iif(deleted, excluded.count,"
 		    " count), flags=iif(deleted, excluded.flags, flags),"
+		    " description=iif(deleted, excluded.description, description), manager=iif(deleted, excluded.manager, manager),"
+		    " type=iif(deleted, excluded.type, type), last_update=iif(deleted, excluded.last_update, last_update),"
 		    " last_consumed=iif(deleted, excluded.last_consumed, last_consumed) RETURNING id");
 		query_from(&q, &slurmdb_res_rec_desc, rec);
 		query_int(&q, NULL, rec->count == NO_VAL ? 0 : rec->count);
@@ -358,8 +360,11 @@ enum err res_modify(struct request *r)
 		}
 		if (!e && (is_pool(v) != was_pool || (allowed != NO_VAL && !was_pool)))
 			e = parts_check(r, v);
-		txn_note(r, DBD_MODIFY_RES, NULL, arena_printf(r->mem, "id='%u'", v->id),
-			 res_info(&m->rec, r->mem));
+		if (allowed != NO_VAL)
+			txn_note(r, TXN_MODIFY_CLUSTER_RES, NULL, arena_printf(r->mem, "res_id='%u'", v->id),
+				 arena_printf(r->mem, "allowed=%u", allowed));
+		if (res_info(&m->rec, r->mem))
+			txn_note(r, DBD_MODIFY_RES, NULL, arena_printf(r->mem, "id='%u'", v->id), res_info(&m->rec, r->mem));
 	}
 	answer_end(r, r->count ? 0 : (uint32_t)E_NO_CHANGE_IN_DATA);
 	return e;
@@ -388,6 +393,8 @@ enum err res_remove(struct request *r)
 		query_in(&q, "allowed", LIST_OF(c, allowed));
 		query_in(&q, "allowed", LIST_OF(c, percent));
 		e = query_run(&q);
+		if (about_parts(c) && !e)
+			txn_note(r, TXN_REMOVE_CLUSTER_RES, NULL, arena_printf(r->mem, "res_id='%u'", v->id), NULL);
 		if (about_parts(c) || e)
 			continue;
 		query_begin(&q, r->db, "UPDATE res SET deleted=1, mod_time=");

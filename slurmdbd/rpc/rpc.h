@@ -95,6 +95,8 @@ void who_sees_add(struct query *q, struct request *r);
 /* A name list as SQL wants it. */
 #define LIST_OF(c, member) (const char *const *)(c)->member##_list, (c)->member##_list_count
 
+/* Actions of transactions that are no types of messages. */
+enum { TXN_MODIFY_WCKEYS = 1456, TXN_REMOVE_CLUSTER_RES = 1483, TXN_MODIFY_CLUSTER_RES = 1484 };
 /* Note what was done, for sacctmgr list transactions. */
 void txn_note(struct request *r, uint16_t action, const char *cluster, const char *name,
 	      const char *info);

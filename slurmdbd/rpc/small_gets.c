@@ -124,16 +124,15 @@ enum err instance_get(struct request *r)
 		char **name;
 		uint32_t names;
 
+		/* an instance lives between two times in which its node is powered down */
 		query_begin(
 		    &q, r->db,
-		    "SELECT * FROM (SELECT extra, instance_id, instance_type, node_name,"
-		    " period_end AS time_start, ifnull((SELECT min(period_start) FROM event n"
-		    " WHERE n.cl=e.cl AND n.node_name=e.node_name AND"
-		    " n.period_start>e.period_start), 0) AS time_end FROM event e WHERE"
-		    " (ifnull(instance_id,'')<>'' OR ifnull(instance_type,'')<>'' OR"
-		    " ifnull(extra,'')<>'') AND cl=");
+		    "SELECT * FROM (SELECT extra, instance_id, instance_type, node_name, period_end AS time_start,"
+		    " lead(period_start, 1, 0) OVER (PARTITION BY node_name ORDER BY period_start) AS time_end"
+		    " FROM event WHERE node_name<>'' AND cl=");
 		query_int(&q, "", cluster_number(r, cluster[i]));
-		query_add(&q, ") WHERE 1");
+		query_int(&q, " AND state & ", NODE_STATE_POWERED_DOWN);
+		query_add(&q, ") WHERE time_start AND (time_end<>time_start OR coalesce(instance_id, instance_type, extra) NOT NULL)");
 		query_in(&q, "extra", LIST_OF(c, extra));
 		query_in(&q, "instance_id", LIST_OF(c, instance_id));
 		query_in(&q, "instance_type", LIST_OF(c, instance_type));

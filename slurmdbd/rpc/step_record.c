@@ -12,14 +12,15 @@
 #define STEP_BATCH 0xfffffffbu
 #define STEP_EXTERN 0xfffffffcu
 
-/* A job that changed its size has several records, and a step may have begun under any up to inx.  Not under a later one:
- * that is of the job's next run when a controller tells the end of a step again. */
+/* A job that changed its size has several records, and a step may have begun under any up to the last of the run of inx.
+ * A later one is of the job's next run, when a controller tells the end of a step again. */
 static void step_of_any_size(struct query *q, int64_t cl, int64_t inx, const struct step_id_members *id)
 {
 	query_int(q, " WHERE db_index IN (SELECT db_index FROM job WHERE cl=", cl);
 	query_int(q, " AND jobid=", id->job_id);
-	query_int(q, " AND submit<=(SELECT submit FROM job WHERE db_index=", inx);
-	query_int(q, ")) AND step_id=", id->step_id);
+	query_int(q, " AND submit<=coalesce((SELECT min(k.submit) FROM job k, job told WHERE told.db_index=", inx);
+	query_int(q, " AND k.cl=told.cl AND k.jobid=told.jobid AND k.submit>=told.submit AND k.state!=", JOB_RESIZING);
+	query_int(q, "), submit)) AND step_id=", id->step_id);
 	query_int(q, " AND het_comp=", id->step_het_comp);
 }
 

@@ -371,6 +371,8 @@ enum err user_add_cond(struct request *r)
 		r->comment = unknown.text;
 		return E_NO_CHANGE_IN_DATA;
 	}
+	if (!n && m->cond.cluster_list_count)
+		return E_INVALID_CLUSTER_NAME;
 	users_make(r, m, &w);
 	for (uint32_t i = 0; i < n && !e; i++)
 		e = users_place(r, m, cluster[i], &w, &assocs, &skipped);

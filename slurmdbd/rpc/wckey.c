@@ -43,7 +43,7 @@ static int64_t wckey_make(struct request *r, const char *cluster, const char *us
 	query_int(&q, ",", id);
 	query_int(&q, ",", r->now);
 	query_int(&q, ",", r->now);
-	query_add(&q, ") ON CONFLICT (cluster, user, name) DO UPDATE SET deleted=0 RETURNING id");
+	query_add(&q, ") ON CONFLICT (cluster, user, name) DO UPDATE SET deleted=0, is_def=0 RETURNING id");
 	return query_value(&q, 0);
 }
 
@@ -88,6 +88,7 @@ bool wckey_choose(struct request *r, const char *cluster, const char *user, cons
 	id = query_value(&q, 0);
 	if (!id || wckey_default(r, cluster, user, name))
 		return false;
+	txn_note(r, TXN_MODIFY_WCKEYS, cluster, arena_printf(r->mem, "(id_wckey=%lld)", (long long)id), "is_def=1");
 	wckey_tell(r, CHANGE_MODIFY_WCKEY, cluster, id);
 	return true;
 }
@@ -171,7 +172,7 @@ static void wckey_cond_add(struct query *q, const struct slurmdb_wckey_cond *c)
 		query_add(q, " AND deleted=0");
 	if (c->only_defs)
 		query_add(q, " AND is_def=1");
-	query_in_words(q, "name", LIST_OF(c, name));
+	query_any(q, "name COLLATE NOCASE IN (column1, '*' || column1)", LIST_OF(c, name));     /* as jobs have a default one */
 	query_in(q, "id", LIST_OF(c, id));
 	query_in(q, "user", LIST_OF(c, user));
 }
