@@ -295,16 +295,20 @@ static bool server_find(struct options *o)
 	return o->conf_server;
 }
 
+enum err daemon_conf_fetch(struct options *o, bool once, struct arena *mem, const char **cache)
+{
+	*cache = NULL;
+	if (!server_find(o))
+		return E_FAIL;
+	return o->conf_server ? confless_fetch(o, once, mem, cache) : E_OK;
+}
+
 static enum err site_first(struct daemon *d)
 {
 	struct arena mem = { 0 };
-	const char *cache = NULL;
-	enum err e = E_OK;
+	const char *cache;
+	enum err e = daemon_conf_fetch(&d->opt, false, &mem, &cache);
 
-	if (!server_find(&d->opt))
-		return E_FAIL;
-	if (d->opt.conf_server)
-		e = confless_fetch(&d->opt, false, &mem, &cache);
 	if (!e)
 		e = site_load(&d->opt, &d->hw, cache, &d->site);
 	if (!e)

@@ -89,7 +89,9 @@ struct daemon {
 	bool health_first;              /* the check of the start runs: the node neither registers nor takes requests */
 };
 
-/* main.c's only call: everything after the options.  Returns the exit code. */
+/* Without a file here the controller is asked for the configuration.  *cache: where it lies then, else NULL. */
+enum err daemon_conf_fetch(struct options *o, bool once, struct arena *mem, const char **cache);
+/* Everything after the options.  Returns the exit code. */
 int daemon_run(const struct options *o);
 void daemon_stop(struct daemon *d);     /* leave the loop soon */
 void daemon_reconfigure(struct daemon *d);

@@ -56,14 +56,19 @@ static int hardware_print(const struct options *o)
 	return 0;
 }
 
-static int gres_show(const struct options *o)
+static int gres_show(struct options *o)
 {
+	struct arena mem = { 0 };
+	const char *cache;
 	struct site *s;
 	struct hw h;
+	bool failed;
 
 	log_init("slurmd");
 	hw_read(&h);
-	if (site_load(o, &h, NULL, &s))
+	failed = daemon_conf_fetch(o, true, &mem, &cache) || site_load(o, &h, cache, &s);
+	arena_fini(&mem);
+	if (failed)
 		return 1;
 	gres_print(s);
 	site_unref(s);

@@ -61,6 +61,8 @@ def configless():
     bare(c, "q1", "ours", "-N", "q1", "--conf-server", "slurmctld:6817")
     early = slurp(c.path("spool", "q1", "conf-cache", "slurm.conf"), 20)
     ok("ClusterName" in early and "epi.sh" not in early, "what is edited is not handed out before a reconfigure", early)
+    bare(c, "q2", "ours", "-G", "-N", "q2", "--conf-server", "slurmctld:6817")
+    ok(wait_for(lambda: "Gres Name=qpu" in slurp(c.path("out", "q2")), 20), "slurmd -G fetches its files, too", slurp(c.path("out", "q2")))
     check("scontrol reconfigure", c=c)
     time.sleep(1)
     same(wait_nodes(dict.fromkeys(names, "idle"), 30, c), True, "after scontrol reconfigure all are idle")

@@ -441,7 +441,7 @@ static void end_timer(struct run *r)
 	if (b->end_unanswered)
 		return;
 	if (b->end == END_STEPS && b->running)
-		job_do_timer(r, (r->p->kill_wait_sec > 5 ? r->p->kill_wait_sec : 5) + 5);
+		job_do_timer(r, r->p->kill_wait_sec + 5);
 	else
 		job_emit(r, NODE_JOB_DO_TIMER, 0, 0);
 }

@@ -20,6 +20,7 @@
 #include "wire/base/log.h"
 
 #define OUTPUT_KEPT 1024
+#define TRAP_USEC 200000        /* between SIGTERM and SIGKILL: time for a script to remove its lock */
 #define KILLED_SEC 10           /* how long a script is waited for after SIGKILL */
 
 struct child {
@@ -132,7 +133,7 @@ struct script {
 	struct event *read_ev, *limit_ev;
 	char output[OUTPUT_KEPT + 1];
 	size_t have;
-	bool timed_out, guarded;
+	bool timed_out, killed, guarded;
 	int error;
 	int *exec_errno;                /* shared with the child: why it could not become the script, or 0 */
 	void (*done)(void *arg, const struct script_result *r);
@@ -198,7 +199,7 @@ static void on_limit(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
-	if (s->timed_out) {             /* it waits in the kernel, for a file server or a device */
+	if (s->killed) {                /* it waits in the kernel, for a file server or a device */
 		for (struct child *c = s->d->children->first; c; c = c->next)
 			if (c->pid == s->pid)
 				c->exited = NULL;
@@ -206,15 +207,18 @@ static void on_limit(evutil_socket_t fd, short what, void *arg)
 		script_end(s, SIGKILL);
 		return;
 	}
+	s->killed = s->timed_out;
 	s->timed_out = true;
-	event_add(s->limit_ev, &(struct timeval){ .tv_sec = KILLED_SEC });
-	kill(-s->pid, SIGKILL);         /* its session is its process group */
+	event_add(s->limit_ev, s->killed ? &(struct timeval){ .tv_sec = KILLED_SEC } : &(struct timeval){ .tv_usec = TRAP_USEC });
+	kill(-s->pid, s->killed ? SIGKILL : SIGTERM);   /* its session is its process group */
 }
 
 static void script_exited(void *arg, int status)
 {
 	struct script *s = arg;
 
+	if (s->timed_out && !s->killed)         /* what it has started may not have minded SIGTERM */
+		kill(-s->pid, SIGKILL);
 	children_drain(s);
 	if (*s->exec_errno)
 		script_not_run(s, *s->exec_errno);

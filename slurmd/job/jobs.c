@@ -69,7 +69,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 		.has_epilog = c->epilog.count > 0 || plugins_in_script(true) || d->site->ns.conf || in_job_wanted(d->site),
 		.prolog_alloc = c->prologflags & PROLOG_ALLOC,
 		.prolog_contain = c->prologflags & PROLOG_CONTAIN,
-		.kill_wait_sec = c->killwait,
+		.kill_wait_sec = stepd_grace_sec(c->killwait),
 		.prolog_wait_sec = 2u * c->messagetimeout,
 		.step_wait_sec = d->site->ns.conf ? 0 : (c->messagetimeout + 1u) / 2,   /* the extern step makes namespaces */
 		.unkillable_sec = c->unkillablesteptimeout,

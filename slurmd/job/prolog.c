@@ -4,6 +4,7 @@
  * the name of a variable here unless it starts with SPANK_. */
 #include "slurmd/job/prolog.h"
 
+#include <event2/event.h>
 #include <glob.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -17,6 +18,7 @@
 #include "slurmd/job/in_job.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/plugins.h"
+#include "slurmd/net/ctld.h"
 #include "slurmd/site/gres.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
@@ -356,6 +358,7 @@ struct prep {
 	char **paths;
 	uint32_t count, next, cap;
 	enum err result, plugins;       /* of the scripts; of SPANK plugins */
+	struct event *slow;             /* tells the user what he is waiting for; NULL: an Epilog */
 	void (*done)(void *arg, enum err e);
 	void *arg;
 };
@@ -392,11 +395,8 @@ static void paths_find(struct prep *p, const struct conf_strings *list)
 static uint32_t time_limit(const struct prep *p)
 {
 	const struct conf *c = p->q->site->conf;
-	uint16_t own = p->epilog ? c->epilogtimeout : c->prologtimeout;
+	uint16_t own = p->epilog ? c->epilogtimeout : c->prologtimeout;  /* PrologEpilogTimeout where they are not given */
 
-	if (own && own != NO_VAL16 && own != INFINITE16)
-		return own;
-	own = c->prologepilogtimeout;
 	return own == NO_VAL16 || own == INFINITE16 ? 0 : own;
 }
 
@@ -459,6 +459,8 @@ static void run_next(struct prep *p)
 		program_run(p, (char *[]){ p->paths[p->next++], NULL }, script_done);
 		return;
 	}
+	if (p->slow)
+		event_free(p->slow);
 	p->q->d->preps--;
 	p->done(p->arg, p->result ? p->result : p->plugins);
 	req_unref(p->q);
@@ -509,10 +511,25 @@ static void prepare_done(struct work *w)
 		run_first(p, E_OK);
 }
 
+static void on_slow(evutil_socket_t fd, short what, void *arg)
+{
+	struct prep *p = arg;
+	char *text = mem_printf("Prolog hung on node %s", p->q->site->name);
+
+	(void)fd, (void)what;
+	ctld_job_tell(p->q->d, p->q->job_id, text);
+	free(text);
+}
+
 void prep_run(struct req *q, bool epilog, void (*done)(void *arg, enum err e), void *arg)
 {
 	struct prep *p = mem_zalloc(sizeof *p);
+	uint16_t patience = q->site->conf->messagetimeout;
 
+	if (!epilog && q->frame.header.type != REQUEST_BATCH_JOB_LAUNCH) {
+		p->slow = evtimer_new(q->d->base, on_slow, p);
+		evtimer_add(p->slow, &(struct timeval){ .tv_sec = patience > 4 ? patience - 2 : 2 });
+	}
 	q->d->preps++;
 	p->q = req_ref(q);
 	p->epilog = epilog;

@@ -53,6 +53,12 @@ enum stepd_op {
 	STEPD_WEIGH             /* reply body: stepd_weight */
 };
 
+/* From TERM to KILL when a job ends or a step's time is up: KillWait, but five seconds at least. */
+static inline unsigned stepd_grace_sec(unsigned kill_wait_sec)
+{
+	return kill_wait_sec > 5 ? kill_wait_sec : 5;
+}
+
 /* Build the socket's path. */
 void stepd_socket_path(char *path, size_t size, const char *spool_dir, const char *node,
 		       uint32_t job_id, uint32_t step_id, uint32_t het_comp);

@@ -436,7 +436,7 @@ static void on_kill_wait(evutil_socket_t fd, short what, void *arg)
 
 static void kill_later(const struct ask *a)
 {
-	struct timeval wait = { .tv_sec = a->site->conf->killwait };
+	struct timeval wait = { .tv_sec = stepd_grace_sec(a->site->conf->killwait) };
 	struct ask *kill;
 
 	if (a->q.op != STEPD_TIMELIMIT &&

@@ -280,7 +280,7 @@ static void kill_told(struct ctld_call *c)
 	kill_start(c->d, m->step_id.job_id, m->step_id.sluid);
 }
 
-void ctld_job_kill(struct daemon *d, uint32_t job_id, uint64_t sluid, const char *why)
+static void notify_start(struct daemon *d, uint32_t job_id, uint64_t sluid, const char *text, void (*done)(struct ctld_call *c))
 {
 	struct ctld_call *c = ctld_call_new(d, REQUEST_JOB_NOTIFY);
 	struct job_notify *m = arena_alloc(&c->mem, sizeof *m);
@@ -289,10 +289,20 @@ void ctld_job_kill(struct daemon *d, uint32_t job_id, uint64_t sluid, const char
 	m->step_id.job_id = job_id;
 	m->step_id.sluid = sluid;
 	m->step_id.step_id = m->step_id.step_het_comp = NO_VAL;
-	m->message = arena_strdup(&c->mem, why);
+	m->message = arena_strdup(&c->mem, text);
 	c->body = m;
-	c->done = kill_told;
+	c->done = done;
 	ctld_call_start(c);
+}
+
+void ctld_job_kill(struct daemon *d, uint32_t job_id, uint64_t sluid, const char *why)
+{
+	notify_start(d, job_id, sluid, why, kill_told);
+}
+
+void ctld_job_tell(struct daemon *d, uint32_t job_id, const char *text)
+{
+	notify_start(d, job_id, 0, text, NULL);
 }
 
 static void requeue_done(struct ctld_call *c);

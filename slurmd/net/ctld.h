@@ -41,6 +41,8 @@ void ctld_call_start(struct ctld_call *c);
 /* Have a job ended, once the reason has gone to its output or its srun, or could not.  sluid: of the run that is
  * meant, for the job may run anew when this arrives; 0 not known. */
 void ctld_job_kill(struct daemon *d, uint32_t job_id, uint64_t sluid, const char *why);
+/* A line for the job's srun or salloc. */
+void ctld_job_tell(struct daemon *d, uint32_t job_id, const char *text);
 
 /* The messages that slurmd owes the controller. */
 /* With a code the job is then given up here, under the number that the controller

@@ -6,6 +6,7 @@
  * Keeps: all that is done to a file is done as the user who sends it, in a
  * thread of his: opening, writing, its mode and times.  A file is opened once;
  * later blocks go to that descriptor.  A transfer that stalls is closed. */
+#include <dirent.h>
 #include <errno.h>
 #include <event2/event.h>
 #include <fcntl.h>
@@ -225,6 +226,21 @@ static bool file_is_ours(int fd)
 	return fstatfs(fd, &s) == 0 && s.f_type == PROC_SUPER_MAGIC;
 }
 
+/* An earlier program's libraries would be found before those of the system.  The marks of jobs stay. */
+static void libs_clear(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
+
+	for (const struct dirent *e; dir && (e = readdir(dir)); )
+		if (e->d_name[0] != '.')
+			(void)unlinkat(fd, e->d_name, 0);
+	if (dir)
+		closedir(dir);
+	else if (fd >= 0)
+		close(fd);
+}
+
 /* Opens block->file; we are the sender.  A FIFO that nobody reads is an error
  * (ENXIO) instead of a wait without end. */
 static uint32_t file_open(struct block *b, const struct file_bcast *m)
@@ -242,6 +258,8 @@ static uint32_t file_open(struct block *b, const struct file_bcast *m)
 		char *libs = mem_printf("%s_libs", b->file->name);
 		char *mark = mem_printf(BCAST_LIBS_MARK, b->file->name, b->file->job_id);
 
+		if (m->flags & BCAST_FORCE)
+			libs_clear(libs);
 		if (mkdir(libs, 0700) && (errno != EEXIST || !(m->flags & BCAST_FORCE)))
 			code = (uint32_t)errno;
 		else if (mknod(mark, S_IFREG | 0600, 0) && errno != EEXIST)

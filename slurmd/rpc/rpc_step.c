@@ -194,6 +194,8 @@ static void job_of_pid_done(struct ask *a)
 			found |= a->replies[k].pids[i] == m->job_pid;
 		if (found) {
 			r.step_id.job_id = a->ids[k][0];
+			r.step_id.step_id = a->ids[k][1];
+			r.step_id.step_het_comp = a->ids[k][2];
 			req_answer(q, RESPONSE_JOB_ID, &r);
 		}
 	}

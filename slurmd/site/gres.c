@@ -74,7 +74,7 @@ static uint64_t parts_of(const struct conf_node *n, const char *kind, const char
 		if (strcasecmp(g->name, kind) != 0)
 			continue;
 		if (!files) {           /* what cannot be divided goes to the last */
-			count = g->count * (at + 1) / devices - g->count * at / devices;
+			count = g->count / devices + (devices - at <= g->count % devices);
 			*rec = g;
 			continue;
 		}

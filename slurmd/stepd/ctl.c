@@ -86,7 +86,7 @@ static bool word_signal(struct step *s, uint32_t sig)
 		return true;
 	case WSIG_TERM_KILL:
 		life_say_cancelled(s, sig);
-		life_terminate(s, false);
+		life_terminate(s, s->conf->killwait);
 		return true;
 	default:
 		return false;
@@ -131,7 +131,10 @@ static void do_terminate(struct step *s, const struct stepd_request *q)
 	if (q->flags & KILL_FULL_JOB && s->reporter)
 		report_job_over(s->reporter);
 	life_say_cancelled(s, q->signal ? q->signal : SIGTERM);
-	life_terminate(s, q->signal == SIGKILL);
+	if (q->signal == SIGKILL)
+		life_kill(s);
+	else
+		life_terminate(s, stepd_grace_sec(s->conf->killwait));
 }
 
 /* The job gives memory back.  The kernel refuses a limit below what it cannot take away, as files in /dev/shm. */
@@ -159,7 +162,7 @@ static void do_timelimit(struct step *s, const struct stepd_request *q)
 		life_say_cancelled(s, words[q->signal]);
 	if (!said && s->cancel_said && q->text && q->flags & KILL_FULL_JOB)
 		log_error("*** REASON: %s ***", q->text);
-	life_terminate(s, false);
+	life_terminate(s, stepd_grace_sec(s->conf->killwait));
 }
 
 static void do_weigh(struct step *s, struct stepd_reply *r, struct wire_out *o)

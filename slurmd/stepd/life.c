@@ -139,13 +139,21 @@ static const char *cancel_reason(const struct step *s, uint32_t sig, char *out, 
 	}
 }
 
+/* One node says it for all. */
+static uint32_t teller_of(const struct step *s)
+{
+	const char *wish = envv_get(&s->env, "SLURM_STEP_KILLED_MSG_NODE_ID");
+
+	return wish ? (uint32_t)strtol(wish, NULL, 10) : 0;
+}
+
 void life_say_cancelled(struct step *s, uint32_t sig)
 {
 	char entity[64], when[32], why[64];
 	time_t now = time(NULL);
 	struct tm tm;
 
-	if (s->kind == KIND_EXTERN || s->node_id != 0 || s->cancel_said ||
+	if (s->kind == KIND_EXTERN || s->node_id != teller_of(s) || s->cancel_said ||
 	    s->state >= STATE_ENDING)
 		return;
 	s->cancel_said = true;
@@ -165,6 +173,12 @@ void life_say_cancelled(struct step *s, uint32_t sig)
 
 /* --- signals --- */
 
+static void kill_after(unsigned sec)
+{
+	if (!event_pending(life.kill_timer, EV_TIMEOUT, NULL))
+		timer_set(life.kill_timer, (long)sec * 1000);
+}
+
 int life_signal(struct step *s, int sig, bool by_command)
 {
 	int rc = proc_signal(sig, s->conf->cgroup.signalchildrenprocesses);
@@ -177,6 +191,8 @@ int life_signal(struct step *s, int sig, bool by_command)
 			s->state = STATE_CANCELLED;
 		life.terminating = true;
 		life.killed |= sig == SIGKILL;
+		if (sig == SIGKILL && proc_any_shielded())
+			kill_after(stepd_grace_sec(s->conf->killwait));
 	}
 	log_verbose("sent signal %d", sig);
 	return rc;
@@ -201,22 +217,25 @@ static void kill_now(struct step *s)
 static void on_kill_timer(evutil_socket_t fd, short what, void *arg)
 {
 	(void)fd, (void)what;
+	proc_shields_down();
 	kill_now(arg);
 	life_check(arg);
 }
 
-void life_terminate(struct step *s, bool at_once)
+void life_kill(struct step *s)
 {
 	s->suspended = false;
 	report_suspended(s);
-	if (at_once) {
-		kill_now(s);
-		return;
-	}
+	kill_now(s);
+}
+
+void life_terminate(struct step *s, unsigned wait_sec)
+{
+	s->suspended = false;
+	report_suspended(s);
 	(void)life_signal(s, SIGCONT, false);
 	(void)life_signal(s, SIGTERM, true);
-	if (!event_pending(life.kill_timer, EV_TIMEOUT, NULL))
-		timer_set(life.kill_timer, (long)s->conf->killwait * 1000);
+	kill_after(wait_sec);
 }
 
 static void on_stop_timer(evutil_socket_t fd, short what, void *arg)
@@ -284,7 +303,7 @@ static void task_epilog(const struct step *s, const struct envv *e, const char *
 		return;
 	rc = step_script_run(s, what, path, e, max_sec, NULL);
 	if (rc)
-		log_error("TaskEpilog failed status=%d", rc);
+		log_error("TaskEpilog failed status=%d", WIFEXITED(rc) ? WEXITSTATUS(rc) : rc);
 }
 
 /* In a child of our own: other tasks' output goes on meanwhile. */
@@ -367,7 +386,9 @@ static void task_reaped(struct step *s, struct task *t, int status,
 		log_verbose("task %u (%d) exited with exit code %d.", t->gtid, (int)t->pid,
 			    WEXITSTATUS(status));
 	t->epilog_pid = task_epilogs(s, t);
-	if (!t->epilog_pid)
+	if (t->epilog_pid)
+		proc_shield(t->epilog_pid);
+	else
 		task_ended(s, t);
 }
 
@@ -641,7 +662,7 @@ static bool managed_over(struct step *s)
 	if (!manage_awaits_ends() || s->aborted || life.phase_over)
 		return true;
 	if (!event_pending(life.phase_timer, EV_TIMEOUT, NULL))
-		timer_set(life.phase_timer, ((long)s->conf->killwait + LAST_REPORT_SEC) * 1000);
+		timer_set(life.phase_timer, ((long)stepd_grace_sec(s->conf->killwait) + LAST_REPORT_SEC) * 1000);
 	return false;
 }
 

@@ -228,7 +228,7 @@ bool step_needs_login_env(const struct step *s);
 enum err step_spawn(struct step *s);
 /* Let them exec. */
 void step_go(struct step *s);
-/* Run a script as the user with this environment; its exit status. */
+/* Run a script as the user with this environment; its status as of wait(), -1 when it cannot be started. */
 int step_script_run(const struct step *s, const char *what, const char *path,
 	       const struct envv *env, int max_sec, struct strbuf *output);
 /* Read what a child prints until it ends, or kill it with its group after max_sec (0:
@@ -262,6 +262,10 @@ bool proc_adopt(pid_t pid);
 /* To all; errno of the last failure, ESRCH none.  With proctrack/cgroup SIGTERM and its
  * like go to the tasks alone, unless their children shall have them too. */
 int proc_signal(int sig, bool children);
+/* A child of ours, with what is below it, has no part in those signals until it is gone or the shields are down. */
+void proc_shield(pid_t pid);
+bool proc_any_shielded(void);
+void proc_shields_down(void);
 
 /* life.c: from start to end. */
 void life_start(struct step *s);        /* events set up; the loop may run */
@@ -270,8 +274,9 @@ void life_check(struct step *s);        /* something changed: is it over? */
 /* Signal every process; TERM and KILL by_command do not count as failures of
  * the tasks. errno, ESRCH: none there. */
 int life_signal(struct step *s, int sig, bool by_command);
-/* TERM and CONT now, KILL after KillWait; or KILL at once. */
-void life_terminate(struct step *s, bool at_once);
+/* TERM and CONT now, KILL after that time. */
+void life_terminate(struct step *s, unsigned wait_sec);
+void life_kill(struct step *s);         /* KILL at once; task epilogs have KillWait */
 /* Tell the user why, once, on the first task's stderr. */
 void life_say_cancelled(struct step *s, uint32_t sig);
 /* Let tasks run that stopped for a debugger. */

@@ -106,6 +106,11 @@ static void task_prolog(struct step *s, struct envv *e, const char *what, const 
 		_exit(1);
 	}
 	rc = step_script_run(s, what, path, e, 0, &out);
+	if (!WIFEXITED(rc)) {
+		log_error("%s did not exit normally. reason: %.*s", what, out.s ? (int)strcspn(out.s, "\n") : 0, out.s ? out.s : "");
+		log_error("%s failed status=1", complaint);
+		_exit(1);
+	}
 	for (char *p = out.s, *nl; p && *p; p = nl) {
 		nl = p + strcspn(p, "\n");
 		if (*nl)
@@ -114,8 +119,8 @@ static void task_prolog(struct step *s, struct envv *e, const char *what, const 
 	}
 	strbuf_fini(&out);
 	if (rc) {
-		log_error("%s failed status=%d", complaint, rc);
-		_exit(rc & 0xff ? rc & 0xff : 1);
+		log_error("%s failed status=%d", complaint, WEXITSTATUS(rc));
+		_exit(WEXITSTATUS(rc));
 	}
 }
 
@@ -255,7 +260,7 @@ void child_exec(struct step *s, struct task *t)
 	sent_libraries_find(s, path, &e);
 	file_limit_back(s);
 	step_limits(s, &e);
-	if (t->argv[0][0] != '/')
+	if (t->argv[0][0] != '/' || t->argv[0][strlen(t->argv[0]) - 1] == '/')
 		t->argv[0] = path;
 	e.n = process_env_fit(e.v);
 	if (container_wanted())

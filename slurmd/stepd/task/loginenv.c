@@ -44,7 +44,7 @@ static void child_shell(const char *user, int out)
 	process_oom_adjust(NULL, "0");
 	descriptors_close(3, NULL, 0);
 	execle("/bin/su", "su", "-", user, "-c",
-	       "echo; echo " START "; env -0; echo " STOP, (char *)NULL, env);
+	       "echo; echo " START "; /usr/bin/env -0; echo " STOP, (char *)NULL, env);
 	_exit(127);
 }
 
@@ -97,7 +97,7 @@ static bool loginenv_parse(const struct strbuf *b, struct envv *e)
 		const char *nul = memchr(p, '\0', (size_t)(end - p));
 
 		if (!nul)
-			return !strncmp(p, STOP, strlen(STOP));
+			return e->n && !strncmp(p, STOP, strlen(STOP));
 		if (!loginenv_discarded(p))
 			envv_put(e, p);
 		p = nul + 1;

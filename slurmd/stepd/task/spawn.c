@@ -28,6 +28,7 @@
 #include "wire/proto/step.h"
 
 #define OUTPUT_MAX (1u << 20)           /* bytes kept of a script's output */
+#define LAST_WORDS_SEC 3
 
 /* A child starts with the signals of a fresh process. */
 static void signals_reset(void)
@@ -284,6 +285,15 @@ int step_child_wait(int fd, pid_t pid, int max_sec, struct strbuf *out)
 	return status;
 }
 
+/* A script may print through a child (`exec > >(tee log)`), which ends a moment after it. */
+static void script_rest_take(int fd, struct strbuf *out)
+{
+	time_t end = clock_mono_sec() + LAST_WORDS_SEC;
+
+	while (script_take(fd, out) && clock_mono_sec() < end)
+		(void)poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 200);
+}
+
 int step_script_run(const struct step *s, const char *what, const char *path,
 	       const struct envv *env, int max_sec, struct strbuf *output)
 {
@@ -299,10 +309,10 @@ int step_script_run(const struct step *s, const char *what, const char *path,
 	close(fds[1]);
 	if (pid > 0) {
 		status = step_child_wait(fds[0], pid, max_sec, output);
+		if (output)
+			script_rest_take(fds[0], output);
 		kill(-pid, SIGKILL);
 	}
 	close(fds[0]);
-	if (pid < 0)
-		return -1;
-	return WIFEXITED(status) ? WEXITSTATUS(status) : status;
+	return pid < 0 ? -1 : status;
 }

@@ -302,7 +302,7 @@ static void test_signals(void)
 	WAIT_FOR(*out(0));
 	q.op = STEPD_TERMINATE;
 	(void)drive_ask(&d, &q, &r);
-	ok(drive_run(&d, 5) && (d.exit_status[0] & 0x7f) == SIGKILL, "killed after KillWait");
+	ok(drive_run(&d, 9) && (d.exit_status[0] & 0x7f) == SIGKILL, "killed after KillWait");
 	start("sleep 60 & echo $! > held; exec true", 1);
 	ok(drive_start(&d, REQUEST_LAUNCH_TASKS, &m, 0, NULL) && !drive_run(&d, 1),
 	   "who holds the output keeps the step");

@@ -20,6 +20,7 @@
 #include "slurmd/stepd/step.h"
 
 static pid_t spared[5];         /* 0 none */
+static struct pid_list shielded;
 
 void proc_spare(pid_t pid)
 {
@@ -35,6 +36,9 @@ void proc_gone(pid_t pid)
 	for (size_t i = 0; i < sizeof spared / sizeof *spared; i++)
 		if (spared[i] == pid)
 			spared[i] = 0;
+	for (uint32_t i = shielded.n; i-- > 0;)
+		if (shielded.v[i] == pid)
+			shielded.v[i] = shielded.v[--shielded.n];
 }
 
 bool proc_stat_read(pid_t pid, struct proc_stat *out)
@@ -330,6 +334,43 @@ static uint32_t oldest_of(const struct pid_list *l)
 	return i;
 }
 
+void proc_shield(pid_t pid)
+{
+	list_add(&shielded, pid);
+}
+
+bool proc_any_shielded(void)
+{
+	return shielded.n > 0;
+}
+
+void proc_shields_down(void)
+{
+	shielded.n = 0;
+}
+
+static bool behind_shield(const struct proc *v, uint32_t n, pid_t pid)
+{
+	for (uint32_t i = 0; i < shielded.n; i++)
+		if (pid == shielded.v[i] || proc_below(v, n, proc_find(v, n, pid), shielded.v[i]))
+			return true;
+	return false;
+}
+
+/* Suspension is for all. */
+static void addressees_list(int sig, struct pid_list *l)
+{
+	struct proc *v;
+	uint32_t n = proc_snapshot(&v), left = 0;
+
+	proc_list_of(v, n, l);
+	for (uint32_t i = 0; i < l->n; i++)
+		if (sig == SIGTSTP || sig == SIGSTOP || sig == SIGCONT || !behind_shield(v, n, l->v[i]))
+			l->v[left++] = l->v[i];
+	l->n = left;
+	free(v);
+}
+
 int proc_signal(int sig, bool children)
 {
 	struct groups g = {0};
@@ -343,7 +384,7 @@ int proc_signal(int sig, bool children)
 		return cgroup_freeze(true) ? 0 : errno;
 	if (cgroup_tracks() && (sig == SIGCONT || sig == SIGKILL))
 		(void)cgroup_freeze(false);     /* they could not take it */
-	proc_list(&l);
+	addressees_list(sig, &l);
 	g.l = &l;
 	oldest = oldest_of(&l);
 	for (uint32_t i = 0; i < l.n; i++) {
