@@ -127,6 +127,8 @@ static void conf_take(struct ctld *c, struct conf *conf, bool quiet)
 	}
 	conf_runtime_probe(conf, &c->runtime);
 	labels_setup(conf);
+	if (c->core)
+		c->core->mcs_lacks_groups = !labels_have_groups();
 	agent_forget_names(c->agent);
 	ctld_log_setup(c);
 }
@@ -400,6 +402,7 @@ static enum err start_core(struct ctld *c, bool waited, struct err_text *why)
 		e = journal_load(c->journal, c->core, c->opt.ignore_errors, why);
 	if (e)
 		return e;
+	c->core->mcs_lacks_groups = !labels_have_groups();
 	for (const struct job *j = c->core->job_first; j; j = j->next)
 		if (job_str(j, JS_IDENTITY))
 			vouched_note(j->uid, j->gid, job_str(j, JS_IDENTITY));

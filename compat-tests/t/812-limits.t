@@ -197,7 +197,7 @@ def aging():
     runs(submit("-q high -t 20 -N2"), "do not count for a QOS that lifts them")
     run("scontrol update partitionname=normal maxtime=infinite maxnodes=unlimited", c=c)
     clear()
-    mgr("modify qos high set flags=enforceusagethreshold usagethreshold=2")
+    mgr("modify qos high set flags=enforceusagethreshold usagethreshold=2000")   # above any weighted fair share
     waits(submit("-q high"), "QOSUsageThreshold", "UsageThreshold")
     mgr("modify qos high set flags=-1 usagethreshold=-1")
     clear()

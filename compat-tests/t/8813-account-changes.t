@@ -146,10 +146,14 @@ def minutes_keep_their_names():
 def cold_start():
     jid = sbatch("-H", wrap="true", c=c, user="alice")
     ask = f"sacct -nPX -j {jid} -o state"
+    event = "sacctmgr -nP show event reason=cold format=end"
     wait_for(lambda: run(ask, c=c).out)
+    check("scontrol update nodename=c3 state=drain reason=cold", c=c)
+    ok(wait_for(lambda: run(event, c=c).out == "Unknown\n"), "a drained node has an open event")
     c.kill("slurmctld")
     c.start_ctld("-c")
     ok(wait_for(lambda: run(ask, c=c).out == "CANCELLED\n"), "slurmctld -c ends the jobs in the accounts, too")
+    ok(wait_for(lambda: run(event, c=c).out[:1].isdigit()), "and the events of nodes that are up now", run(event, c=c))
 
 
 def shared_pool():

@@ -21,6 +21,10 @@ def controller_alone(c):
     wait_for(lambda: "UP" in run("scontrol ping", c=c).out, 60, .3)
 
 
+def records_waiting(c):
+    return int(run("sdiag", c=c).out.split("DBD Agent queue size:")[1].split()[0])
+
+
 def late():
     c = new_cluster(conf={**sldbd.ACCT, "AccountingStorageEnforce": "associations"}, start=False)
     dbd = sldbd.Dbd(c, DAEMONS)
@@ -33,9 +37,11 @@ def late():
     check("sacctmgr -nP list account", "the port stays free", c=c, rc=1, out=None, err=rx("refused"))
     check("sbatch -p normal -o /dev/null -J meanwhile --wrap true", "people still submit", c=c, user="alice", out=rx("Submitted"))
     check(f"squeue -h -t all -j {early} -o %T,%r", "and their jobs wait on", c=c, out="PENDING,BeginTime\n")
+    ok(wait_for(lambda: records_waiting(c) >= 3, 30, .3), "sdiag counts the records that wait")
     dbd.start_dbd()
     ok(wait_for(lambda: run("sacct -anXP --name meanwhile -o state,account", c=c).out == "COMPLETED|phys\n", 60, .3),
        "the service gets what it has missed")
+    ok(wait_for(lambda: records_waiting(c) == 0, 30, .3), "and none waits then")
     if not STOCK:
         os.unlink(c.path("state", "slurm_acct_db.elsewhere"))
         controller_alone(c)

@@ -33,7 +33,7 @@ ASKED = {
     "limits": "scontrol -o show assoc_mgr flags=assoc,qos | grep -oE ' (Grp|Max)(Jobs|JobsAccrue|SubmitJobs|TRES)(P[AU])?=\\S+' | "
               "grep '([1-9]'",
     "steps": "scontrol -o show step | sed 's/SrunHost:Pid=[^ ]*//'",
-    "events": "sacctmgr -nP show event event=node start=now-1day format=node,state,reason,user,end | grep Unknown$",
+    "events": "sacctmgr -nP show event event=node start=now-1day format=nodename,state,reason,user,end | grep Unknown$",
 }
 
 

@@ -1502,7 +1502,8 @@ def shares_socket(typed: list[str], stock: Seen, key: tuple[str, str]) -> bool:
 def counted_late(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
     """scontrol has given a partition a QOS: ours counts the jobs that are there already against its limits, stock only
     after a reconfigure."""
-    return key[1] == "Reason" and found[key][1].startswith("QOS") and any(re.search(r"(?i)update partitionname=\w+ qos=\w", line) for line in typed)
+    return key[1] == "Reason" and found[key][1].startswith("QOS") and \
+        bool(re.search(r"(?is) -J j.*update partitionname=\w+ qos=\w", "\n".join(typed)))
 
 
 def second_factor(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:

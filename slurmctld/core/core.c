@@ -154,6 +154,7 @@ static void parts_settle(struct core *c)
 			continue;
 		if (p->nodesets && (!p->conf || !streq(p->nodesets, p->conf->nodesets)))        /* named by scontrol: it may have grown */
 			(void)node_names_parse(c, p->nodesets, p->nodes, NULL, NULL);
+		part_follow_features(c, p);
 		part_count(c, p);
 		if (p->flags & PART_FLAG_DEFAULT)
 			c->default_part = p;
@@ -275,6 +276,8 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	resv_records_settle(c);
 	if (c->cleared)
 		record_jobs_forgotten(c);
+	if (c->cleared || !c->recovered)        /* the accounts may have nodes as down that are not any more */
+		record_nodes(c, true);
 	depend_table_renew(c);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		gres_update_again(c, c->node[i]);
@@ -584,6 +587,18 @@ static void defaults_follow(struct core *c)
 	}
 }
 
+/* sdiag tells of the day, from midnight UTC. */
+static void stats_day_follow(struct core *c)
+{
+	const struct core_stats old = c->stats;
+
+	if (c->now / 86400 > old.since / 86400)
+		c->stats = (struct core_stats){
+			.since = c->now, .cycle_last_us = old.cycle_last_us, .cycle_queue = old.cycle_queue, .bf_started = old.bf_started,
+			.bf_table = old.bf_table, .bf_when = old.bf_when, .bf_active = old.bf_active, .wait = old.wait,
+		};
+}
+
 void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	if (ev->now < c->now)
@@ -603,6 +618,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		core_do_rpc(c, ev, out);
 		break;
 	case EV_TICK:
+		stats_day_follow(c);
 		depend_run(c, out);     /* before jobs are forgotten */
 		timer_run(c, out);
 		ping_run(c, out);

@@ -136,6 +136,8 @@ static void node_follow(struct core *c, struct node *n, const struct conf_node *
 	STAYS(core_spec_cnt);
 	STAYS(mem_spec_limit_mb);
 #undef STAYS
+	if (!all)
+		n->cpu_bind = NO_VAL;
 	node_gres_doubt(c, n, !streq(old->gres, cn->gres));
 	if (n->devices && n->devices->outdated)         /* as a rule it registers by itself before that */
 		node_ask_later(c, n, c->now + (quiet ? 0 : c->conf->messagetimeout));
@@ -305,6 +307,7 @@ static void parts_follow(struct core *c, bool quiet)
 
 		if (quiet && p->nodesets)       /* a node set that scontrol named may have grown */
 			(void)node_names_parse(c, p->nodesets, p->nodes, NULL, NULL);
+		part_follow_features(c, p);
 		bitset_foreach(k, p->nodes)
 			if (c->node[k]->keep)   /* the node is configured no more */
 				bitset_clear(p->nodes, k);
@@ -341,7 +344,9 @@ static void jobs_follow(struct core *c, bool rows_stay, struct effects *out)
 		if (part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL) == E_OK)
 			continue;
 		job_reason(c, j, FAIL_DOWN_PARTITION, NULL);
-		job_end(c, j, JOB_CANCELLED, out);
+		job_run(j)->exit_code = 1;
+		j->requeue = 0;
+		job_end(c, j, JOB_NODE_FAIL, out);
 	}
 }
 

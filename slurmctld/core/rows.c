@@ -261,6 +261,7 @@ static enum err load_meta(struct core *c, struct wire_in *in, uint64_t key, stru
 	if (in->failed)
 		return err_set(why, E_FAIL, "the controller's own row is damaged");
 	c->next_job_id = r.next_job_id; /* row 0 comes first; see also job_ids_settle */
+	c->recovered = true;
 	c->next_sluid = r.next_sluid;
 	c->share_last = r.share_last;
 	c->next_resv_id = r.next_resv_id;

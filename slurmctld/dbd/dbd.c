@@ -746,6 +746,11 @@ void dbd_record(struct dbd *d, uint64_t number, const uint8_t *bytes, size_t len
 	outbox_put(d->box, number, bytes, len);
 }
 
+uint32_t dbd_backlog(const struct dbd *d)
+{
+	return outbox_backlog(d->box);
+}
+
 bool dbd_is_prompt(const struct dbd *d)
 {
 	return outbox_is_prompt(d->box);

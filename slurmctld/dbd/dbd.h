@@ -29,6 +29,8 @@ bool dbd_meets(struct dbd *d, const struct caller *who, const char *account,
 	       void (*done)(void *arg), void *arg);
 /* A record for the service (state/record.h) is durable: it is sent in its turn. */
 void dbd_record(struct dbd *d, uint64_t number, const uint8_t *bytes, size_t len);
+/* Records that the service has not acknowledged. */
+uint32_t dbd_backlog(const struct dbd *d);
 /* "cpu=4,gres/gpu=2" as "1=4,1001=2", in mem.  What the service has not numbered is left out; NULL: nothing is left. */
 const char *dbd_tres_numbered(const struct ctld *c, const char *text, struct arena *mem);
 /* An answer that waits for a record: see outbox.h. */

@@ -79,6 +79,11 @@ static void on_late(void *arg, short what)
 	answer_due(arg, false);
 }
 
+uint32_t outbox_backlog(const struct outbox *b)
+{
+	return (uint32_t)(b->ctld->core->record_next - 1 - b->acknowledged);
+}
+
 bool outbox_is_prompt(const struct outbox *b)
 {
 	return b->connected && !b->behind && !b->slow && b->put - b->acknowledged < PROMPT_MAX;
@@ -220,7 +225,7 @@ static void notice_done(struct work *w)
 		answer_due(b, false);
 		if (b->acknowledged - b->swept >= SWEEP_AFTER)
 			sweep(b);
-		else if (!b->sweep_armed)
+		if (!b->sweep_armed)
 			watch_wait(&b->sweep, 0, SWEEP_USEC);
 		b->sweep_armed = true;
 	}

@@ -27,6 +27,7 @@ void outbox_free(struct outbox *b);
 
 /* A record is durable.  bytes are copied. */
 void outbox_put(struct outbox *b, uint64_t number, const uint8_t *bytes, size_t len);
+uint32_t outbox_backlog(const struct outbox *b);
 /* Would an answer that waits for the last record come soon?  False when the service is away or has
  * much to catch up with: nobody waits for it then. */
 bool outbox_is_prompt(const struct outbox *b);

@@ -56,6 +56,11 @@ void labels_setup(const struct conf *conf)
 	pthread_rwlock_unlock(&set.lock);
 }
 
+bool labels_have_groups(void)
+{
+	return set.count > 0;           /* the main thread alone changes it */
+}
+
 static const char *groups_of(const struct passwd *pw, struct arena *mem)
 {
 	uint32_t n;

@@ -11,6 +11,7 @@
 
 /* MCSPlugin and MCSParameters count from now on. */
 void labels_setup(const struct conf *conf);
+bool labels_have_groups(void);
 /* "physics|chemistry": all that the user's jobs may have, and the first is the one that they
  * get by themselves.  In mem; NULL: none, or the plugin does not ask who somebody is.  Any
  * thread may ask. */

@@ -7,6 +7,7 @@
 #include "auth/rpc.h"
 #include "conf/hostlist.h"
 #include "slurmctld/core/state/records.h"
+#include "slurmctld/core/state/trigger.h"
 #include "slurmctld/journal/commit.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/site/dynamic.h"
@@ -24,6 +25,8 @@ static void answer(struct ctld *c, struct request *r, enum err e, const struct e
 
 	if (e)
 		log_info("%s: %s", wire_type_name(r->frame.header.type), why->text);
+	else
+		commit_run(c, &(struct core_event){ .kind = EV_TOLD, .triggers = TRIGGER_RECONFIG }, NULL);
 	effect_reply_rc_msg(&eff, &(struct core_event){ .conn = r->conn }, e, e ? why->text : NULL);
 	commit_answer(c, r, &eff);
 }

@@ -236,9 +236,6 @@ static void qos_fill(const struct core *c, const struct qos *q,
 	LIMIT(o, max_tres_pn_ctld, q->limit[LIMIT_NODE]);
 	LIMIT(o, max_tres_pu_ctld, q->limit[LIMIT_USER]);
 	LIMIT(o, min_tres_pj_ctld, q->limit[LIMIT_MIN]);
-	for (uint32_t i = 0; i < c->tres_count; i++)    /* 0 is none */
-		if (!o->min_tres_pj_ctld[i])
-			o->min_tres_pj_ctld[i] = INFINITE64;
 	u->grp_used_jobs = q->used.jobs;
 	u->grp_used_submit_jobs = q->used.submitted;
 	u->accrue_cnt = q->used.aging;

@@ -33,11 +33,13 @@ static int by_number(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
-/* A job does not vanish for its owner when it starts in the hidden one of its partitions. */
+/* A job does not vanish for its owner when it starts in the hidden one of its partitions, nor while it waits in several. */
 static bool any_part_visible(const struct core *c, const struct job *j, const struct wanted *w)
 {
 	const char *names = job_str(j, j->uid == w->uid && job_str(j, JS_PARTITIONS) ? JS_PARTITIONS : JS_PARTITION);
 
+	if (j->uid == w->uid && job_is_pending(j) && names && strchr(names, ','))
+		return true;
 	for (const struct part *p = j->part; p; p = part_next_named(c, &names))
 		if (part_visible(p, w->uid, w->gid))
 			return true;
@@ -469,7 +471,7 @@ void rpc_q_steps(struct ctld *c, struct request *r)
 				step_for_client(&m.job_steps[m.job_step_count++], r);
 			}
 			for (const struct step *s = j->steps; s; s = s->next) {
-				if (q->step_id.step_id != NO_VAL && s->id != q->step_id.step_id)
+				if (q->step_id.step_id != NO_VAL && !step_matches(s, &q->step_id))
 					continue;
 				if (!pass) {
 					n++;

@@ -5,6 +5,7 @@
 
 #include "conf/print.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/node_functions.h"
 #include "slurmctld/site/config_files.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/core/state/records.h"
@@ -169,7 +170,7 @@ void rpc_q_hostlist(struct ctld *c, struct request *r)
 		rpc_answer_rc(c, r, E_ACCESS_DENIED);
 		return;
 	}
-	if (hostlist_expand(q->data, &r->mem, &name, &n, NULL)) {
+	if (node_functions_expand(c->core, q->data, &r->mem, &name, &n, NULL)) {
 		rpc_answer_rc(c, r, E_INVALID_NODE_NAME);
 		return;
 	}

@@ -17,24 +17,22 @@ struct hiding {
 	bool blank;                     /* the release wants a place holder */
 };
 
+static bool is_hidden(const struct core *c, const struct request *r, const struct node *n, uint16_t flags)
+{
+	return n->keep ||       /* deleted */
+		((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE && !(flags & SHOW_FUTURE)) ||
+		(!(flags & SHOW_ALL) && !r->caller.operator_ && node_hidden(c, n, r->caller.uid, r->caller.gid));
+}
+
 static struct bitset *hidden_nodes(struct ctld *c, struct request *r, uint16_t flags)
 {
 	const struct core *k = c->core;
 	struct bitset *b = arena_zalloc(&r->mem, bitset_sizeof(k->node_count));
 
 	bitset_init(b, k->node_count);
-	for (uint32_t i = 0; i < k->node_count; i++) {
-		const struct node *n = k->node[i];
-
-		if (!n || n->keep)      /* deleted */
+	for (uint32_t i = 0; i < k->node_count; i++)
+		if (!k->node[i] || is_hidden(k, r, k->node[i], flags))
 			bitset_set(b, i);
-		else if ((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE &&
-			 !(flags & SHOW_FUTURE))
-			bitset_set(b, i);
-		else if (!(flags & SHOW_ALL) && !r->caller.operator_ &&
-			 node_hidden(k, n, r->caller.uid, r->caller.gid))
-			bitset_set(b, i);
-	}
 	return b;
 }
 
@@ -129,8 +127,7 @@ void rpc_q_node(struct ctld *c, struct request *r)
 	wire_init(&node_info_msg_desc, &m);
 	n = q->node_name ? node_find(c->core, q->node_name) : NULL;
 	m.last_update = clock_wall_usec() / 1000000;
-	if (n && !(q->show_flags & SHOW_ALL) && !r->caller.operator_ &&
-	    node_hidden(c->core, n, r->caller.uid, r->caller.gid))
+	if (n && is_hidden(c->core, r, n, q->show_flags))
 		n = NULL;
 	m.node_array = arena_zalloc(&r->mem, sizeof *m.node_array);
 	m.hidden_nodes = arena_zalloc(&r->mem, bitset_sizeof(1));

@@ -121,8 +121,12 @@ static void find_user(struct event_name *n)
 
 static void find_group(struct event_name *n)
 {
+	struct group *g;
+
 	n->uids = people_members(n->name, &n->uid_count);
-	n->found = n->uid_count;
+	g = n->uid_count ? NULL : people_group_named(n->name);
+	n->found = n->uid_count || g;
+	free(g);
 }
 
 static void look_up(struct lookup *l, const char *text, void (*find)(struct event_name *))

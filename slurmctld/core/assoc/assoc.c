@@ -223,10 +223,6 @@ static void qos_limits(struct core *c, struct accounts *a, struct qos *q)
 			q->percent[k] = memcpy(arena_alloc(&a->mem, c->tres_count *
 							   sizeof(*q->limit[k])), q->limit[k],
 					       c->tres_count * sizeof(*q->limit[k]));
-	/* no minimum is 0 */
-	for (uint32_t i = 0; q->limit[LIMIT_MIN] && i < c->tres_count; i++)
-		if (q->limit[LIMIT_MIN][i] == NO_LIMIT)
-			q->limit[LIMIT_MIN][i] = 0;
 }
 
 static int by_id(const void *a, const void *b)

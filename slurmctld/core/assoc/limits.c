@@ -64,7 +64,7 @@ static bool limit_hidden(const struct gate *g, enum limit kind, const uint64_t *
 
 		if (before == limit)
 			break;
-		if (before && before[t] != NO_LIMIT && (kind != LIMIT_MIN || before[t]))
+		if (before && before[t] != NO_LIMIT)
 			return true;
 	}
 	return false;
@@ -197,14 +197,16 @@ static uint32_t gate_try(struct gate *g)
 	return reason;
 }
 
-/* UsageThreshold counts whatever the site enforces: it is a switch of the QOS itself. */
+/* UsageThreshold counts whatever the site enforces: it is a switch of the QOS itself.  No fair share is above 1: a higher
+ * threshold means the weighted one, which Slurm compares. */
 static bool below_threshold(const struct core *c, const struct job *j)
 {
 	const struct qos *q = qos_find(c, j->qos_id);
 	const struct assoc *a = assoc_find(c, j->assoc_id);
 
 	return q && a && q->rec->flags & QOS_USAGE_THRESHOLD && q->rec->usage_thres >= 0 &&
-	       q->rec->usage_thres < NO_VAL && a->fs_factor < q->rec->usage_thres;
+	       q->rec->usage_thres < NO_VAL &&
+	       a->fs_factor * (q->rec->usage_thres > 1 ? c->conf->priorityweightfairshare : 1) < q->rec->usage_thres;
 }
 
 uint32_t assoc_may_try(const struct core *c, const struct job *j, const struct part *p)
@@ -375,7 +377,7 @@ uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 	for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
 		uint64_t use;
 
-		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && (!limit[t] || (w->least && may_get_more(g, w, t)))) ||
+		if (limit[t] == NO_LIMIT || (kind == LIMIT_MIN && w->least && may_get_more(g, w, t)) ||
 		    limit_hidden(g, kind, limit, t) || is_lifted(g->j, kind, t))
 			continue;
 		/* on how many nodes it will lie is still open */
@@ -685,8 +687,8 @@ uint32_t assoc_room_to_age(const struct core *c, const struct job *j)
 		room = room_left(room, r->max_jobs_accrue_pu,
 				 &qos_used_by(g.own, j->uid, NULL)->used);
 	}
-	/* a limit of the QOS hides those of accounts */
-	for (const struct assoc *a = room == UINT32_MAX ? g.assoc : NULL; a; a = a->parent) {
+	/* the first that has such a limit hides those above it */
+	for (const struct assoc *a = g.assoc; a && room == UINT32_MAX; a = a->parent) {
 		room = room_left(room, a->rec->grp_jobs_accrue, &a->used);
 		if (a == g.assoc)
 			room = room_left(room, a->rec->max_jobs_accrue, &a->used);
@@ -746,7 +748,8 @@ static bool job_is_used_up(const struct gate *g, struct err_text *why)
 			q ? q->limit[LIMIT_JOB_MINS] : NULL;
 
 		for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
-			if (limit[t] == NO_LIMIT || limit_hidden(g, LIMIT_JOB_MINS, limit, t))
+			/* as in Slurm, the minutes of nodes that an association allows end no job */
+			if (limit[t] == NO_LIMIT || limit_hidden(g, LIMIT_JOB_MINS, limit, t) || (!q && t == TRES_NODE))
 				continue;
 			if (charge_of(g->j->charge, t) * min >= limit[t] && charge_of(g->j->charge, t))
 				return err_set(why, E_FAIL, "the job has used up its MaxTRESMins of %s=%llu", g->c->tres[t],

@@ -114,12 +114,12 @@ uint32_t assoc_usual_minutes(const struct core *c, const struct job *j, const st
 		minutes_usual(&g, v, &least);
 		arena_fini(&mem);
 	}
-	for (const struct assoc *a = g.assoc; a && (least == INFINITE || limits_are_strict(&g));
-	     a = a->parent) {
+	for (const struct assoc *a = g.assoc; a && (least == INFINITE || limits_are_strict(&g)); a = a->parent) {
 		wall_least(a->rec->grp_wall, &g.no_grp_wall, &least);
-		if (a == g.assoc && (least == INFINITE || limits_are_strict(&g)))
+		if (a == g.assoc)
 			wall_least(a->rec->max_wall_pj, &g.no_wall, &least);
 	}
+	wall_least(g.assoc->rec->max_wall_pj, &g.no_wall, &least);      /* also beside the GrpWall of a QOS: with more it never starts */
 	return least;
 }
 

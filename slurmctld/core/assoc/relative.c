@@ -35,7 +35,7 @@ void qos_follow_nodes(const struct core *c, struct qos *q)
 {
 	uint64_t *has;
 
-	if (!(q->rec->flags & QOS_RELATIVE) || q->relative_at > c->last_node_update)
+	if (!(q->rec->flags & QOS_RELATIVE) || (q->relative_at > c->last_node_update && q->relative_gen == c->node_gen))
 		return;
 	/* Each start and end of a job is an update of nodes: those alone cost one walk over all nodes a second. */
 	if (q->relative_at == c->now && q->relative_gen == c->node_gen)

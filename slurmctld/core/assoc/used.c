@@ -67,16 +67,15 @@ static void used_nodes(const struct core *c, struct used *u, const struct bitset
 	}
 }
 
-enum counted { AS_SUBMITTED = 1, AS_ACTIVE = 2, AS_BOTH = AS_SUBMITTED | AS_ACTIVE };    /* active: it ages or runs */
+enum counted { AS_SUBMITTED = 1, AS_AGING = 2, AS_RUNNING = 4, AS_ACTIVE = AS_AGING | AS_RUNNING, AS_BOTH = AS_SUBMITTED | AS_ACTIVE };
 
 static void used_count(const struct core *c, struct used *u, const struct job_charge *k, enum counted as, bool add)
 {
 	if (as & AS_SUBMITTED)
 		u->submitted = add ? u->submitted + k->count : u->submitted - (u->submitted < k->count ? u->submitted : k->count);
-	if (!(as & AS_ACTIVE))
-		return;
-	u->aging = add ? u->aging + k->aging : u->aging - (u->aging < k->aging ? u->aging : k->aging);
-	if (!k->running)
+	if (as & AS_AGING)
+		u->aging = add ? u->aging + k->aging : u->aging - (u->aging < k->aging ? u->aging : k->aging);
+	if (!(as & AS_RUNNING) || !k->running)
 		return;
 	u->jobs = add ? u->jobs + 1 : u->jobs - (u->jobs > 0);
 	used_vector(c, &u->tres);
@@ -200,7 +199,8 @@ static void charge_count(struct core *c, const struct job *j, bool add)
 
 	if (add)
 		k->owes = k->end > from ? k->end - from : 0;
-	qos_count(c, k->part_qos_id, j, acct, AS_BOTH, add);
+	/* a job ages in its own QOS alone */
+	qos_count(c, k->part_qos_id, j, acct, k->part_qos_id == k->qos_id ? AS_BOTH : AS_SUBMITTED | AS_RUNNING, add);
 	if (k->qos_id != k->part_qos_id)
 		qos_count(c, k->qos_id, j, acct, k->qos_id == k->first_qos_id ? AS_BOTH : AS_ACTIVE, add);
 	if (k->first_qos_id != k->qos_id && k->first_qos_id != k->part_qos_id)

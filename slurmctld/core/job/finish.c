@@ -232,6 +232,7 @@ static void run_clean(struct core *c, struct job *j, uint16_t message, bool unhe
 	if (!j->alloc)
 		return;
 	prep_end(c, j, out);
+	unheard |= !!(j->bitflags & EXTERNAL_JOB);
 	if (!unheard)
 		job_terminate_nodes(c, j, message, out);
 	/* Nobody there will ever report. */
@@ -322,12 +323,15 @@ static bool number_listed(const char *list, uint32_t n)
 
 bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct effects *out)
 {
+	const struct job *rest = j->array_job_id ? job_find(c, j->array_job_id) : NULL;
 	uint32_t flags = 0;
 
 	/* earlier releases do so in spite of --no-requeue */
-	if (!j->batch || !code || (!j->requeue && wire_version_in(wire_version_nearest(j->start_protocol), SINCE(24_11))))
+	if (!j->batch || (!j->requeue && wire_version_in(wire_version_nearest(j->start_protocol), SINCE(24_11))))
 		return false;
-	if (j->bitflags & EXPEDITED_REQUEUE) {
+	if (rest && rest->array && job_base(rest) == JOB_CANCELLED)     /* the tasks that waited were cancelled */
+		return false;
+	if (code && j->bitflags & EXPEDITED_REQUEUE) {
 		job_requeue(c, j, JOB_EXPEDITING, 0, out);
 		return true;
 	}
@@ -338,7 +342,7 @@ bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct ef
 	}
 	for (struct job *k = j->ties->het_next; k; k = k->ties->het_next)       /* for the accounts */
 		job_run(k)->exit_code = j->run->exit_code;
-	het_requeue(c, j, flags, job_requeue_delay(c), out);
+	het_requeue(c, j, flags | (code ? JOB_FAILED : JOB_COMPLETE), job_requeue_delay(c), out);
 	for (struct job *k = flags ? j : NULL; k; k = k->ties->het_next)
 		if (job_is_pending(k))
 			job_reason(c, k, WAIT_HELD_USER, NULL);
@@ -381,7 +385,8 @@ void job_end_status(struct core *c, struct job *j, uint32_t status, struct effec
 		job_end(c, j, JOB_TIMEOUT, out);
 	} else {
 		job_run(j)->exit_code = status;
-		job_end(c, j, JOB_COMPLETE, out);
+		if (!job_is_running(j) || !job_requeue_by_exit(c, j, 0, out))
+			job_end(c, j, JOB_COMPLETE, out);
 	}
 }
 
@@ -537,10 +542,17 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		return;
 	}
 	story_job_requeued(j, out);
+	if (base != JOB_PREEMPTED)      /* something else has come before the end of its GraceTime */
+		job_run(j)->preempt_time = 0;
 	if (ran) {
+		bool by_exit = (base == JOB_FAILED || base == JOB_COMPLETE) && !j->run->state_back;
+
 		run_over(c, j, JOB_PENDING | keep, out);
-		mail_requeued(c, j, record_state_back(j), out);
-		jobcomp_note(c, j, record_state_back(j), out);
+		if (by_exit)
+			mail_run_ended(c, j, base, out);
+		else
+			mail_requeued(c, j, record_state_back(j), out);
+		jobcomp_note(c, j, by_exit ? base : record_state_back(j), out);
 	}
 	job_run(j)->restart_cnt++;      /* by it epilogs know that the job comes again */
 	if (ran)

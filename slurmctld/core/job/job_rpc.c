@@ -7,6 +7,7 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
+#include "slurmctld/core/job/show.h"
 #include "wire/identity.h"
 #include "wire/proto/alloc.h"
 #include "wire/proto/base.h"
@@ -241,9 +242,13 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 	/* a node would look for the manager under the id of the array */
 	if (rc == E_OK && (j == named || m->step.array_task_id == NO_VAL) && manager_reroute(c, ev, j, out))
 		return;
-	if (rc == E_OK && id->step_id < STEP_MAX_NORMAL) {
+	if (rc == E_OK && id->step_id != NO_VAL) {
 		s = step_find(j, id);
-		rc = s ? E_OK : E_INVALID_JOB_ID;
+		rc = s || shows_own_step(c, j, id->step_id) ? E_OK : E_INVALID_JOB_ID;
+	}
+	if (rc == E_OK && id->step_id == STEP_BATCH) {
+		bitset_clear_all(nodes);
+		bitset_set(nodes, show_own_step(c, j, STEP_BATCH, &out->mem)->node[0]);
 	}
 	/* sbcast speaks its own release, whatever that of the nodes is. */
 	if (rc == E_OK)

@@ -127,6 +127,8 @@ static enum err add_sluid(struct core *c, const char *text, struct arena *mem,
 	t->walked = c->job_count;
 	if (!j)
 		return E_INVALID_JOB_ID;
+	if (j->rare->het_job_id)        /* as by its id: a leader stands for all components */
+		return add_all(c, j->id, mem, t);
 	add(t, mem, j, NO_VAL);
 	return E_OK;
 }

@@ -42,7 +42,7 @@ void step_ended(struct core *c, struct job *j, struct step *s, struct effects *o
 	int64_t count = s->cpu_count + conf_sub_number(c->conf, CONF_SUB(schedulerparameters, step_retry_count));
 	uint32_t code = s->exit_code == NO_VAL ? 0 : s->exit_code;
 
-	if (s->id < STEP_MAX_NORMAL && (code == SIG_OOM || code > j->run->derived_ec))
+	if ((s->id < STEP_MAX_NORMAL || s->id == STEP_INTERACTIVE) && (code == SIG_OOM || code > j->run->derived_ec))
 		job_run(j)->derived_ec = code;
 	j->time_last_active = c->now;
 	step_remove(c, j, s);

@@ -26,13 +26,14 @@ static const char *or_empty(const char *s)
 	return s ? s : "";
 }
 
+static uint32_t limit_of(const struct job *j)
+{
+	return j->time_limit_min == NO_VAL && j->part ? j->part->max_time_min : j->time_limit_min;
+}
+
 static const char *limit_text(struct effects *out, const struct job *j)
 {
-	if (j->time_limit_min == NO_VAL)
-		return "Partition_Limit";
-	if (j->time_limit_min == INFINITE)
-		return "UNLIMITED";
-	return arena_printf(&out->mem, "%u", j->time_limit_min);
+	return limit_of(j) >= NO_VAL ? "UNLIMITED" : arena_printf(&out->mem, "%u", limit_of(j));
 }
 
 /* A user's words for a file of lines: no control characters, which would begin
@@ -107,7 +108,7 @@ static void add_record_ids(struct env *e, const struct job *j)
 
 static void add_record_times(struct env *e, const struct job *j, const struct job_span *span)
 {
-	uint32_t limit = j->time_limit_min == NO_VAL && j->part ? j->part->max_time_min : j->time_limit_min;
+	uint32_t limit = limit_of(j);
 
 	add_number(e, "SUBMIT", j->submit_time);
 	add_number(e, "ELIGIBLE", j->eligible_time);

@@ -223,7 +223,7 @@ void job_end_preempted(struct core *c, struct job *j, struct effects *out);
 /* End the job as TIMEOUT.  why: the limit of its account or QOS that is used up, for the job's output;
  * NULL: the job's own time limit. */
 void job_timed_out(struct core *c, struct job *j, const char *why, struct effects *out);
-/* Back to the queue.  flags: JOB_REQUEUE_HOLD, JOB_SPECIAL_EXIT or 0. */
+/* Back to the queue.  flags: JOB_REQUEUE_HOLD, JOB_SPECIAL_EXIT or 0, with the state in which the run ends, if any. */
 void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
 		 struct effects *out);
 /* retry.c: did it ask to run again after such an end?  Then it does. */
@@ -356,6 +356,8 @@ void mail_started(struct core *c, const struct job *j, struct effects *out);
 bool mail_needs_task(const struct core *c, const struct job *j);
 /* Send the mail that the job's owner wants when the job has ended in this state. */
 void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
+/* The same for a job that RequeueExit brings back. */
+void mail_run_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Mail about a run that has ended in this state, after which the job waits again. */
 void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Parts of the time limit: when the next is due, and the letters due now. */

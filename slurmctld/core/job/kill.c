@@ -490,6 +490,15 @@ void job_resume(struct core *c, struct job *j, struct effects *out)
 	prep_check(c, j, out);
 }
 
+/* Two jobs on a node cannot both say which of its cores are the system's. */
+static bool core_spec_is_taken(const struct core *c, const struct job *j)
+{
+	for (const struct job *k = j->rare->core_spec == NO_VAL16 ? NULL : c->job_first; k; k = k->next)
+		if (k->rare->core_spec != NO_VAL16 && job_is_running(k) && k->alloc && bitset_overlap(k->alloc->nodes, j->alloc->nodes))
+			return true;
+	return false;
+}
+
 static enum err suspend_one(struct core *c, const struct core_event *ev, struct job *j, uint32_t op,
 			    struct effects *out)
 {
@@ -512,6 +521,8 @@ static enum err suspend_one(struct core *c, const struct core_event *ev, struct 
 		return E_NOT_SUPPORTED;
 	if (job_base(j) != JOB_SUSPENDED)
 		return E_JOB_NOT_SUSPENDED;
+	if (core_spec_is_taken(c, j))
+		return E_NODES_BUSY;
 	job_resume(c, j, out);
 	return E_OK;
 }

@@ -423,7 +423,7 @@ static void start_alloc(struct core *c, struct job *j, const struct placement *p
 /* The nodes are ready for it: prologs and the script go there. */
 void job_launch(struct core *c, struct job *j, struct effects *out)
 {
-	if (job_wants_prolog(c)) {
+	if (job_wants_prolog(c) && !(j->bitflags & EXTERNAL_JOB)) {
 		if (!(c->conf->prologflags & PROLOG_FLAG_NOHOLD)) {
 			j->alloc->prolog = bitset_new(j->alloc->node_count);
 			bitset_set_all(j->alloc->prolog);

@@ -29,7 +29,7 @@ static bool address_char(unsigned char c, bool first)
 	if ((c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') ||
 	    c == '_' || c == '<' || c >= 0x80)
 		return true;
-	return !first && c > ' ' && c != 0x7f && strchr(".%+=@->'", c);
+	return !first && c > ' ' && c != 0x7f && strchr(".%+=@->':", c);
 }
 
 bool mail_address_harmless(const char *list)
@@ -329,6 +329,15 @@ bool mail_needs_task(const struct core *c, const struct job *j)
 		requeued &= !t->run->restart_cnt;
 	}
 	return least || most || bad || requeued;
+}
+
+void mail_run_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out)
+{
+	struct job was = *j;
+
+	was.state = state;
+	if (!as_array(j))
+		mail_ended(c, &was, state, out);
 }
 
 void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out)

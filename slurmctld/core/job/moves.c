@@ -26,6 +26,7 @@
 #include "slurmctld/core/place/place.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/record.h"
+#include "slurmctld/core/state/resv.h"
 
 #define TO(s) (1u << JOB_##s)
 #define ENDS (TO(COMPLETE) | TO(CANCELLED) | TO(FAILED) | TO(TIMEOUT) | TO(NODE_FAIL) | \
@@ -82,6 +83,8 @@ void job_move(struct core *c, struct job *j, uint32_t new_state)
 		licenses_holder_gone(c, j);
 	if (c->placer && (from == JOB_SUSPENDED) != (to == JOB_SUSPENDED))      /* a step manager has none */
 		c->placer->stopped_valid = false;
+	if (from != to && job_is_finished(j))
+		resv_job_over(c, j);
 	job_queue_follow(c, j);
 	job_dirty(c, j);
 	/* Room, or a dependency, may have come free. */

@@ -18,12 +18,9 @@
 
 uint32_t prep_timeout_sec(const struct core *c, bool prolog)
 {
-	uint16_t own = prolog ? c->conf->prologtimeout : c->conf->epilogtimeout;
-	uint16_t both = c->conf->prologepilogtimeout;
+	uint16_t own = prolog ? c->conf->prologtimeout : c->conf->epilogtimeout;        /* PrologEpilogTimeout where they are not given */
 
-	if (own && own != NO_VAL16 && own != INFINITE16)
-		return own;
-	return both == NO_VAL16 || both == INFINITE16 ? 0 : both;
+	return own == NO_VAL16 || own == INFINITE16 ? 0 : own;
 }
 
 static uint8_t start_all(struct core *c, struct job *j, enum run_kind kind,

@@ -53,12 +53,11 @@ static int64_t running_due(const struct core *c, const struct job *j)
 	/* Its time has not begun. */
 	if (j->state & JOB_CONFIGURING)
 		return NEVER;
-	t = timer_sooner(job_limit_end(c, j), mail_time_due(j));
-	t = timer_sooner(t, job_memory_due(j));
-	if (j->rare->warn_time && !j->run->warned && j->run->end_time)
+	t = timer_sooner(job_limit_end(c, j), job_memory_due(j));
+	/* The end of a GraceTime is no time limit: neither --signal nor mail warns of it. */
+	t = timer_sooner(t, j->run->preempt_time ? j->run->end_time : mail_time_due(j));
+	if (j->rare->warn_time && !j->run->warned && j->run->end_time && !j->run->preempt_time)
 		t = timer_sooner(t, warn_due(j));
-	if (j->run->preempt_time)
-		t = timer_sooner(t, j->run->end_time);
 	for (const struct step *s = j->steps; s; s = s->next)
 		t = timer_sooner(t, s->kill_time);
 	return timer_sooner(t, j->run->kill_time);
@@ -238,11 +237,12 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 	} else if (job_is_running(j)) {
 		bool configuring = j->state & JOB_CONFIGURING || waits_for_component(c, j);
 
-		if (!configuring) {
+		if (!configuring && !j->run->preempt_time) {
 			running_warn(c, j, out);
 			mail_time(c, j, out);
-			job_memory_look(c, j, out);
 		}
+		if (!configuring)
+			job_memory_look(c, j, out);
 		if (j->run->preempt_time && c->now >= j->run->end_time)
 			job_preempt_due(c, j, out);
 		else if (!configuring && c->now >= job_limit_end(c, j))

@@ -219,6 +219,18 @@ static bool may_return(const struct core *c, const struct node *n)
 		!(n->state & (NODE_STATE_INVALID_REG | NODE_STATE_REBOOT_ISSUED | NODE_STATE_POWERING_UP));
 }
 
+void node_first_steps_wake(struct core *c, const struct node *n, struct effects *out)
+{
+	uint32_t *id, count = n->run_jobs ? share_jobs(c, n, &out->mem, &id) : 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		struct job *j = share_job(c, id[i], n);
+
+		if (j && !j->run->next_step_id && !(j->state & JOB_CONFIGURING))
+			steps_wake(c, j, out);
+	}
+}
+
 void node_responded(struct core *c, struct node *n, struct effects *out)
 {
 	n->last_response = c->now;
@@ -230,6 +242,7 @@ void node_responded(struct core *c, struct node *n, struct effects *out)
 	if (base(n) == NODE_STATE_DOWN)
 		return;
 	node_move(c, n, n->state & ~NODE_STATE_NO_RESPOND);
+	node_first_steps_wake(c, n, out);
 	/* A launch may not have arrived while the node was silent: it says what it runs. */
 	if (n->run_jobs)
 		node_ask_later(c, n, c->now);
@@ -344,6 +357,9 @@ static int64_t ask_again(struct core *c, struct effects *out)
 
 		if (resume) {
 			n->resume_after = 0;
+			node_dirty(c, n);
+		}
+		if (resume && !(n->state & NODE_STATE_INVALID_REG)) {
 			node_resume(c, n);
 			trigger_node_resumed(c, n);
 		}

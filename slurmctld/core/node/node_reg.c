@@ -411,6 +411,8 @@ static void come_up(struct core *c, struct node *n, bool rebooted, bool drained,
 		node_down(c, n, NULL, out);
 		return;
 	}
+	if (n->state & NODE_STATE_NO_RESPOND)
+		node_first_steps_wake(c, n, out);
 	node_move(c, n, base | flags);
 	node_settle(c, n);
 }

@@ -93,6 +93,14 @@ void node_resume(struct core *c, struct node *n)
 		power_is_down(c, n);
 }
 
+static void node_leave_host(struct node *n)
+{
+	node_set_str(&n->addr, n->name);
+	node_set_str(&n->hostname, n->name);
+	node_set_str(&n->instance_id, NULL);
+	node_set_str(&n->instance_type, NULL);
+}
+
 static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t uid,
 			 struct bitset *ask, struct effects *out)
 {
@@ -105,6 +113,8 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 		break;
 	case NODE_STATE_FUTURE:
 		node_down(c, n, NULL, out);
+		if (n->state & NODE_STATE_DYNAMIC_FUTURE)       /* the next slurmd -F may be on another machine */
+			node_leave_host(n);
 		node_move(c, n, NODE_STATE_FUTURE | (n->state & NODE_STATE_DYNAMIC_NORM));
 		break;
 	case NODE_STATE_DRAIN:
@@ -122,7 +132,10 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 		break;
 	case NODE_RESUME:
 	case NODE_STATE_IDLE:
-		node_resume(c, n);
+		if (want == NODE_STATE_IDLE && n->state & (NODE_STATE_POWERING_DOWN | NODE_STATE_REBOOT_REQUESTED))
+			make_available(c, n, NODE_STATE_IDLE, NODE_STATE_DRAIN | NODE_STATE_FAIL);      /* these go on */
+		else
+			node_resume(c, n);
 		if (want == NODE_RESUME)
 			trigger_node_resumed(c, n);
 		if (node_worth_asking(n))
@@ -231,16 +244,19 @@ static void change_members(struct core *c, struct node *n, const struct update_n
 	node_dirty(c, n);
 }
 
+static bool is_out_already(const struct node *n, uint32_t want)
+{
+	return want == NODE_STATE_DOWN ? base_of(n) == NODE_STATE_DOWN :
+		(want == NODE_STATE_DRAIN || want == NODE_STATE_FAIL) && (n->state & want);
+}
+
 /* An order for the state that the node has, with another reason for instance, leaves ResumeAfter as it is. */
 static void change_resume(struct core *c, struct node *n, const struct update_node_msg *m)
 {
-	bool same = m->node_state == NODE_STATE_DOWN ? base_of(n) == NODE_STATE_DOWN :
-		(m->node_state == NODE_STATE_DRAIN || m->node_state == NODE_STATE_FAIL) && (n->state & m->node_state);
-
 	if (m->resume_after != NO_VAL && (m->node_state == NODE_STATE_DOWN ||
 					  m->node_state == NODE_STATE_DRAIN))
 		n->resume_after = m->resume_after == INFINITE ? 0 : c->now + m->resume_after;
-	else if (!same)
+	else if (!is_out_already(n, m->node_state))
 		n->resume_after = 0;
 	if (n->resume_after && c->ping_at > n->resume_after)
 		c->ping_at = n->resume_after;
@@ -250,11 +266,13 @@ static enum err change_node(struct core *c, const struct core_event *ev, struct 
 			    struct bitset *ask, struct effects *out)
 {
 	const struct update_node_msg *m = ev->body;
+	/* health checks repeat their orders: the reason keeps the time of the first */
+	bool again = is_out_already(n, m->node_state), news = !streq(n->reason, m->reason);
 	enum err rc = change_features(c, n, m);
 
 	if (m->topology_str && node_topology_set(c, n, m->topology_str))
 		rc = E_REQUESTED_TOPO_CONFIG_UNAVAILABLE;
-	if (m->reason && *m->reason)
+	if (m->reason && *m->reason && (news || !again))
 		node_reason(c, n, m->reason, ev->caller.uid, c->now);
 	if (m->node_state == NO_VAL)
 		return rc;
@@ -264,6 +282,8 @@ static enum err change_node(struct core *c, const struct core_event *ev, struct 
 	}
 	change_resume(c, n, m);
 	change_state(c, n, m->node_state, ev->caller.uid, ask, out);
+	if (again && news)
+		trigger_node_again(c, n, m->node_state);
 	story_node(n, out);
 	effect_log(out, 3, "update_node: node %s state set by uid=%u", n->name, ev->caller.uid);
 	return rc;
@@ -324,6 +344,22 @@ static bool too_many_powered(struct core *c, char **names, uint32_t count)
 	return powered_enough(c, set);
 }
 
+/* Drops the names that have come before, as those of two node sets may.  Returns how many are left. */
+static uint32_t each_once(struct core *c, char **names, uint32_t count)
+{
+	bool *seen = arena_zalloc(&c->scratch, c->node_count + 1);
+	uint32_t left = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		uint32_t at = node_find(c, names[i])->index;
+
+		if (!seen[at])
+			names[left++] = names[i];
+		seen[at] = true;
+	}
+	return left;
+}
+
 /* Reasons tell why a node is out of service: one in service keeps none that comes with a change. */
 static void drop_reason(struct core *c, struct node *n, const struct update_node_msg *m)
 {
@@ -360,13 +396,16 @@ static enum err update_nodes(struct core *c, const struct core_event *ev, struct
 
 	if (!m->node_names || !*m->node_names)
 		return E_INVALID_NODE_NAME;
-	if (node_names_expand(c, m->node_names, mem, &names, &count, NULL, NULL) != E_OK)
+	if (node_names_expand(c, m->node_names, mem, &names, &count, NULL, NULL) != E_OK &&
+	    node_names_of_hosts(c, m->node_names, mem, &names, &count) != E_OK)
 		return E_INVALID_NODE_NAME;
+	if (!m->node_addr && !m->node_hostname && !(m->instance_id && *m->instance_id) && !(m->instance_type && *m->instance_type))
+		count = each_once(c, names, count);
 	if (!count || each_node_read(m, count, mem, &each) != E_OK)
 		return E_INVALID_NODE_NAME;
 	if (m->power_action_name && !power_action_valid(c, deed_of(m), m->power_action_name))
 		return E_INVALID_POWER_ACTION;
-	if (m->node_state == NODE_STATE_POWER_UP && too_many_powered(c, names, count))
+	if (power_change_known(m->node_state) && deed_of(m) == DEED_UP && too_many_powered(c, names, count))
 		return E_MAX_POWERED_NODES;
 	rc = extra_node_valid(c, m->extra);
 	if (rc == E_OK)

@@ -29,6 +29,8 @@ void node_end_jobs(struct core *c, struct node *n, struct effects *out);
 void node_devices_follow(struct core *c, struct node *n, struct effects *out);
 /* The node answered: it is up again when it was down for its silence. */
 void node_responded(struct core *c, struct node *n, struct effects *out);
+/* The first step of a job waits while one of its nodes is silent. */
+void node_first_steps_wake(struct core *c, const struct node *n, struct effects *out);
 /* What became of a message to nodes (EV_NODES). */
 void node_result(struct core *c, const struct core_event *ev, struct effects *out);
 /* Ping the nodes that were silent for a while. */

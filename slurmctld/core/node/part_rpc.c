@@ -165,7 +165,11 @@ static enum err nodes_wanted(const struct core *c, const struct part *p, const c
 		const char *one = next_signed(&text, &mem);
 
 		bitset_clear_all(some);
-		rc = node_names_parse(c, one + 1, some, NULL, why);
+		rc = node_names_parse(c, one + 1, some, NULL, *one == '+' ? why : NULL);
+		if (rc != E_OK && *one == '-' && hostlist_expand(one + 1, &mem, &(char **){ NULL }, &(uint32_t){ 0 }, NULL) == E_OK) {
+			(void)nodes_parse(c, one + 1, some, NULL);      /* a node that is gone is out already */
+			rc = E_OK;
+		}
 		if (*one == '+')
 			bitset_or(next, some);
 		else

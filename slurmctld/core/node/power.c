@@ -19,6 +19,7 @@
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/state/node_names.h"
+#include "wire/base/hostlist.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/node.h"
 
@@ -120,8 +121,8 @@ static void token_spend(struct power_rate *r, uint32_t *left)
 static const struct { const char *name; uint32_t flag; } exc_states[] = {
 	{ "CLOUD", NODE_STATE_CLOUD }, { "DRAIN", NODE_STATE_DRAIN },
 	{ "DYNAMIC_FUTURE", NODE_STATE_DYNAMIC_FUTURE },
-	{ "DYNAMIC_NORM", NODE_STATE_DYNAMIC_NORM }, { "FAIL", NODE_STATE_FAIL },
-	{ "INVALID_REG", NODE_STATE_INVALID_REG }, { "MAINTENANCE", NODE_STATE_MAINT },
+	{ "DYNAMIC_NORM", NODE_STATE_DYNAMIC_NORM }, { "EXTERNAL", NODE_STATE_EXTERNAL },
+	{ "FAIL", NODE_STATE_FAIL }, { "INVALID_REG", NODE_STATE_INVALID_REG }, { "MAINTENANCE", NODE_STATE_MAINT },
 	{ "NOT_RESPONDING", NODE_STATE_NO_RESPOND }, { "PLANNED", NODE_STATE_PLANNED },
 	{ "RESERVED", NODE_STATE_RES },
 };
@@ -628,22 +629,66 @@ static void list_change(struct effects *out, char **where, const char *text, uin
 	*where = b.len ? strbuf_take(&b) : NULL;
 }
 
-/* Node by node, so that n[1-4] less n2 is n[1,3-4]. */
+/* Appends the names of a list to v. */
+static uint32_t names_append(struct effects *out, const char *text, const char ***v, uint32_t have)
+{
+	const char **all;
+	char **more;
+	uint32_t n;
+
+	if (!text || hostlist_expand(text, &out->mem, &more, &n, NULL) != E_OK)
+		return have;
+	all = arena_alloc(&out->mem, (have + n + 1) * sizeof(*all));
+	for (uint32_t i = 0; i < have + n; i++)
+		all[i] = i < have ? (*v)[i] : more[i - have];
+	*v = all;
+	return have + n;
+}
+
+/* The nodes that a name stands for, less those that are gone; NULL if none of them is. */
+static const char *rest_of_set(struct core *c, struct effects *out, const char *name, const struct bitset *gone)
+{
+	struct bitset *members = effects_bitset(out, c->node_count);
+
+	if (node_names_parse(c, name, members, NULL, NULL) != E_OK || !bitset_overlap(members, gone))
+		return NULL;
+	bitset_and_not(members, gone);
+	return effects_hostlist(c, out, members);
+}
+
+/* Name by name, so that n[1-4] less n2 is n[1,3-4].  Node sets and nodes that are yet to come stay. */
 static void nodes_change(struct core *c, struct effects *out, char **where, const char *text,
 			 uint32_t mode)
 {
-	struct bitset *have = effects_bitset(out, c->node_count);
-	struct bitset *named = effects_bitset(out, c->node_count);
+	struct bitset *gone = effects_bitset(out, c->node_count);
+	const char **have = NULL, **named = NULL;
+	uint32_t count = names_append(out, *where, &have, 0), left = 0, named_count = 0;
+	struct strbuf rests = { 0 };
+	char *list;
 
-	if (*where)
-		nodes_or_sets(c, *where, have);
-	nodes_or_sets(c, text, named);
-	if (mode == UPDATE_ADD)
-		bitset_or(have, named);
-	else
-		bitset_foreach(i, named)
-			bitset_clear(have, i);
-	set(where, effects_hostlist(c, out, have));
+	if (mode == UPDATE_ADD) {
+		count = names_append(out, text, &have, count);
+	} else if ((named_count = names_append(out, text, &named, 0))) {
+		qsort(named, named_count, sizeof(*named), by_name);
+		nodes_or_sets(c, text, gone);
+	}
+	for (uint32_t i = 0; i < count; i++) {
+		const struct node *n = node_find(c, have[i]);
+		const char *rest;
+
+		if (named_count && (n ? bitset_test(gone, n->index) : !!bsearch(&have[i], named, named_count, sizeof(*named), by_name)))
+			continue;
+		rest = named_count && !n && node_names_is_set(c, have[i]) ? rest_of_set(c, out, have[i], gone) : NULL;
+		if (rest)
+			strbuf_printf(&rests, ",%s", rest);
+		else
+			have[left++] = have[i];
+	}
+	left = names_append(out, rests.s, &have, left);
+	list = hostlist_compress_sorted(have, left);
+	set(where, list);
+	free(list);
+	strbuf_fini(&rests);
 }
 
 void rpc_suspend_exc(struct core *c, const struct core_event *ev, struct effects *out)

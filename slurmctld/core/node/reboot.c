@@ -4,6 +4,7 @@
  * which is CONFIGURING meanwhile. */
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/node_names.h"
+#include "slurmctld/core/state/trigger.h"
 #include "wire/proto/node.h"
 
 #define REBOOT_ASAP 0x0001
@@ -123,6 +124,7 @@ void reboot_overdue(struct core *c, struct effects *out)
 		n->reboot_time = 0;
 		node_move(c, n, n->state & ~(uint32_t)NODE_BOOTS_FOR_JOB);
 		node_down(c, n, "reboot timed out", out);
+		trigger_node_again(c, n, NODE_STATE_DOWN);
 	}
 }
 

@@ -56,10 +56,10 @@ static uint64_t hash_request(const struct core *c, const struct job *j, bool siz
 		j->batch ? 0 : j->start_protocol, j->rare->het_job_id,
 		j->rare->segment_size, j->rare->req_switch, j->rare->wait4switch, j->assoc_id, j->qos_id,
 		j->rare->resv_port_cnt, (uint64_t)j->rare->deadline,
-		(uint64_t)j->gid << 16 | (j->rare->warn_flags & KILL_JOB_RESV ? j->rare->warn_time : 0),
+		(uint64_t)j->gid << 32 | (j->rare->warn_flags & KILL_JOB_RESV ? j->rare->warn_time + 1u : 0),
 		j->bitflags & (SPREAD_SEGMENTS | CONSOLIDATE_SEGMENTS | SPREAD_JOB | USE_MIN_NODES | JOB_NTASKS_SET | JOB_CPUS_SET | JOB_MEM_SET |
 			       GRES_ENFORCE_BIND | GRES_DISABLE_BIND | GRES_ONE_TASK_PER_SHARING |
-			       JOB_NOTES),
+			       EXTERNAL_JOB | JOB_NOTES),
 	};
 	uint64_t h = 0;
 
@@ -234,6 +234,10 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 				       err_str(E_INVALID_NODE_NAME));
 		bitset_and_not(cand, exc);
 	}
+	if (c->had_external_nodes && !(j->bitflags & EXTERNAL_JOB))     /* no slurmd is there */
+		bitset_foreach(i, r->part->nodes)
+			if (c->node[i]->state & NODE_STATE_EXTERNAL)
+				bitset_clear(cand, i);
 	request_reachable(r, cand, c);
 	if (job_str(j, JS_FEATURES) && (j->id || !features_may_come(c))) {
 		struct feat_expr f;

@@ -270,8 +270,13 @@ uint32_t step_gres_limit(const struct step_req *q, uint32_t k, uint32_t cpus, bo
 		const struct gres_need *g = &q->gres[t];
 		uint64_t have, cpt = q->cpt ? q->cpt : q->gpu_cpus && is_gpu(q, t) ? g->task * q->gpu_cpus : 1;
 
-		if (!counted(g) || q->c->node[s->node]->gres[t].no_consume)
+		if (!counted(g))
 			continue;
+		if (q->c->node[s->node]->gres[t].no_consume) {
+			if (!units_left(q, k, t, true, NULL))
+				return 0;
+			continue;
+		}
 		have = units_left(q, k, t, idle, NULL);
 		if (have < least_on_node(q, g))
 			return 0;

@@ -16,8 +16,6 @@ void resv_run(struct core *c, struct effects *out);
 void resv_remove(struct core *c, struct resv *r);
 /* The next time of a repeating one, which has another id. */
 void resv_advance(struct core *c, struct resv *r);
-/* Its jobs that run, and that wait. */
-void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, uint32_t *wait);
 /* The offset of local time has changed, or is known for the first time. */
 void resv_follow_clock(struct core *c);
 /* Other nodes for those that are down or, with REPLACE, in use. */

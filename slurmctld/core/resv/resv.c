@@ -119,7 +119,8 @@ void resv_remove(struct core *c, struct resv *r)
 	c->last_resv_update = c->now;
 }
 
-void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, uint32_t *wait)
+/* Its jobs that run, and that wait.  One that has named several runs in one of them. */
+static void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, uint32_t *wait)
 {
 	*run = *wait = 0;
 	for (const struct job *j = c->job_first; j; j = j->next) {
@@ -128,7 +129,7 @@ void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, 
 		if (job_is_pending(j))
 			(*wait)++;
 		else
-			(*run)++;
+			*run += resv_listed(resv_name_at(c, j), r->name);
 	}
 }
 

@@ -109,6 +109,7 @@ static enum err names_change(struct change *k, char **text, bool *not, const cha
 /* The uids of each name: from this request, or as they were. */
 static enum err uids_follow(struct change *k, const char *old_text, const char *text, enum err bad)
 {
+	static const uint32_t nobody;
 	struct resv *r = k->r;
 	struct name_list was, now;
 	uint32_t *uids = NULL, *per = NULL, n = 0;
@@ -124,7 +125,7 @@ static enum err uids_follow(struct change *k, const char *old_text, const char *
 		for (uint32_t e = 0; e < k->ev->name_count; e++) {
 			if (strcmp(k->ev->names[e].name, name) != 0 || !k->ev->names[e].found)
 				continue;
-			from = k->ev->names[e].uids;
+			from = k->ev->names[e].uid_count ? k->ev->names[e].uids : &nobody;
 			per[i] = k->ev->names[e].uid_count;
 			break;
 		}
@@ -134,7 +135,7 @@ static enum err uids_follow(struct change *k, const char *old_text, const char *
 			from = r->uids + off;
 			per[i] = r->per_name[at];
 		}
-		if (!from) {
+		if (!from || (i + 1 == now.n && !(n + per[i]))) {       /* some group must have members */
 			free(per);
 			free(uids);
 			return bad;
@@ -163,13 +164,13 @@ static bool first_is_plain(const struct change *k, const char *text, bool not_to
 	return true;
 }
 
-/* What is not in the list of groups can be taken away for nothing. */
-static const char *groups_known(struct change *k, const char *change)
+/* What is not in such a list can be taken away for nothing.  Returns the rest of the change; NULL: nothing is left. */
+static const char *removals_known(struct change *k, const char *list, const char *change)
 {
 	struct name_list now, ask;
 	char *text = arena_alloc(&k->out->mem, strlen(change) + 1), *p = text;
 
-	list_read(&k->out->mem, k->r->groups, &now);
+	list_read(&k->out->mem, list, &now);
 	list_read(&k->out->mem, change, &ask);
 	for (uint32_t i = 0; i < ask.n; i++) {
 		if (*ask.name[i] == '-' && list_find(&now, ask.name[i] + 1) == UINT32_MAX)
@@ -186,7 +187,7 @@ static enum err change_groups(struct change *k)
 {
 	struct resv *r = k->r;
 	const char *before = r->groups ? arena_strdup(&k->out->mem, r->groups) : NULL;
-	const char *text = groups_known(k, k->m->groups);
+	const char *text = removals_known(k, r->groups, k->m->groups);
 	bool not = false;
 	enum err rc;
 
@@ -201,6 +202,32 @@ static enum err change_groups(struct change *k)
 	return rc;
 }
 
+/* "-1001" takes away bob, and the other way round: the change, with each user named as the list has him. */
+static const char *as_listed(struct change *k, const char *change)
+{
+	const struct resv *r = k->r;
+	struct name_list now, ask;
+	char *text = NULL;
+
+	list_read(&k->out->mem, r->users, &now);
+	list_read(&k->out->mem, change, &ask);
+	if (now.n != r->uid_count || !ask.n || ask.n > RESV_NAMES_MAX)
+		return change;
+	for (uint32_t i = 0; i < ask.n; i++) {
+		const struct event_name *who = k->ev->names, *end = who + k->ev->name_count;
+
+		while (who < end && !(who->uid_count == 1 && streq(who->name, ask.name[i] + 1)))
+			who++;
+		for (uint32_t at = 0; who < end && *ask.name[i] == (r->user_not ? '+' : '-') && at < now.n; at++)
+			if (r->uids[at] == who->uids[0])
+				ask.name[i] = arena_printf(&k->out->mem, "%c%s", *ask.name[i], now.name[at] + r->user_not);
+	}
+	list_write(&text, &ask, false);
+	change = arena_strdup(&k->out->mem, text);
+	free(text);
+	return change;
+}
+
 static enum err change_users(struct change *k)
 {
 	struct resv *r = k->r;
@@ -209,7 +236,7 @@ static enum err change_users(struct change *k)
 
 	if (!first_is_plain(k, k->m->users, true))
 		return E_USER_ID_MISSING;
-	rc = names_change(k, &r->users, &r->user_not, k->m->users, E_USER_ID_MISSING);
+	rc = names_change(k, &r->users, &r->user_not, as_listed(k, k->m->users), E_USER_ID_MISSING);
 	if (rc == E_OK && (r->users || !r->groups))
 		rc = uids_follow(k, before, r->users, E_USER_ID_MISSING);
 	return rc;
@@ -243,6 +270,9 @@ static enum err change_known(struct change *k, char **text, const char *change,
 
 	if (!first_is_plain(k, change, true))
 		return bad;
+	change = *text && !not ? removals_known(k, *text, change) : change;
+	if (!change)
+		return E_OK;
 	rc = names_change(k, text, &not, change, bad);
 	if (rc != E_OK)
 		return rc;

@@ -416,12 +416,12 @@ static enum err name_nodes(struct change *k, const char *text)
 		else if (nodes_parse(k->c, text, set, NULL) != E_OK)
 			rc = k->old ? E_RESERVATION_INVALID : E_INVALID_NODE_NAME;
 	}
-	if (rc == E_OK && bitset_next(set, 0) == UINT32_MAX)
+	if (rc == E_OK && !bitset_count(set) && !(k->old && r->flags & RESV_ANY_NODES))
 		rc = k->old ? E_RESERVATION_INVALID : E_INVALID_NODE_NAME;
 	if (rc != E_OK)
 		return rc;
 	bitset_free(r->nodes);
-	r->nodes = bitset_dup(set);
+	r->nodes = bitset_count(set) ? bitset_dup(set) : NULL;
 	return E_OK;
 }
 
@@ -508,6 +508,8 @@ enum err resv_change_nodes(struct change *k)
 	if (list && r->flags & (RESV_REPLACE | RESV_REPLACE_DOWN))
 		return err_set(k->why, E_NOT_SUPPORTED, "Reservation can't be updated with Nodes "
 			       "option; it is incompatible with REPLACE[_DOWN]");
+	if (!list && k->m->partition && r->flags & RESV_PART_NODES && !r->core_text)
+		list = "ALL";
 	if (list)
 		rc = name_nodes(k, list);
 	if (rc == E_OK && k->node_cnt != NO_VAL)

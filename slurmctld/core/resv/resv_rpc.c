@@ -96,9 +96,9 @@ static uint32_t count_of(const char *text)
 
 static enum err read_tres(struct change *k, char *p)
 {
-	uint32_t n = count_of(p + strcspn(p, "=") + (strchr(p, '=') != NULL));
+	uint32_t n = count_of(strchr(p, '=') + 1);
 
-	if (tres_find(k->c, p, strcspn(p, "=")) == NO_VAL || isdigit((unsigned char)*p) || !strchr(p, '='))
+	if (tres_find(k->c, p, strcspn(p, "=")) == NO_VAL || isdigit((unsigned char)*p))
 		return E_INVALID_TRES;
 	if (strncasecmp(p, "node=", 5) == 0) {
 		if (k->node_cnt != NO_VAL)
@@ -126,29 +126,35 @@ static enum err read_tres(struct change *k, char *p)
 	return E_OK;
 }
 
-/* "cpu=0,gres/gpu=0" would reserve nothing. */
-static bool names_an_amount(const char *tres)
+/* "gres/gpu:2" and "gres/gpu", as a job may have them, become "gres/gpu=2" and "gres/gpu=1". */
+static char *with_count(struct arena *mem, char *p)
 {
-	for (const char *p = tres; (p = strchr(p, '=')); )
-		if (strtod(++p, NULL) != 0)
-			return true;
-	return false;
+	char *colon = strrchr(p, ':');
+	size_t digits = colon ? strspn(colon + 1, "0123456789") : 0;
+
+	if (strchr(p, '='))
+		return p;
+	if (!digits || strlen(colon + 1 + digits) > (strspn(colon + 1 + digits, "kKmMgG") != 0))
+		return arena_printf(mem, "%s=1", p);
+	*colon = '=';
+	return p;
 }
 
 static enum err read_counts(struct change *k)
 {
 	const struct update_resv_msg *m = k->m;
 	char *copy = arena_strdup(&k->out->mem, m->tres_str ? m->tres_str : ""), *save = NULL;
-	bool partly = k->old && k->old->core_text;
+	bool partly = k->old && k->old->core_text, nothing = *copy;     /* as in "cpu=0,gres/gpu=0" */
 	enum err rc = E_OK;
 
 	read_lists(k);
-	if (*copy && !names_an_amount(copy))
-		return E_INVALID_TRES;
-	for (char *p = strtok_r(copy, ",", &save); p && rc == E_OK; p = strtok_r(NULL, ",", &save))
+	for (char *p = strtok_r(copy, ",", &save); p && rc == E_OK; p = strtok_r(NULL, ",", &save)) {
+		p = with_count(&k->out->mem, p);
+		nothing &= strtod(strchr(p, '=') + 1, NULL) == 0;
 		rc = read_tres(k, p);
-	if (rc != E_OK)
-		return rc;
+	}
+	if (rc != E_OK || nothing)
+		return nothing ? E_INVALID_TRES : rc;
 	if (m->tres_str && k->flags & RESV_TRES_PER_NODE && k->core_cnt != NO_VAL &&
 	    k->node_cnt != NO_VAL) {
 		k->per_node = k->core_cnt;
@@ -176,7 +182,7 @@ static bool licenses_suffice(const struct change *k, const char *text)
 	if (strchr(text, '|'))
 		return false;
 	strbuf_add(&all, text);
-	for (const struct resv *o = k->m->licenses || k->tres_licenses ? k->c->resv_first : NULL; o; o = o->next)
+	for (const struct resv *o = k->c->resv_first; o; o = o->next)
 		if (o->licenses && !streq(o->name, k->r->name) && resv_start(k->c, o) < end &&
 		    resv_end(k->c, o) > start)
 			strbuf_printf(&all, ",%s", o->licenses);
@@ -188,7 +194,7 @@ static bool licenses_suffice(const struct change *k, const char *text)
 static enum err change_licenses(struct change *k)
 {
 	char *text = licenses_in_full(k->c, k->m->licenses ? k->m->licenses : k->r->licenses);
-	bool good = !text || licenses_suffice(k, text);
+	bool good = !text || !(k->m->licenses || k->tres_licenses) || licenses_suffice(k, text);        /* there may be fewer now */
 
 	if (k->old && k->m->licenses && !*k->m->licenses &&
 	    (!k->node_cnt || (k->node_cnt == NO_VAL && !k->r->node_text)))
@@ -391,6 +397,8 @@ static enum err change_flags(struct change *k)
 			r->flags &= ~gone[i].take;
 	if (f & RESV_NO_PURGE_COMP && k->m->purge_comp_time == NO_VAL)
 		r->purge_comp_time = PURGE_SEC;
+	if (f & RESV_NO_PURGE_COMP)
+		r->idle_since = 0;
 	if (f & REPLACING && (r->flags & RESV_SPEC_NODES || r->core_text))
 		return resv_rpc_refuse(k, E_NOT_SUPPORTED,
 				       "Reservation can't be updated with REPLACE or "
@@ -590,10 +598,10 @@ void rpc_create_resv(struct core *c, const struct core_event *ev, struct effects
 
 static bool in_use(const struct core *c, const struct resv *r)
 {
-	uint32_t run, wait;
-
-	resv_count_jobs(c, r, &run, &wait);
-	return run || wait;
+	for (const struct job *j = c->job_first; j; j = j->next)
+		if (!job_is_finished(j) && resv_listed(job_str(j, JS_RESERVATION), r->name))
+			return true;
+	return false;
 }
 
 /* Jobs that would no longer be let in. */

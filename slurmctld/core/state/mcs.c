@@ -27,7 +27,7 @@ static bool mcs_says(const struct core *c, const char *word)
 	size_t len = strlen(word);
 
 	/* without groups nothing of it counts */
-	if (all && mcs_kind(c) == MCS_GROUP && !strchr(all, ':'))
+	if (all && mcs_kind(c) == MCS_GROUP && (c->mcs_lacks_groups || !strchr(all, ':')))
 		return false;
 	/* words up to a colon; what follows is the plugin's own */
 	for (const char *p = all; p && *p && *p != ':'; ) {

@@ -387,8 +387,10 @@ void node_from_conf(struct core *c, struct node *n, const struct conf_node *cn)
 		if (t == UINT32_MAX)
 			continue;
 		n->gres[t].total += cn->gres_list[k].count;
-		n->gres[t].no_consume |= cn->gres_list[k].no_consume;
+		if (cn->gres_list[k].no_consume)
+			node_gres_endless(c, n, t);
 	}
+	c->had_external_nodes |= !!(cn->state & NODE_STATE_EXTERNAL);
 	node_gres_apply(c, n);
 	(void)node_devices_away(c, n);
 }

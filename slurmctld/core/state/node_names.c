@@ -19,6 +19,11 @@ static const struct conf_nodeset *nodeset_named(const struct core *c, const char
 	return NULL;
 }
 
+bool node_names_is_set(const struct core *c, const char *name)
+{
+	return nodeset_named(c, name) || strcasecmp(name, "ALL") == 0;
+}
+
 /* The nodes that have its feature now, and those that it names. */
 static void nodeset_members(const struct core *c, const struct conf_nodeset *s, struct bitset *out)
 {
@@ -106,6 +111,42 @@ enum err node_names_parse(const struct core *c, const char *text, struct bitset 
 		bitset_set(out, node_find(c, names[i])->index);
 	arena_fini(&mem);
 	return rc;
+}
+
+static const char *host_of(const struct node *n)
+{
+	return n->hostname && !n->keep ? n->hostname : "";
+}
+
+static int by_host(const void *a, const void *b)
+{
+	const struct node *x = *(const struct node *const *)a, *y = *(const struct node *const *)b;
+
+	return strcmp(host_of(x), host_of(y));
+}
+
+static int is_host(const void *name, const void *node)
+{
+	return strcmp(name, host_of(*(const struct node *const *)node));
+}
+
+enum err node_names_of_hosts(const struct core *c, const char *text, struct arena *mem, char ***names, uint32_t *count)
+{
+	const size_t size = sizeof(struct node *);
+	const struct node **sorted = memcpy(arena_alloc(mem, (c->node_count + 1) * size), c->node, c->node_count * size);
+
+	if (hostlist_expand(text, mem, names, count, NULL) != E_OK)
+		return E_INVALID_NODE_NAME;
+	qsort(sorted, c->node_count, size, by_host);
+	for (char **name = *names; name < *names + *count; name++) {
+		const struct node **at = node_find(c, *name) ? NULL : bsearch(*name, sorted, c->node_count, size, is_host);
+
+		if (at && (at == sorted || by_host(at - 1, at)) && (at + 1 == sorted + c->node_count || by_host(at, at + 1)))
+			*name = arena_strdup(mem, (*at)->name);
+		if (!node_find(c, *name))
+			return E_INVALID_NODE_NAME;
+	}
+	return E_OK;
 }
 
 /* ---- the other way ------------------------------------------------------- */

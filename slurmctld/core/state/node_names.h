@@ -8,6 +8,7 @@
 
 struct strbuf;
 
+bool node_names_is_set(const struct core *c, const char *name);
 /* The names in order, in mem, each set's where the set stands.  sets: which of them are named, or
  * NULL.  A name that is neither a node nor a set is E_INVALID_NODE_NAME. */
 enum err node_names_expand(const struct core *c, const char *text, struct arena *mem, char ***names,
@@ -15,5 +16,7 @@ enum err node_names_expand(const struct core *c, const char *text, struct arena 
 /* The same as a set of bits. */
 enum err node_names_parse(const struct core *c, const char *text, struct bitset *out, struct strbuf *sets,
 			  struct err_text *why);
+/* The same where some are the NodeHostname of a node, as a script on that host knows it.  One that several nodes have names none. */
+enum err node_names_of_hosts(const struct core *c, const char *text, struct arena *mem, char ***names, uint32_t *count);
 
 #endif

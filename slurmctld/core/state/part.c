@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "slurmctld/core/state/node_names.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/state/resv.h"
 #include "wire/base/hostlist.h"
@@ -133,6 +134,24 @@ void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp)
 {
 	part_settings(p, cp);
 	part_conf_nodes(c, p);
+}
+
+void part_follow_features(const struct core *c, struct part *p)
+{
+	const char *text = p->conf ? p->conf->nodes_text : NULL;
+	struct bitset *now;
+	bool edited = false;
+
+	if (!text || !streq(p->node_text, text) || !((p->nodesets && !streq(p->nodesets, "ALL")) || strstr(text, "feature{")))
+		return;
+	for (uint32_t i = 0; i < c->node_count && !edited; i++)
+		edited = !c->node[i]->keep && !streq(c->node[i]->features, c->node[i]->conf->features);
+	if (!edited)
+		return;
+	now = bitset_new(c->node_count);
+	if (node_names_parse(c, text, now, NULL, NULL) == E_OK)
+		bitset_copy(p->nodes, now);
+	bitset_free(now);
 }
 
 void part_follow_edits(struct core *c, struct part *p, const struct conf_part *cp)

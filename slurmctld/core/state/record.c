@@ -252,7 +252,8 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	m->qos_id = j->qos_id;
 	m->uid = j->uid;
 	m->gid = j->gid;
-	m->db_flags = j->run->db_flags & DB_STARTED_MASK;      /* an imported job has one more, with which Slurm's service adds no record */
+	/* An imported job has one flag more, with which Slurm's service adds no record.  A requeued one has that of its last run. */
+	m->db_flags = job_is_pending(j) ? 0 : j->run->db_flags & DB_STARTED_MASK;
 	m->db_index = record_index(j);
 	m->sluid = j->sluid;
 	m->eligible_time = j->run->resize_time ? j->run->resize_time : j->eligible_time;
@@ -360,7 +361,7 @@ void record_job_untold(struct core *c, struct job *j)
 		record_job_end_again(c, j);
 }
 
-static void record_suspend(struct core *c, struct job *j)
+static void record_pause(struct core *c, struct job *j, uint32_t state, int64_t since)
 {
 	struct dbd_job_suspend m;
 
@@ -368,10 +369,16 @@ static void record_suspend(struct core *c, struct job *j)
 	m.assoc_id = j->assoc_id;
 	m.db_index = record_index(j);
 	m.job_id = j->id;
-	m.job_state = job_base(j);
+	m.job_state = state;
 	m.submit_time = record_submit(j);
-	m.suspend_time = j->run->suspend_time;
+	m.suspend_time = since;
 	record_put(c, DBD_JOB_SUSPEND, &m);
+}
+
+/* A record that began when its job became smaller has no pause before that. */
+static void record_suspend(struct core *c, struct job *j)
+{
+	record_pause(c, j, job_base(j), j->run->suspend_time > j->run->resize_time ? j->run->suspend_time : j->run->resize_time);
 }
 
 /* How a life ends after which the job waits again: 1 is the exit code of one that lost its node. */
@@ -445,8 +452,11 @@ void record_jobs_forgotten(struct core *c)
 
 void record_job_resizing(struct core *c, struct job *j)
 {
-	if (c->records)
-		record_job_end(c, j, JOB_RESIZING, c->now);
+	if (!c->records)
+		return;
+	if (job_base(j) == JOB_SUSPENDED)       /* the pause goes on in the next record */
+		record_pause(c, j, JOB_RUNNING, c->now);
+	record_job_end(c, j, JOB_RESIZING, c->now);
 }
 
 void record_job_resized(struct core *c, struct job *j)
@@ -459,6 +469,8 @@ void record_job_resized(struct core *c, struct job *j)
 	j->state |= JOB_RESIZING;               /* tells the service to count from now */
 	record_job_start(c, j);
 	j->state = state;
+	if (job_base(j) == JOB_SUSPENDED)
+		record_suspend(c, j);
 }
 
 /* ---- steps ------------------------------------------------------------- */
@@ -744,6 +756,14 @@ void record_node(struct core *c, const struct node *n)
 
 /* ---- all --------------------------------------------------------------- */
 
+void record_nodes(struct core *c, bool those_up_too)
+{
+	for (uint32_t i = 0; c->records && i < c->node_count; i++) {
+		c->node[i]->record_lost = those_up_too && !node_is_lost(c->node[i]);
+		record_node(c, c->node[i]);
+	}
+}
+
 void record_everything(struct core *c, bool nodes_only)
 {
 	if (!c->records)
@@ -758,8 +778,5 @@ void record_everything(struct core *c, bool nodes_only)
 		if (job_base(j) == JOB_SUSPENDED)       /* its steps are with it */
 			record_suspend(c, j);
 	}
-	for (uint32_t i = 0; i < c->node_count; i++) {
-		c->node[i]->record_lost = false;
-		record_node(c, c->node[i]);
-	}
+	record_nodes(c, false);
 }

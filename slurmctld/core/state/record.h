@@ -66,6 +66,8 @@ void record_instance(struct core *c, const struct node *n);
 /* Any message of the accounting protocol. */
 void record_put(struct core *c, uint16_t type, const void *body);
 
+/* Tells again which nodes are down. */
+void record_nodes(struct core *c, bool those_up_too);
 /* The service knows nothing of this cluster yet: tell all that is running or waiting
  * (or only the nodes that cannot be used). */
 void record_everything(struct core *c, bool nodes_only);

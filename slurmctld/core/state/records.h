@@ -400,6 +400,8 @@ void part_from_conf(struct core *c, struct part *p, const struct conf_part *cp);
 /* Take over only what the partition's new line says otherwise than its old one: changes by
  * scontrol stay. */
 void part_follow_edits(struct core *c, struct part *p, const struct conf_part *cp);
+/* Where the partition's line names nodes by a feature, those count that have it now: scontrol may have changed that. */
+void part_follow_features(const struct core *c, struct part *p);
 /* NULL is a no-op. */
 void part_free(struct part *p);
 /* Changed: to be kept in the journal and shown. */

@@ -358,10 +358,24 @@ void resv_next_times(const struct core *c, uint64_t flags, int64_t *start, int64
 		*end = *start + length;
 }
 
+/* Skips the whole weeks of repetitions that are over well before `until`. */
+static void weeks_skip(const struct core *c, uint64_t flags, int64_t *start, int64_t *end, int64_t until)
+{
+	int64_t weeks = (until - *end) / (7 * 86400) - 1;
+	int days = weeks < INT32_MAX / 7 ? (int)weeks * 7 : 0;
+
+	if (!(flags & RESV_REPEATS) || weeks <= 0)
+		return;
+	*start = flags & RESV_HOURLY ? *start + days * INT64_C(86400) : days_later(c, *start, days);
+	*end = flags & RESV_HOURLY ? *end + days * INT64_C(86400) : days_later(c, *end, days);
+}
+
 /* Do two, with all their repetitions, ever meet? */
 bool resv_times_meet(const struct core *c, int64_t s1, int64_t e1, uint64_t f1, int64_t s2,
 		     int64_t e2, uint64_t f2)
 {
+	weeks_skip(c, f1, &s1, &e1, s2);
+	weeks_skip(c, f2, &s2, &e2, s1);
 	for (int i = 0; i < OCCURRENCES_MAX; i++) {
 		if (s1 < e2 && s2 < e1)
 			return true;

@@ -202,6 +202,8 @@ bool resv_leads_to(const struct core *c, const struct job *j, const struct resv 
 const struct resv *resv_of_id(const struct core *c, uint32_t id);       /* NULL: none has it */
 /* The job starts in this one, which it has named or which draws it.  0: in none, or it is to run again. */
 void resv_draw_in(struct core *c, struct job *j, uint32_t id);
+/* PURGE_COMP: its reservations were not idle, even if the job has come and gone between two looks. */
+void resv_job_over(struct core *c, const struct job *j);
 /* May jobs of own (NULL: of none) have what r holds? */
 bool resv_goes_over(const struct resv *own, const struct resv *r);
 /* A magnetic reservation takes in jobs that did not ask for it, if they end

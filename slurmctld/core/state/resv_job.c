@@ -20,10 +20,11 @@ bool resv_allows_user(const struct core *c, const struct resv *r, uint32_t uid)
 		uid_listed(r, uid) != r->user_not;
 }
 
-/* Where associations are enforced an account stands for those below it. */
+/* Where associations are enforced an account stands for those below it, unless users are named with it: that makes pairs. */
 static bool account_listed(const struct core *c, const struct resv *r, const char *account)
 {
-	uint32_t most = c->conf->accountingstorageenforce & ENFORCE_ASSOCS ? c->account_link_count : 0;
+	bool pairs = (r->users || r->groups) && !r->user_not && !r->account_not;
+	uint32_t most = c->conf->accountingstorageenforce & ENFORCE_ASSOCS && !pairs ? c->account_link_count : 0;
 
 	for (uint32_t up = 0; account && up <= most; up++, account = account_above(c, account))
 		if (resv_listed_nocase(r->accounts, account))
@@ -230,6 +231,17 @@ void resv_draw_in(struct core *c, struct job *j, uint32_t id)
 		job_str_set(j, JS_RESERVATION, r->name);
 		j->bitflags |= JOB_MAGNETIC;
 	}
+}
+
+void resv_job_over(struct core *c, const struct job *j)
+{
+	const char *names = job_str(j, JS_RESERVATION);
+
+	for (struct resv *r = names ? c->resv_first : NULL; r; r = r->next)
+		if (r->idle_since && resv_listed(names, r->name)) {
+			r->idle_since = 0;
+			resv_dirty(c, r);
+		}
 }
 
 /* How many of the job's cores the reservation has. */

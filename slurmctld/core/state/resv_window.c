@@ -115,8 +115,7 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 		if (!resv_overlaps(c, r, from, to))
 			continue;
 		/* --signal=R: leaves soon enough when told */
-		if (r->max_start_delay && j->rare->warn_time && j->rare->warn_time <= r->max_start_delay &&
-		    j->rare->warn_flags & KILL_JOB_RESV)
+		if (r->max_start_delay && j->rare->warn_time <= r->max_start_delay && j->rare->warn_flags & KILL_JOB_RESV)
 			continue;
 		a = RESV_CLOSED;
 		if (is_of_devices(r) && !s->whole)

@@ -15,7 +15,7 @@
 
 #define NEVER INT64_MAX
 
-/* What sdiag shows; plain counters, reset by RPC. */
+/* What sdiag shows; plain counters, reset by RPC and each day. */
 struct core_stats {
 	int64_t since;
 	uint32_t submitted, started, completed, canceled, failed;
@@ -201,6 +201,8 @@ struct core {
 	struct trigger *trig_first;     /* trigger.c */
 	uint32_t next_trigger_id, trig_any;     /* of this event */
 	struct bitset *trig_nodes[TRIGGER_NODE_EVENTS];   /* nodes to which what happened */
+	bool had_external_nodes;
+	bool mcs_lacks_groups;          /* the system knows none of those that mcs/group names */
 	bool records;                   /* jobs are told to the accounting service */
 	uint64_t record_first, record_next;     /* numbers of records it has not acknowledged */
 	struct record *record_list, *record_last;       /* made in this event; record.c */
@@ -252,6 +254,7 @@ struct core {
 	int64_t start_time;             /* when */
 	uint32_t control_index;         /* ours in the list of controllers; set before core_start */
 	bool cleared;                   /* slurmctld -c; set before core_start */
+	bool recovered;                 /* there was a state to load */
 	bool took_over;                 /* from a primary that is gone; set before core_start */
 	/* Is shown a job that starts (JOB_RUNNING), shrinks (JOB_RESIZING) or ends a run in that state: by the end of the
 	 * event a requeued job has forgotten the run.  It changes nothing here.  True: EFF_WATCHED follows.  May be NULL. */

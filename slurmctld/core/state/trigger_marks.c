@@ -36,7 +36,7 @@ void trigger_node(struct core *c, const struct node *n, uint32_t old)
 	/* a job has left a node that takes no new ones */
 	bool empties = cleared & NODE_STATE_COMPLETING && n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL) && is != NODE_STATE_DOWN;
 
-	if (!c->trig_first)
+	if (!c->trig_first || set & (NODE_STATE_REBOOT_REQUESTED | NODE_STATE_REBOOT_ISSUED))  /* a reboot is no failure */
 		return;
 	if (is == NODE_STATE_DOWN && was != NODE_STATE_DOWN)
 		note_node(c, TRIGGER_DOWN, n);
@@ -49,6 +49,11 @@ void trigger_node(struct core *c, const struct node *n, uint32_t old)
 		note_node(c, TRIGGER_DRAINED, n);
 	if (set & NODE_STATE_FAIL)
 		note_node(c, TRIGGER_FAIL, n);
+}
+
+void trigger_node_again(struct core *c, const struct node *n, uint32_t state)
+{
+	trigger_node(c, n, state == NODE_STATE_DOWN ? (n->state & ~NODE_STATE_BASE) | NODE_STATE_IDLE : n->state & ~state);
 }
 
 void trigger_node_resumed(struct core *c, const struct node *n)

@@ -42,6 +42,15 @@ static bool gres_too_long(const struct job_step_create_request_msg *m)
 	return false;
 }
 
+/* A node that has yet to show that it is there would let the launch fail. */
+static bool has_silent_node(const struct core *c, const struct job *j)
+{
+	for (uint32_t i = 0; i < j->alloc->node_count; i++)
+		if (c->node[j->alloc->share[i].node]->state & NODE_STATE_NO_RESPOND)
+			return true;
+	return false;
+}
+
 static enum err step_allowed(struct core *c, const struct core_event *ev,
 			     const struct job_step_create_request_msg *m, struct job **out)
 {
@@ -74,6 +83,10 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 		if (s->id == m->step_id.step_id &&
 		    (s->het_comp == NO_VAL || s->het_comp == m->step_id.step_het_comp))
 			return E_DUPLICATE_STEP_ID;
+	if (m->flags & SSF_INTERACTIVE)
+		return E_OK;
+	if (!j->run->next_step_id && !c->stepmgr && !(m->flags & (SSF_EXT_LAUNCHER | SSF_ASYNC)) && has_silent_node(c, j))
+		return E_NODES_BUSY;
 	if (j->run->next_step_id >= c->conf->maxstepcount || j->run->next_step_id >= STEP_MAX_NORMAL)
 		return E_STEP_LIMIT;
 	if (c->conf->enforcepartlimits && !c->stepmgr && j->part && m->time_limit < NO_VAL && m->time_limit > j->part->max_time_min)
@@ -127,7 +140,7 @@ static void step_copy(struct step *s, const struct core_event *ev, const struct 
 	s->state = JOB_RUNNING;
 	s->uid = j->uid;
 	s->flags |= m->flags;           /* beside what its placement has noted */
-	s->time_limit_min = m->time_limit == NO_VAL || !m->time_limit ? INFINITE :
+	s->time_limit_min = m->time_limit == NO_VAL || !m->time_limit || m->flags & SSF_EXT_LAUNCHER ? INFINITE :
 		m->time_limit;
 	s->srun_pid = m->srun_pid;
 	if (m->cpu_freq_min == NO_VAL && m->cpu_freq_max == NO_VAL &&
@@ -148,7 +161,7 @@ static void step_copy(struct step *s, const struct core_event *ev, const struct 
 	s->exit_code = NO_VAL;
 	copy_text(&s->name, m->name && *m->name ? m->name : job_str(j, JS_NAME));
 	copy_text(&s->host, m->host);
-	copy_text(&s->network, m->network);
+	copy_text(&s->network, m->network && *m->network ? m->network : job_str(j, JS_NETWORK));
 	tres_copy(s, j, m);
 	copy_text(&s->cpus_per_tres, m->cpus_per_tres);
 	copy_text(&s->mem_per_tres, m->mem_per_tres);
@@ -193,7 +206,7 @@ static void tres_note(struct core *c, struct step *s)
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		mem += s->mem_mb ? s->mem_mb[i] : 0;
 		for (uint32_t t = 0; s->gres && s->gres[i] && t < types; t++)
-			gres[t] += s->gres[i][t];
+			gres[t] += c->node[s->node[i]]->gres[t].no_consume ? 0 : s->gres[i][t];
 	}
 	free(s->tres_alloc);
 	s->tres_alloc = tres_format(c, s->cpu_count, mem, s->node_count, gres, 0);
@@ -531,6 +544,7 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	const struct step_complete_msg *m = ev->body;
 	struct job *j = job_find_run(c, &m->step_id);
 	struct step *s = j ? step_find(j, &m->step_id) : NULL;
+	bool told_before;
 
 	if (!j || (!s && !job_is_completing(j) && !job_is_running(j))) {
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
@@ -565,9 +579,11 @@ void rpc_step_complete(struct core *c, const struct core_event *ev, struct effec
 	step_dirty(c, j, s);
 	if (m->range_first >= s->node_count)
 		return;
+	told_before = bitset_test(s->done, m->range_first);     /* the answer was lost */
 	if (m->step_rc == STEP_RC_ORPHANED && ev->caller.root_or_slurm)
 		step_orphaned(c, j, s, m->range_first, out);
-	step_usage_add(&s->usage, &m->jobacct);
+	if (!told_before)
+		step_usage_add(&s->usage, &m->jobacct);
 	bitset_set_range(s->done, m->range_first,
 			 m->range_last < s->node_count ? m->range_last : s->node_count - 1);
 	if (bitset_count(s->done) < s->node_count)

@@ -386,7 +386,7 @@ static void rpc_steps_info(struct core *c, const struct core_event *ev, struct e
 	for (const struct step *s = j->steps; s; s = s->next) {
 		struct job_step_info_members *i = &m->job_steps[m->job_step_count];
 
-		if (q->step_id.step_id != NO_VAL && s->id != q->step_id.step_id)
+		if (q->step_id.step_id != NO_VAL && !step_matches(s, &q->step_id))
 			continue;
 		wire_init(&job_step_info_members_desc, i);
 		show_step(c, j, s, i, &out->mem);

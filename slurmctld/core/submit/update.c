@@ -25,8 +25,7 @@ static bool text_stays(const struct job *j, enum job_string s, const char *text)
 	return job_is_pending(j) || !text || streq(text, job_str(j, s));
 }
 
-/* Those that an update replaces as they are (CHANGES of job_texts.def). */
-static enum err change_strings(const struct core *c, struct job *j, const struct change *k)
+static enum err strings_valid(const struct core *c, const struct job *j, const struct change *k)
 {
 	const struct job_desc_msg *d = k->d;
 
@@ -38,23 +37,28 @@ static enum err change_strings(const struct core *c, struct job *j, const struct
 	if (extra_job_valid(c, d->extra) != E_OK)
 		return E_INVALID_EXTRA;
 	/* Without accounting a job keeps the account and QOS it came with. */
-	if (d->account && !job_is_pending(j))
-		return E_JOB_NOT_PENDING;
-	for (enum job_string s = 0; s < JS_COUNT; s++) {
-		const char *text = job_text_told(s, d);
+	return d->account && !job_is_pending(j) ? E_JOB_NOT_PENDING : E_OK;
+}
 
-		if (!text || job_texts[s].changes == TEXT_STAYS)
+/* Those that an update replaces as they are (CHANGES of job_texts.def): of waiting jobs alone, or the others. */
+static void change_strings(const struct core *c, struct job *j, const struct change *k, bool of_pending)
+{
+	for (enum job_string s = 0; s < JS_COUNT; s++) {
+		const char *text = job_text_told(s, k->d);
+
+		if (!text || job_texts[s].changes == TEXT_STAYS || (job_texts[s].changes == TEXT_PENDING) != of_pending)
 			continue;
 		/* to its owner again, where his name is known */
 		if (s == JS_MAIL_USER && !*text && k->ev->caller.uid != j->uid && !account_user(c, j->uid))
 			continue;
 		if (job_texts[s].form == TEXT_EXPRESSION)
 			feature_str_set(j, s, text);
+		else if (job_texts[s].form == TEXT_LOWER)
+			account_str_set(j, s, text);
 		else
 			job_str_set(j, s, text);
 	}
 	submit_mail_user(c, j, k->ev);
-	return E_OK;
 }
 
 /* Others may wait for all that have its old name, and it for those of the new one. */
@@ -343,8 +347,10 @@ static void change_begin(struct core *c, struct job *j, int64_t begin)
 		if (j->priority && !(j->bitflags & JOB_DEPENDENT))
 			job_reason(c, j, WAIT_TIME, NULL);
 	} else {
-		if (j->eligible_time > c->now)
+		if (j->eligible_time)
 			j->eligible_time = c->now;
+		if (j->accrue_time)     /* its age begins again, as with a time that is to come */
+			j->accrue_time = c->now;
 		if (j->reason == WAIT_TIME)
 			job_reason(c, j, WAIT_NO_REASON, NULL);
 	}
@@ -601,6 +607,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		return k.d->array_inx && j->id == j->array_job_id ? E_OK : E_JOB_FINISHED;
 	if (k.d->admin_comment && !ev->caller.super)
 		return E_ACCESS_DENIED;
+	if (d.wckey && !*d.wckey && job_is_pending(j) && c->conf->trackwckey && account_wckey(c, j->uid))
+		d.wckey = account_wckey(c, j->uid);
 	if (k.d->wckey && job_is_pending(j) && !assoc_wckey_open(c, j->uid, k.d->wckey))
 		return E_INVALID_WCKEY;
 	if (!c->records && (d.account || d.qos) && job_is_pending(j))
@@ -631,9 +639,9 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (rc == E_OK)
 		rc = change_node_list(c, j, JS_EXC_NODES, k.d->exc_nodes);
 	if (rc == E_OK)
-		rc = change_strings(c, j, &k);
+		rc = strings_valid(c, j, &k);
 	if (rc == E_OK)
-		follow_name(c, j, k.d->name);
+		change_strings(c, j, &k, false);
 	if (rc == E_OK)
 		rc = update_size(c, j, &k);
 	if (rc == E_OK)
@@ -648,6 +656,10 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		enum err nice = update_nice(c, j, &k);
 
 		rc = nice != E_OK ? nice : rc;
+	}
+	if (rc == E_OK) {       /* a job whose time or priority is refused does not run or write elsewhere */
+		change_strings(c, j, &k, true);
+		follow_name(c, j, k.d->name);
 	}
 	if (rc == E_OK)
 		rc = update_give_back(c, j, &k, out);
@@ -711,7 +723,7 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 	bool refused = false;
 	enum err rc = job_targets_of(c, d->job_id_str, &d->step_id, &mem, &t), *each;
 
-	if (rc == E_OK && !d->job_id_str)       /* a number is one record, also a leader's */
+	if (rc == E_OK && (!d->job_id_str || *d->job_id_str == 's'))    /* a number or a SLUID is one record, also a leader's */
 		t.count = 1;
 	if (rc != E_OK && !t.missing) {
 		effect_reply_rc(out, ev, rc);

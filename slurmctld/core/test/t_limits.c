@@ -494,7 +494,7 @@ static void test_flags(struct world *w, struct lists *l)
 	finish(w, id);
 	l->q[1].grp_tres = NULL;
 	l->q[1].flags = QOS_USAGE_THRESHOLD;
-	l->q[1].usage_thres = 1.5;
+	l->q[1].usage_thres = 1.5 * w->c->conf->priorityweightfairshare;
 	lists_load(w, l);
 	id = submit_as(w, 1000, 1, "high");
 	sched(w);
@@ -519,6 +519,16 @@ static void test_flags(struct world *w, struct lists *l)
 	ok(id && job_is_running(job_find(w->c, id)), "counts not for a QOS with PartitionTimeLimit");
 	finish(w, id);
 	l->q[1].flags = 0;
+	l->q[1].grp_wall = 600;
+	l->a[3].max_wall_pj = 30;
+	lists_load(w, l);
+	d->time_limit = NO_VAL;
+	id = submit(w, d);
+	sched(w);
+	ok(id && job_is_running(job_find(w->c, id)) && job_find(w->c, id)->time_limit_min == 30,
+	   "a job without a time has its MaxWall, also beside the GrpWall of a QOS");
+	finish(w, id);
+	l->q[1].grp_wall = l->a[3].max_wall_pj = INFINITE;
 	lists_load(w, l);
 }
 
