@@ -81,6 +81,20 @@ def resized_twice():
     told(j, ["J|RESIZING", "J|RESIZING", "J|COMPLETED", "J|CANCELLED by 0"], options="-D -X", why="each life keeps its record")
 
 
+def resized_in_a_pause():
+    if not OURS:
+        return
+    j = submit("-N2 -n2", "sleep 100\n")
+    runs(j, "batch")
+    for order in (f"suspend {j}", f"update jobid={j} numnodes=1", f"resume {j}"):
+        time.sleep(2.1)
+        check(f"scontrol {order}", c=c, out=None, err=None)
+    check(f"scancel {j}", c=c)
+    told(j, ["J|RESIZING", "J|CANCELLED by 0"], options="-D -X", why="a suspended job that gave nodes back has two records")
+    pauses = run(f"sacct -nPDX -j {j} -o suspended", c=c).out.split()
+    ok(len(pauses) == 2 and all("00:00:02" <= p < "00:01:00" for p in pauses), "and each has its part of the pause", pauses)
+
+
 def cancelled():
     j = submit("", "srun sleep 100\n")
     runs(j, 0)
@@ -120,4 +134,4 @@ def asked():
         check("sacctmgr ping", c=c, out=rx(" is UP"))
 
 
-main(start, resized, resized_twice, cancelled, remembered, asked)
+main(start, resized, resized_twice, resized_in_a_pause, cancelled, remembered, asked)

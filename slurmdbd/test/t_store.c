@@ -243,6 +243,10 @@ static void rolled(void)
 			    "start=10800"), 3600, "the node's hour");
 	is_int(value_of(db, "SELECT sum(alloc_secs+down_secs+pdown_secs+idle_secs+plan_secs) FROM "
 			    "cluster_usage WHERE period=0 AND tres=1"), 4 * 7200, "nothing is lost");
+	is_int(db_exec(db, "INSERT INTO event (cl, node_name, period_start, period_end, state, tres_str) VALUES (1, '', 9000, 10800, 1, '1=4')") ||
+	       roll_span(db, &set, 1, 7200, 14400), 0, "its controller was away for half an hour");
+	is_int(value_of(db, "SELECT down_secs FROM cluster_usage WHERE period=0 AND tres=1 AND start=7200"), 2 * 1800,
+	       "the CPUs of a job that ran on were not down");
 	purge_from_settings(&(struct settings){ .purge_job = 1 | PURGE_HOURS }, &old);
 	is_int(purge_run(db, &(struct purge){ .cond = &old, .now = 36000 }) || value_of(db, "SELECT count(*) FROM job"), 0, "the job is purged");
 	is_int(roll_span(db, &set, 1, 7200, 14400), E_OK, "its hours are added up again");
