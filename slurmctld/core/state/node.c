@@ -387,8 +387,8 @@ void node_from_conf(struct core *c, struct node *n, const struct conf_node *cn)
 		if (t == UINT32_MAX)
 			continue;
 		n->gres[t].total += cn->gres_list[k].count;
-		if (cn->gres_list[k].no_consume)
-			node_gres_endless(c, n, t);
+		for (uint32_t x = 0; cn->gres_list[k].no_consume && x < c->gres_type_count; x++)        /* for all types of the name */
+			n->gres[x].no_consume |= streq(c->gres_name[x], c->gres_name[t]);
 	}
 	c->had_external_nodes |= !!(cn->state & NODE_STATE_EXTERNAL);
 	node_gres_apply(c, n);

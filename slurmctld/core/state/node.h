@@ -257,8 +257,6 @@ char *node_devices_word(const struct core *c, const struct node *n, uint32_t t, 
 			struct arena *mem);
 const char *gres_away_word(enum gres_away away);
 void node_gres_free(struct node *n);
-/* no_consume holds for all types of a name. */
-void node_gres_endless(const struct core *c, struct node *n, uint32_t type);
 /* Why a node that tells these may not be used, as stock has it: fewer than configured. */
 void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
 		      char *why, size_t size);

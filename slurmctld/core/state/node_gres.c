@@ -261,12 +261,6 @@ void node_gres_apply(struct core *c, struct node *n)
 	bits_set(c, n);
 }
 
-void node_gres_endless(const struct core *c, struct node *n, uint32_t type)
-{
-	for (uint32_t t = 0; t < c->gres_type_count; t++)
-		n->gres[t].no_consume |= gres_same_name(c, t, type);
-}
-
 void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
 		      char *why, size_t size)
 {

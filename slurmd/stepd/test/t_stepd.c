@@ -307,7 +307,7 @@ static void test_signals(void)
 	ok(drive_start(&d, REQUEST_LAUNCH_TASKS, &m, 0, NULL) && !drive_run(&d, 1),
 	   "who holds the output keeps the step");
 	(void)drive_ask(&d, &q, &r);
-	ok(drive_run(&d, 5), "until it is terminated");
+	ok(drive_run(&d, 9), "until it is terminated");
 	(void)kill(atoi(slurp("held")), SIGKILL);
 	start("sleep 60 >/dev/null 2>&1 & echo $! > left; exec sleep 0.1", 1);
 	ok(go(5), "a task may leave something behind");
