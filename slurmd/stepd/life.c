@@ -139,7 +139,7 @@ static const char *cancel_reason(const struct step *s, uint32_t sig, char *out, 
 	}
 }
 
-/* One node says it for all. */
+/* The rank of the one node that tells the user of a cancelled step. */
 static uint32_t teller_of(const struct step *s)
 {
 	const char *wish = envv_get(&s->env, "SLURM_STEP_KILLED_MSG_NODE_ID");

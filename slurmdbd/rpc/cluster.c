@@ -52,7 +52,7 @@ static enum err row_make(struct request *r, struct slurmdb_cluster_rec *rec)
 	return query_run(&q);
 }
 
-/* Without that nobody could be added to a cluster that has a DefaultQOS. */
+/* Adds a cluster's DefaultQOS to the QOS that its root may use: otherwise nobody could be added to the cluster. */
 static void default_qos_allow(struct request *r, struct slurmdb_assoc_rec *root)
 {
 	const char *id = arena_printf(r->mem, "%u", root->def_qos_id), **list;

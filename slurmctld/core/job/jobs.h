@@ -356,7 +356,7 @@ void mail_started(struct core *c, const struct job *j, struct effects *out);
 bool mail_needs_task(const struct core *c, const struct job *j);
 /* Send the mail that the job's owner wants when the job has ended in this state. */
 void mail_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
-/* The same for a job that RequeueExit brings back. */
+/* Send the END or FAIL mail for a run that has ended in this state, though RequeueExit brings the job back. */
 void mail_run_ended(struct core *c, const struct job *j, uint32_t state, struct effects *out);
 /* Mail about a run that has ended in this state, after which the job waits again. */
 void mail_requeued(struct core *c, const struct job *j, uint32_t state, struct effects *out);

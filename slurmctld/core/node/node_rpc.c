@@ -133,7 +133,7 @@ static void change_state(struct core *c, struct node *n, uint32_t want, uint32_t
 	case NODE_RESUME:
 	case NODE_STATE_IDLE:
 		if (want == NODE_STATE_IDLE && n->state & (NODE_STATE_POWERING_DOWN | NODE_STATE_REBOOT_REQUESTED))
-			make_available(c, n, NODE_STATE_IDLE, NODE_STATE_DRAIN | NODE_STATE_FAIL);      /* these go on */
+			make_available(c, n, NODE_STATE_IDLE, NODE_STATE_DRAIN | NODE_STATE_FAIL);      /* the power-down or reboot goes on */
 		else
 			node_resume(c, n);
 		if (want == NODE_RESUME)

@@ -119,7 +119,7 @@ void resv_remove(struct core *c, struct resv *r)
 	c->last_resv_update = c->now;
 }
 
-/* Its jobs that run, and that wait.  One that has named several runs in one of them. */
+/* Counts the reservation's running and waiting jobs.  A running job that has named several counts where it runs. */
 static void resv_count_jobs(const struct core *c, const struct resv *r, uint32_t *run, uint32_t *wait)
 {
 	*run = *wait = 0;

@@ -194,7 +194,7 @@ static bool licenses_suffice(const struct change *k, const char *text)
 static enum err change_licenses(struct change *k)
 {
 	char *text = licenses_in_full(k->c, k->m->licenses ? k->m->licenses : k->r->licenses);
-	bool good = !text || !(k->m->licenses || k->tres_licenses) || licenses_suffice(k, text);        /* there may be fewer now */
+	bool good = !text || !(k->m->licenses || k->tres_licenses) || licenses_suffice(k, text);        /* unless named: the site may have fewer now */
 
 	if (k->old && k->m->licenses && !*k->m->licenses &&
 	    (!k->node_cnt || (k->node_cnt == NO_VAL && !k->r->node_text)))

@@ -16,7 +16,8 @@ enum err node_names_expand(const struct core *c, const char *text, struct arena 
 /* The same as a set of bits. */
 enum err node_names_parse(const struct core *c, const char *text, struct bitset *out, struct strbuf *sets,
 			  struct err_text *why);
-/* The same where some are the NodeHostname of a node, as a script on that host knows it.  One that several nodes have names none. */
+/* Expands a host list to names of nodes, in mem; each item may be a node's name or its NodeHostname.
+ * A NodeHostname that several nodes share is E_INVALID_NODE_NAME. */
 enum err node_names_of_hosts(const struct core *c, const char *text, struct arena *mem, char ***names, uint32_t *count);
 
 #endif

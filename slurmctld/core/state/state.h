@@ -201,7 +201,7 @@ struct core {
 	struct trigger *trig_first;     /* trigger.c */
 	uint32_t next_trigger_id, trig_any;     /* of this event */
 	struct bitset *trig_nodes[TRIGGER_NODE_EVENTS];   /* nodes to which what happened */
-	bool had_external_nodes;
+	bool had_external_nodes;        /* spares clusters without State=EXTERNAL a walk over their nodes */
 	bool mcs_lacks_groups;          /* the system knows none of those that mcs/group names */
 	bool records;                   /* jobs are told to the accounting service */
 	uint64_t record_first, record_next;     /* numbers of records it has not acknowledged */

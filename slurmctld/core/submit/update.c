@@ -40,7 +40,8 @@ static enum err strings_valid(const struct core *c, const struct job *j, const s
 	return d->account && !job_is_pending(j) ? E_JOB_NOT_PENDING : E_OK;
 }
 
-/* Those that an update replaces as they are (CHANGES of job_texts.def): of waiting jobs alone, or the others. */
+/* Stores the texts of an update that need no other work (CHANGES of job_texts.def).
+ * of_pending chooses those that only a waiting job may change, else all the others. */
 static void change_strings(const struct core *c, struct job *j, const struct change *k, bool of_pending)
 {
 	for (enum job_string s = 0; s < JS_COUNT; s++) {

@@ -357,7 +357,7 @@ static bool behind_shield(const struct proc *v, uint32_t n, pid_t pid)
 	return false;
 }
 
-/* Suspension is for all. */
+/* The processes that get this signal: all but the shielded, which are only suspended and resumed with the step. */
 static void addressees_list(int sig, struct pid_list *l)
 {
 	struct proc *v;
