@@ -44,7 +44,7 @@ static void add_reason(char *text, size_t size, const char *fmt, ...)
 }
 
 /* Empty: it has what is configured. */
-static void find_faults(const struct core *c, const struct node *n, const registration *m,
+static void find_faults(struct core *c, const struct node *n, const registration *m,
 			const struct gres_conf_info *told, char *why, size_t size)
 {
 	const struct conf_node *cn = n->conf;
@@ -55,8 +55,8 @@ static void find_faults(const struct core *c, const struct node *n, const regist
 	uint32_t doubted = node_gres_first_in_doubt(c, n);
 
 	*why = '\0';
-	if (told)
-		node_gres_faults(c, n, told->recs, told->recs_count, why, size);
+	if (told)       /* slurmd knows nothing of a count that scontrol has raised */
+		node_gres_faults(c, n, told->recs, told->recs_count, n->gres_updated ? gres_update_read(c, cn->gres) : NULL, why, size);
 	/* The jobs that it was woken for would be launched without their devices. */
 	if (!*why && doubted != UINT32_MAX && n->state & NODE_POWER_AWAY && n->run_jobs)
 		add_reason(why, size, "gres/%s count reported lower than configured", c->gres_type[doubted]);

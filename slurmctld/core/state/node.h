@@ -257,9 +257,10 @@ char *node_devices_word(const struct core *c, const struct node *n, uint32_t t, 
 			struct arena *mem);
 const char *gres_away_word(enum gres_away away);
 void node_gres_free(struct node *n);
-/* Why a node that tells these may not be used, as stock has it: fewer than configured. */
+/* Why a node that tells these may not be used, as stock has it: fewer than configured.  `enough` (or NULL) has
+ * counts that do in any case. */
 void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
-		      char *why, size_t size);
+		      const uint64_t *enough, char *why, size_t size);
 /* Give away or take back what a job has of a type. */
 struct job_share;
 void node_gres_use(struct core *c, struct node *n, uint32_t type, const struct job_share *s,

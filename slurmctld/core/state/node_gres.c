@@ -262,12 +262,12 @@ void node_gres_apply(struct core *c, struct node *n)
 }
 
 void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
-		      char *why, size_t size)
+		      const uint64_t *enough, char *why, size_t size)
 {
 	for (uint32_t t = 0; !*why && t < c->gres_type_count; t++) {
 		uint64_t want = gres_name_units(c, n, t), found = gres_told_units(rec, count, c->gres_name[t]);
 
-		if (found < want)
+		if (found < want && (!enough || found < gres_sum(c, t, enough)))
 			snprintf(why, size, "gres/%s count reported lower than configured "
 				 "(%llu < %llu)", c->gres_name[t], (unsigned long long)found,
 				 (unsigned long long)want);

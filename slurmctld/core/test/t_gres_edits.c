@@ -353,6 +353,24 @@ static void powered_down(bool agrees)
 	site = "";
 }
 
+static void raised(void)
+{
+	struct update_node_msg m;
+
+	begin(SHARDS);
+	wire_init(&update_node_msg_desc, &m);
+	m.node_names = "g";
+	m.gres = "gpu:2,shard:8";
+	rpc_as(&W, 0, REQUEST_UPDATE_NODE, &m);
+	edit(SHARDS, true);
+	node_tells();
+	ok(streq(W.c->node[0]->gres_text, m.gres) && !(W.c->node[0]->state & NODE_STATE_DRAIN),
+	   "a node is not drained for a count that scontrol has raised");
+	register_with(&W, "g", there->told + 1, 3);
+	ok(W.c->node[0]->state & NODE_STATE_DRAIN, "it is drained for less than its line has");
+	world_end(&W);
+}
+
 int main(int argc, char **argv)
 {
 	uint32_t first = argc > 1 ? (uint32_t)atoi(argv[1]) : 1, runs = argc > 2 ? (uint32_t)atoi(argv[2]) : 200;
@@ -365,6 +383,7 @@ int main(int argc, char **argv)
 	steps_after_renaming(BARE);
 	steps_after_renaming(ALL_B);
 	long_list();
+	raised();
 	powered_down(true);
 	powered_down(false);
 	return tap_done();
