@@ -235,6 +235,8 @@ static enum err problem_rows(struct request *r, struct query *q, uint32_t proble
 		rec.id = problem;
 		if (problem == NO_UID && getpwnam(rec.user))
 			continue;
+		if (problem == NO_ASSOC_USER && !getpwnam(rec.user))    /* a user is named once */
+			continue;
 		answer_add(r, &slurmdb_assoc_rec_desc, &rec);
 	}
 	return query_end(q);
