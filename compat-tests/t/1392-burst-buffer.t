@@ -14,7 +14,7 @@ from slmove import Site  # noqa: E402
 from sltest import (OURS, REL, check, job, like, main, new_cluster, ok, processes, run, rx, same, sbatch, shared,  # noqa: E402
                     site_program, skip, slurp, wait_for)
 
-# A file FUNCTION.wait, .busy or .fail in DIR says what that function does.  Each call is a line in DIR/JOBID.
+# A file FUNCTION.wait, .slow, .busy or .fail in DIR says what that function does.  Each call is a line in DIR/JOBID.
 LUA = r"""
 local function there(name) local f = io.open("DIR/" .. name); return f and f:close() end
 local function text(path) local f = io.open(path); local s = f:read("*a"); f:close(); return s end
@@ -24,6 +24,7 @@ local function did(name, id, ...)
     if there(name .. ".wait") then
         os.execute("for i in $(seq 1200); do [ -e DIR/" .. name .. ".wait ] || break; sleep .1; done")
     end
+    if there(name .. ".slow") then os.execute("sleep 1.5") end
     if there(name .. ".fail") then return slurm.ERROR, "no luck" end
     return slurm.SUCCESS, there(name .. ".busy") and slurm.SLURM_BB_BUSY or ""
 end
@@ -69,7 +70,7 @@ def behave(*names):
     for name in names:
         open(at(name), "w").close()
     for name in os.listdir(at("")):
-        if name.endswith((".wait", ".busy", ".fail", "larger")) and name not in names:
+        if name.endswith((".wait", ".slow", ".busy", ".fail", "larger")) and name not in names:
             os.unlink(at(name))
 
 
@@ -303,7 +304,7 @@ def failures():
         j = submit()
         shows(j, "StageInTimeout and TeardownFailure", Reason="burst_buffer/lua:_JobHeldAdmin:_slurm_bb_" + words, BurstBufferState="teardown")
     same(("alice" in burst("alice"), "alice" in burst("bob")), (True, False), "PrivateData")
-    behave("pre_run.fail")
+    behave("pre_run.slow", "pre_run.fail")      # at first srun asks for its job twice, and ends without listening if that is over
     reconfigure()
     r = run(["srun", "-pnormal", f"--bb={ONE}", "echo", "ran"], c=c, user="alice")
     ok(r.rc and not r.out and "slurm_bb_pre_run failed: no luck" in r.err, "srun is told of a failed pre_run", r)
