@@ -298,7 +298,7 @@ static void launcher_unbind(struct launch_tasks_request_msg *m)
 	if (!(m->flags & LAUNCH_EXT_LAUNCHER))
 		return;
 	m->cpu_bind_type = CPU_BIND_NONE;
-	m->mem_bind_type = 0;
+	m->mem_bind_type = MEM_BIND_NONE;
 	m->cpu_bind = m->mem_bind = NULL;
 }
 

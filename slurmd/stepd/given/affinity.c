@@ -307,10 +307,12 @@ static enum err affinity_decide(struct step *s, const struct place *p, struct er
 
 	if (wire_version_in(s->release, UNTIL(24_11)))
 		modes |= CPU_BIND_RANK;
-	/* salloc's shell is told "none" and may roam, since 25.11. */
-	if (s->id.step_id == STEP_INTERACTIVE && s->cpu_bind_type & CPU_BIND_NONE &&
-	    wire_version_in(s->release, SINCE(25_11)))
+	/* salloc's shell may roam, since 25.11. */
+	if (s->id.step_id == STEP_INTERACTIVE && wire_version_in(s->release, SINCE(25_11))) {
+		s->cpu_bind_type = CPU_BIND_NONE;
+		s->cpu_bind = NULL;
 		return E_OK;
+	}
 	if (p->m.one_thread)
 		s->cpu_bind_type |= ONE_THREAD;
 	if (s->cpu_bind_type & modes)
@@ -343,6 +345,12 @@ static bool ldom_list(const struct place *p, const char *entry, cpu_set_t *set)
 	return true;
 }
 
+/* Of a map: a 0 in front does not make it octal. */
+static unsigned long map_number(const char *entry)
+{
+	return strtoul(entry, NULL, strncmp(entry, "0x", 2) ? 10 : 16);
+}
+
 /* The CPUs of one task; false: it is not bound. */
 static bool task_set(const struct step *s, const struct place *p, uint32_t ltid,
 		     cpu_set_t *set)
@@ -368,12 +376,11 @@ static bool task_set(const struct step *s, const struct place *p, uint32_t ltid,
 	if (type & CPU_BIND_MASK)
 		good = bind_mask_parse(entry, set);
 	else if (type & CPU_BIND_MAP)
-		CPU_SET((int)(strtoul(entry, NULL, strncmp(entry, "0x", 2) ? 10 : 16) %
-			      CPU_SETSIZE), set);
+		CPU_SET((int)(map_number(entry) % CPU_SETSIZE), set);
 	else if (type & CPU_BIND_LDMASK)
 		good = ldom_list(p, entry, set);
 	else if (type & CPU_BIND_LDMAP)
-		numa_add(p, (unsigned)strtoul(entry, NULL, 0) % numa_count(p), set);
+		numa_add(p, (unsigned)map_number(entry) % numa_count(p), set);
 	else
 		good = false;
 	free(entry);
@@ -446,7 +453,9 @@ void step_bind(struct step *s, const struct task *t)
 		return;
 	if (t->cpus)
 		good = sched_setaffinity(t->pid, sizeof *t->cpus, t->cpus) == 0;
-	if (!good)
+	if (!good && s->launch && s->launch->cpu_bind && *s->launch->cpu_bind)  /* the user's own list */
+		log_error("task %u cannot be bound as --cpu-bind says, and runs unbound: %s", t->gtid, strerror(errno));
+	else if (!good)
 		log_verbose("sched_setaffinity of task %u: %s", t->gtid, strerror(errno));
 	if (!(s->cpu_bind_type & CPU_BIND_VERBOSE))
 		return;

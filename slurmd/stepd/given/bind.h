@@ -17,6 +17,11 @@ enum cpu_bind {
 	CPU_BIND_LDMASK = 0x0800
 };
 
+enum mem_bind {
+	MEM_BIND_VERBOSE = 0x01, MEM_BIND_NONE = 0x02, MEM_BIND_RANK = 0x04, MEM_BIND_MAP = 0x08,
+	MEM_BIND_MASK = 0x10, MEM_BIND_LOCAL = 0x20, MEM_BIND_SORT = 0x40, MEM_BIND_PREFER = 0x80
+};
+
 /* The parts of SLURM_CPU_BIND*; strings are the heap's or static. */
 struct bind_text {
 	char *all, *type;

@@ -168,7 +168,7 @@ static void near_add(struct gres_near *k, const cpu_set_t *task, const cpu_set_t
 	if (task)               /* one that is not bound has all CPUs */
 		CPU_AND(&both, task, device);
 	k->near |= (uint64_t)(CPU_COUNT(&both) > 0) << i;
-	k->whole |= (uint64_t)(CPU_EQUAL(&both, device) != 0) << i;
+	k->whole |= (uint64_t)(task && CPU_EQUAL(&both, task)) << i;
 }
 
 /* How the devices lie to the tasks up to last.  Heap. */

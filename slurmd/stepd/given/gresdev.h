@@ -40,7 +40,7 @@ bool gres_devices_differ(const struct step *s, const struct task *t);
 /* How the devices of a step lie to the CPUs of one of its tasks; bits over the devices. */
 struct gres_near {
 	uint64_t near;                  /* some of the CPUs near the device are the task's */
-	uint64_t whole;                 /* all of them are */
+	uint64_t whole;                 /* all of the task's CPUs are near the device */
 	uint64_t open;                  /* near every CPU, as far as gres.conf says */
 };
 /* The part of the devices v[n] that --tres-bind text gives a task: bits over v, maybe none.

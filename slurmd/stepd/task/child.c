@@ -83,7 +83,8 @@ static void prolog_line(struct envv *e, char *line)
 	} else if (!strncmp(line, "unset ", 6)) {
 		char *name = (char *)skip_blanks(line + 6);
 
-		name[strcspn(name, " \t")] = '\0';
+		for (size_t n = strlen(name); n && strchr(" \t\r", name[n - 1]); n--)
+			name[n - 1] = '\0';
 		envv_unset(e, name);
 	}
 }

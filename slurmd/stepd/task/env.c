@@ -239,6 +239,8 @@ static void env_launch(const struct step *s, struct envv *e)
 	}
 	set_if(e, "SLURMD_TRES_BIND", m->tres_bind);
 	set_if(e, "SLURMD_TRES_FREQ", m->tres_freq);
+	if (!m->tres_freq && s->conf->gpufreqdef && s->id.step_id != STEP_INTERACTIVE)
+		envv_set(e, "SLURMD_TRES_FREQ", "gpu:%s", s->conf->gpufreqdef);
 }
 
 /* The controller as 22.05 and 23.02 name it to their tasks. */

@@ -20,6 +20,12 @@
 #define MPS_PERCENT "CUDA_MPS_ACTIVE_THREAD_PERCENTAGE"
 #define NIC_INCLUDE "OMPI_MCA_btl_openib_if_include"
 
+/* The tasks of an external launcher have all the job's devices, under the names of a step's. */
+static bool named_as_job(const struct step *s)
+{
+	return gres_of_job(s) && !(s->flags & LAUNCH_EXT_LAUNCHER);
+}
+
 static bool node_has(const struct step *s, const char *gres)
 {
 	const struct conf_node *n = &s->here;
@@ -83,7 +89,7 @@ static void gpus_set(const struct step *s, struct envv *e, const struct gres_hav
 /* Network cards go by the numbers of their files, and by the name that stock gives them whatever their make. */
 static void nics_env(const struct step *s, struct envv *e, const struct gres_have *h)
 {
-	const char *const names[] = { gres_of_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", NIC_INCLUDE };
+	const char *const names[] = { named_as_job(s) ? "SLURM_JOB_NICS" : "SLURM_STEP_NICS", NIC_INCLUDE };
 	bool from_zero = gres_fenced(s) && !(s->flags & LAUNCH_TASK_SHARING);
 
 	for (int inside = 0; inside < 2; inside++) {
@@ -136,7 +142,7 @@ static void inherited_unset(struct step *s)
 	};
 
 	for (size_t i = 0; i < sizeof told / sizeof *told; i++)
-		if ((!told[i].of_job || gres_of_job(s)) &&
+		if ((!told[i].of_job || named_as_job(s)) &&
 		    (words_have_nocase(s->conf->grestypes, told[i].gres) || node_has(s, told[i].gres)))
 			envv_unset(&s->env, told[i].name);
 }
@@ -160,7 +166,7 @@ void gres_env_node(struct step *s)
 	if (h.count) {
 		gpus_set(s, &s->env, &h, &h);
 		envv_set(&s->env, "SLURM_GPUS_ON_NODE", "%u", h.count);
-		devices_set(&s->env, gres_of_job(s) ? "SLURM_JOB_GPUS" : "SLURM_STEP_GPUS", h.v, h.count);
+		devices_set(&s->env, named_as_job(s) ? "SLURM_JOB_GPUS" : "SLURM_STEP_GPUS", h.v, h.count);
 	}
 	free(h.v);
 }

@@ -20,11 +20,6 @@
 
 #define NODE_DIR "/sys/devices/system/node"
 
-enum mem_bind {
-	MEM_BIND_VERBOSE = 0x01, MEM_BIND_NONE = 0x02, MEM_BIND_RANK = 0x04, MEM_BIND_MAP = 0x08,
-	MEM_BIND_MASK = 0x10, MEM_BIND_LOCAL = 0x20, MEM_BIND_SORT = 0x40, MEM_BIND_PREFER = 0x80
-};
-
 /* A list such as "0-3,7" from a file of the kernel's. */
 static bool numbers_read(const char *path, cpu_set_t *out)
 {
