@@ -540,8 +540,10 @@ static bool any_is(uint32_t a, uint32_t b, uint32_t c)
 	       (c != NO_VAL && c != INFINITE);
 }
 
-static bool aging_is_limited(const struct accounts *a)
+static bool aging_is_limited(const struct core *c, const struct accounts *a)
 {
+	if (!(c->conf->accountingstorageenforce & ENFORCE_LIMITS))
+		return false;
 	for (uint32_t i = 0; i < a->assoc_count; i++) {
 		const struct slurmdb_assoc_rec *r = a->assoc[i].rec;
 
@@ -581,7 +583,7 @@ static void accounts_build(struct core *c, const struct accounts_lists *l)
 	wckeys_build(a, l->wckey, l->wckeys);
 	assocs_build(c, a, l->assoc, l->assocs);
 	licenses_build(c, a, l);
-	a->limits_aging = aging_is_limited(a);
+	a->limits_aging = aging_is_limited(c, a);
 	a->limits_minutes = minutes_are_limited(a);
 	if (a->limits_minutes && c->used_up_at == NEVER)
 		c->used_up_at = c->now;
@@ -636,8 +638,10 @@ void accounts_follow_tres(struct core *c)
 			qos_limits(c, a, &a->qos[i]);
 		a->qos[i].relative_at = 0;
 	}
-	if (a)
+	if (a) {
+		a->limits_aging = aging_is_limited(c, a);
 		assoc_recount(c);
+	}
 	for (uint32_t i = 0; i < count; i++)
 		free(was[i]);
 	free(was);

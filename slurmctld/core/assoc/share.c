@@ -277,7 +277,7 @@ struct ranking {
 	uint32_t users, rank, left;
 };
 
-/* Best first; among equals users come before accounts. */
+/* Best first; among equals users come before accounts, and accounts go by name. */
 static int by_level_fs(const void *x, const void *y)
 {
 	const struct assoc *a = *(struct assoc *const *)x, *b = *(struct assoc *const *)y;
@@ -286,6 +286,8 @@ static int by_level_fs(const void *x, const void *y)
 		return a->level_fs > b->level_fs ? -1 : 1;
 	if (is_user(a) != is_user(b))
 		return is_user(a) ? -1 : 1;
+	if (!is_user(a))
+		return strcmp(a->rec->acct, b->rec->acct);
 	return a->rec->id < b->rec->id ? -1 : a->rec->id > b->rec->id;
 }
 

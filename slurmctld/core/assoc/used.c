@@ -444,6 +444,13 @@ void assoc_parts_follow(struct core *c)
 		assoc_job_follow(c, j);
 }
 
+/* The job has waited for a place among those that age, and needs none any more. */
+static bool age_limit_lifted(const struct core *c, const struct job *j)
+{
+	return job_is_pending(j) && !j->accrue_time && j->eligible_time && j->eligible_time <= c->now && !kept_back(j) &&
+	       (!c->accounts->limits_aging || assoc_room_to_age(c, j) == UINT32_MAX);
+}
+
 void assoc_recount(struct core *c)
 {
 	const struct assoc *a;
@@ -458,6 +465,10 @@ void assoc_recount(struct core *c)
 			continue;
 		if (!j->assoc_id && (a = assoc_of_user(c, j->uid, job_str(j, JS_ACCOUNT), NULL)))
 			j->assoc_id = a->rec->id;       /* it came before the database did */
+		if (c->started && age_limit_lifted(c, j)) {
+			j->accrue_time = j->eligible_time;
+			job_dirty(c, j);
+		}
 		charge_new(c, j);
 		j->charge->counted = counted;
 		charge_count(c, j, true);

@@ -21,7 +21,8 @@ uint32_t sched_priority_among(const struct core *c, const struct job *j, struct 
 {
 	uint32_t p;
 
-	if (!c->conf->priorityweightpartition || !sched_is_multifactor(c) || j->direct_prio || sched_is_het(j))
+	if ((!c->conf->priorityweightpartition && !c->conf->priorityweighttres) || !sched_is_multifactor(c) || j->direct_prio ||
+	    sched_is_het(j))
 		return most;
 	p = priority_best(c, j, part, parts);
 	return p < most ? p : most;
@@ -181,7 +182,9 @@ static double factor_age(const struct core *c, const struct job *j)
 		since = j->submit_time;
 	else if (!j->accrue_time && c->accounts && c->accounts->limits_aging)
 		return 0;
-	if (max <= 0 || c->now <= since)
+	if (max <= 0)
+		return j->accrue_time != 0;
+	if (c->now <= since)
 		return 0;
 	return (double)(c->now - since) >= max ? 1 : (double)(c->now - since) / max;
 }
@@ -269,16 +272,6 @@ static double factor_part(const struct core *c, const struct job *j)
 	return max ? (double)j->part->priority_job_factor / max : 0;
 }
 
-static double weight_in(const struct core *c, const char *list, const char *name, uint32_t tres)
-{
-	size_t n = strlen(name);
-
-	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
-		if (strncasecmp(p, name, n) == 0 && p[n] == '=')
-			return tres_weight(c, p + n + 1, tres);
-	return 0;
-}
-
 #define NO_NORMAL_TRES BIT(10)
 
 /* What the partition has of everything, until nodes change. */
@@ -301,7 +294,7 @@ static const uint64_t *part_tres(const struct core *c, const struct part *p)
 	return s->part_tres[p->index];
 }
 
-/* What it asks for, as a part of what its partition has. */
+/* What a job has or asks for, as a part of what its partition has. */
 double sched_factor_tres(const struct core *c, const struct job *j, double *each, double *weight)
 {
 	const char *weights = c->conf->priorityweighttres;
@@ -314,9 +307,9 @@ double sched_factor_tres(const struct core *c, const struct job *j, double *each
 		return 0;
 	has = part_tres(c, j->part);
 	want = arena_zalloc(&mem, c->tres_count * sizeof(*want));
-	tres_parse(c, job_str(j, JS_TRES_REQ), 0, want);
+	tres_parse(c, job_str(j, !job_is_pending(j) && job_str(j, JS_TRES_ALLOC) ? JS_TRES_ALLOC : JS_TRES_REQ), 0, want);
 	for (uint32_t t = 0; t < c->tres_count; t++) {
-		double part = (double)want[t], w = want[t] || each ? weight_in(c, weights, c->tres[t], t) : 0;
+		double part = (double)want[t], w = want[t] || each ? tres_weight(c, weights, t) : 0;
 
 		if (!(c->conf->priorityflags & NO_NORMAL_TRES))
 			part = has[t] ? part / (double)has[t] : 0;

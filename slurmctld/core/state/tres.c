@@ -192,28 +192,33 @@ void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t
 		v[i] += units;
 }
 
-double tres_weight(const struct core *c, const char *text, uint32_t tres)
+/* "0.25G" is a quarter for each gigabyte.  As in stock, no unit is smaller than that in which the resource is counted. */
+static double weight_read(const struct core *c, const char *text, uint32_t tres)
 {
 	char *end;
 	double w = strtod(text, &end);
-	const char *unit = "KMGTPE", *u = *end >= 'A' ? strchr(unit, *end >= 'a' ? *end - 'a' + 'A' : *end) : NULL;
+	const char *unit = tres_is_megabytes(c, tres) ? "GTPE" : "KMGTPE";
+	const char *u = *end >= 'A' ? strchr(unit, *end >= 'a' ? *end - 'a' + 'A' : *end) : NULL;
 
-	if (u && tres_is_megabytes(c, tres))
-		w *= 1024 * 1024;
 	for (; u && unit <= u; unit++)
 		w /= 1024;
 	return w;
 }
 
-/* Of two weights for one resource the last counts. */
-static bool named_again(const char *item, size_t len)
+double tres_weight(const struct core *c, const char *list, uint32_t tres)
 {
-	for (const char *p = strchr(item, ','); p; p = strchr(p + 1, ','))
-		if (!strncasecmp(p + 1, item, len + 1))
-			return true;
-	return false;
+	const char *last = NULL;
+
+	for (; *list; list += strcspn(list, ","), list += *list == ',') {
+		size_t len = strcspn(list, "=,");
+
+		if (list[len] == '=' && !strncasecmp(c->tres[tres], list, len) && !c->tres[tres][len])
+			last = list + len + 1;
+	}
+	return last ? weight_read(c, last, tres) : 0;
 }
 
+/* The sum is cut to a whole number later, so the order of its terms counts: it is that of the resources, as in stock. */
 double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 {
 	const char *list = p ? p->billing_weights : NULL;
@@ -222,14 +227,9 @@ double tres_cost(const struct core *c, const struct part *p, const uint64_t *v)
 
 	if (!list || !*list)
 		return (double)v[TRES_CPU];
-	for (; *list; list += strcspn(list, ","), list += *list == ',') {
-		size_t len = strcspn(list, "=,");
-		uint32_t i = tres_find(c, list, len);
-		double cost;
+	for (uint32_t i = 0; i < c->tres_count; i++) {
+		double cost = v[i] && i != TRES_BILLING ? (double)v[i] * tres_weight(c, list, i) : 0;
 
-		if (i == NO_VAL || i == TRES_BILLING || list[len] != '=' || named_again(list, len))
-			continue;
-		cost = (double)v[i] * tres_weight(c, list + len + 1, i);
 		/* of a node's own resources the dearest, if so configured, with its gres or without */
 		if ((flags & (MAX_TRES | MAX_TRES_GRES) &&
 		     (i == TRES_CPU || i == TRES_MEM || i == TRES_NODE)) ||

@@ -65,8 +65,8 @@ uint32_t tres_of_gres(const struct core *c, const char *gres);
 uint32_t tres_of_buffers(const struct core *c);
 /* Units of a gres type (index in core->gres_type) into v, for it and for its bare name. */
 void tres_add_gres(const struct core *c, uint32_t type, uint64_t units, uint64_t *v);
-/* The weight of one unit of a resource: "0.25G" is that of 1024 megabytes. */
-double tres_weight(const struct core *c, const char *text, uint32_t tres);
+/* The weight of one unit of a resource in a list such as "cpu=1,mem=0.25G".  Of two the last counts. */
+double tres_weight(const struct core *c, const char *list, uint32_t tres);
 /* What v costs under TRESBillingWeights of a partition; its CPUs where there are no weights. */
 double tres_cost(const struct core *c, const struct part *p, const uint64_t *v);
 /* That as the resource "billing" has it, rounded down. */
