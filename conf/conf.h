@@ -311,6 +311,7 @@ struct conf {
 	uint32_t downnodes_count;
 	struct conf_power_action *power_actions;
 	uint32_t power_action_count;
+	bool resume_missing;            /* slurmctld has not found the file of ResumeProgram */
 	bool have_cgroup_conf, have_gres_conf, have_mpi_conf;
 	const char *gres_autodetect;    /* AutoDetect= of gres.conf for all nodes, or NULL */
 	bool gpu_lines;                 /* gres.conf names GPUs of the first node; a dynamic node's own conf has no other */

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * PowerAction lines: programs with a name, that switch nodes on and off or reboot them. */
+#include <strings.h>
+
 #include "conf/conf.h"
 
 const struct conf_power_action *conf_power_action(const struct conf *c, const char *name)
 {
 	for (uint32_t i = 0; name && i < c->power_action_count; i++)
-		if (streq(c->power_actions[i].name, name))
+		if (!strcasecmp(c->power_actions[i].name, name))
 			return &c->power_actions[i];
 	return NULL;
 }

@@ -224,7 +224,8 @@ void trigger_run(struct core *c, struct effects *out)
 			continue;
 		start(out, t);
 		idle |= t->trig_type & TRIGGER_IDLE;
-		if (t->flags & TRIGGER_PERM && t->res_type != TRIGGER_RES_JOB) {
+		/* a job's end and its time stay true: those would go off without end */
+		if (t->flags & TRIGGER_PERM && (t->res_type != TRIGGER_RES_JOB || !(t->trig_type & (TRIGGER_FINI | TRIGGER_TIME)))) {
 			free(t->arg);
 			t->arg = NULL;
 			image_put_trigger(c, out, t);

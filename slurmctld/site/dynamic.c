@@ -187,6 +187,23 @@ static void kept_lines_join(const char *state_dir, struct conf **conf)
 	free(lines);
 }
 
+/* Nodes that nobody could wake are not to be powered down. */
+static void resume_check(struct conf *conf, struct conf_problems *problems)
+{
+	const struct conf_power_action *a = conf_power_action(conf, conf->resumeprogram);
+	const char *program = a ? a->program : conf->resumeprogram;
+	char *first;
+
+	if (!program || *program != '/' || !access(program, X_OK))
+		return;
+	first = mem_printf("%.*s", (int)strcspn(program, " "), program);
+	conf->resume_missing = access(first, X_OK) < 0;
+	if (conf->resume_missing)
+		conf_problem_add(problems, false, conf->path, 0, "ResumeProgram %s: %s: idle nodes are not powered down", first,
+				 strerror(errno));
+	free(first);
+}
+
 enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out, struct conf_problems *problems)
 {
 	enum err e = conf_load_with(path, NULL, out, problems);
@@ -201,6 +218,7 @@ enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf 
 	}
 	config_files_check(*out, problems);
 	kept_lines_join(state_dir, out);
+	resume_check(*out, problems);
 	return E_OK;
 }
 
@@ -210,6 +228,7 @@ enum err dynamic_conf_again(const struct conf *conf, struct conf **out, struct e
 	if (!*out)
 		return E_FAIL;
 	kept_lines_join(conf->statesavelocation, out);
+	(*out)->resume_missing = conf->resume_missing;
 	return E_OK;
 }
 
@@ -226,6 +245,7 @@ struct conf *dynamic_conf_more(struct conf *conf, const char *lines)
 	old = lines_read(conf);
 	all = mem_printf("%s%s", old, lines);
 	lines_join(all, &more);
+	more->resume_missing = conf->resume_missing;
 	free(all);
 	free(old);
 	return more;

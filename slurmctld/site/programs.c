@@ -183,6 +183,13 @@ static pid_t programs_spawn(struct program *k, const struct who *id)
 	return pid;
 }
 
+/* "SuspendProgram=/path word": the words are arguments, unless there is a file with blanks in its path. */
+static void words_split(struct program *k)
+{
+	if (k->kind == RUN_POWER && strchr(k->argv[0], ' ') && access(k->argv[0], F_OK))
+		k->argv = conf_power_argv(k->argv[0], k->argv[1], k->argv[1] ? k->argv[2] : NULL, &k->mem);
+}
+
 static void programs_run(struct work *w)
 {
 	struct program *k = (struct program *)w;
@@ -196,6 +203,7 @@ static void programs_run(struct work *w)
 		return;
 	if (k->uid && !who_find(k, &id))
 		return;
+	words_split(k);
 	if (k->file)
 		file_make(k);
 	process_env_fit(k->env);

@@ -387,10 +387,12 @@ static void come_up(struct core *c, struct node *n, bool rebooted, bool drained,
 		base = n->next_state != NO_VAL &&
 		       (n->next_state & NODE_STATE_BASE) == NODE_STATE_DOWN ? NODE_STATE_DOWN :
 		       NODE_STATE_IDLE;
-		if (base == NODE_STATE_DOWN)
+		if (base == NODE_STATE_DOWN) {
 			node_reason_add(c, n, "reboot complete");
-		else
+			trigger_node_back(c, n);
+		} else {
 			n->last_busy = c->now;
+		}
 		n->next_state = NO_VAL;
 		n->resume_after = 0;
 		effect_log(out, 3, "node %s returned to service", n->name);

@@ -21,9 +21,14 @@ static uint32_t base_of(const struct node *n)
 
 /* ---- states ------------------------------------------------------------ */
 
-static bool change_allowed(const struct core *c, const struct node *n, uint32_t want)
+static enum power_deed deed_of(const struct update_node_msg *m)
 {
-	uint32_t base = base_of(n);
+	return m->node_state & NODE_STATE_POWER_DOWN ? DEED_DOWN : DEED_UP;
+}
+
+static bool change_allowed(const struct core *c, const struct node *n, const struct update_node_msg *m)
+{
+	uint32_t base = base_of(n), want = m->node_state;
 	bool inval = n->state & NODE_STATE_INVALID_REG;
 
 	switch (want) {
@@ -49,15 +54,15 @@ static bool change_allowed(const struct core *c, const struct node *n, uint32_t 
 		return n->state & NODE_STATE_REBOOT_REQUESTED;
 	default:
 		if (power_change_known(want))
-			return power_enabled(c);
+			return power_action_valid(c, deed_of(m), m->power_action_name);
 		return want == n->state;
 	}
 }
 
 /* What clients of a release know of it. */
-static enum err change_refusal(const struct core *c, uint32_t want, enum wire_version client)
+static enum err change_refusal(const struct core *c, const struct update_node_msg *m, enum wire_version client)
 {
-	if (want & (NODE_STATE_POWER_UP | NODE_STATE_POWER_DOWN) && !power_enabled(c) &&
+	if (m->node_state & (NODE_STATE_POWER_UP | NODE_STATE_POWER_DOWN) && !power_action_valid(c, deed_of(m), m->power_action_name) &&
 	    wire_version_in(client, SINCE(26_05)))
 		return E_INVALID_POWER_ACTION;
 	return wire_version_in(client, SINCE(25_11)) ? E_INVALID_NODE_STATE_TRANSITION :
@@ -276,9 +281,9 @@ static enum err change_node(struct core *c, const struct core_event *ev, struct 
 		node_reason(c, n, m->reason, ev->caller.uid, c->now);
 	if (m->node_state == NO_VAL)
 		return rc;
-	if (!change_allowed(c, n, m->node_state)) {
+	if (!change_allowed(c, n, m)) {
 		effect_log(out, 3, "Invalid node state transition requested for node %s", n->name);
-		return change_refusal(c, m->node_state, ev->caller.version);
+		return change_refusal(c, m, ev->caller.version);
 	}
 	change_resume(c, n, m);
 	change_state(c, n, m->node_state, ev->caller.uid, ask, out);
@@ -366,11 +371,6 @@ static void drop_reason(struct core *c, struct node *n, const struct update_node
 	if (m->reason && !power_change_known(m->node_state) && base_of(n) != NODE_STATE_DOWN &&
 	    !(n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL)))
 		node_reason(c, n, NULL, NO_VAL, 0);
-}
-
-static enum power_deed deed_of(const struct update_node_msg *m)
-{
-	return m->node_state & NODE_STATE_POWER_DOWN ? DEED_DOWN : DEED_UP;
 }
 
 /* The node waits to be switched: by the PowerAction of this order, or by the usual one. */

@@ -72,8 +72,6 @@ void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_
 
 /* ---- power.c ---------------------------------------------------------------- */
 
-/* Are there programs to suspend and resume nodes with? */
-bool power_enabled(const struct core *c);
 /* ResumeTimeout or SuspendTimeout of a node, in seconds. */
 int64_t power_timeout(const struct core *c, const struct node *n, bool resume);
 /* After the configuration, or a partition, changed. */
@@ -118,6 +116,8 @@ struct power_order {
 };
 /* Can the PowerAction of that name do it?  NULL: what slurm.conf names for it. */
 bool power_action_valid(const struct core *c, enum power_deed deed, const char *name);
+/* Is there a program for that node, the one of its order or the usual one? */
+bool power_action_for(const struct core *c, const struct node *n, enum power_deed deed);
 /* Each program runs once for its nodes, or on each of them. */
 void power_action_run(struct core *c, const struct power_order *o, const struct bitset *nodes, struct effects *out);
 

@@ -21,6 +21,7 @@
 #include "slurmctld/core/state/node_names.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/strbuf.h"
+#include "wire/base/words.h"
 #include "wire/proto/node.h"
 
 #define REGISTER_SEC 30         /* after our start, for nodes to tell that they are up */
@@ -28,10 +29,16 @@
 #define POWER_STATES (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN | \
 		      NODE_STATE_POWERING_UP | NODE_STATE_POWER_DOWN | NODE_STATE_POWER_UP)
 
-/* Without any SuspendTime nodes are switched by orders alone. */
-bool power_enabled(const struct core *c)
+/* There are programs for both ways.  Without any SuspendTime nodes are still switched by orders alone. */
+static bool power_enabled(const struct core *c)
 {
 	return power_action_valid(c, DEED_DOWN, NULL) && power_action_valid(c, DEED_UP, NULL);
+}
+
+/* An order needs a program for its own way alone. */
+static bool power_by_order(const struct core *c)
+{
+	return power_action_valid(c, DEED_DOWN, NULL) || power_action_valid(c, DEED_UP, NULL) || c->conf->power_action_count;
 }
 
 /* ---- times: a node's own, the longest of its partitions, or those of all --- */
@@ -126,11 +133,6 @@ static const struct { const char *name; uint32_t flag; } exc_states[] = {
 	{ "NOT_RESPONDING", NODE_STATE_NO_RESPOND }, { "PLANNED", NODE_STATE_PLANNED },
 	{ "RESERVED", NODE_STATE_RES },
 };
-
-static bool word_is(const char *p, size_t len, const char *name)
-{
-	return strlen(name) == len && strncasecmp(p, name, len) == 0;
-}
 
 /* "maint" and "drained" will do. */
 static bool state_is(const char *p, size_t len, const char *name)
@@ -412,7 +414,7 @@ static void power_due(struct look *l, int64_t at)
 static void try_wake(struct look *l, struct node *n)
 {
 	if (!(n->state & NODE_STATE_POWERED_DOWN) || n->state & NODE_STATE_POWERING_DOWN ||
-	    !(n->state & NODE_STATE_POWER_UP || n->run_jobs))
+	    !(n->state & NODE_STATE_POWER_UP || n->run_jobs) || !power_action_for(l->c, n, DEED_UP))
 		return;
 	if (!l->wake_left) {
 		power_due(l, 0);
@@ -427,10 +429,10 @@ static void try_rest(struct look *l, struct node *n)
 {
 	int64_t limit = power_idle_limit(l->c, n);
 
-	if (!power_suspendable(n))
+	if (!power_suspendable(n) || !power_action_for(l->c, n, DEED_DOWN))
 		return;
 	if (!(n->state & NODE_STATE_POWER_DOWN)) {
-		if (!n->last_busy || limit == INFINITE || limit == NO_VAL ||
+		if (!n->last_busy || limit == INFINITE || limit == NO_VAL || !n->can_resume || l->c->conf->resume_missing ||
 		    n->state & NODE_STATE_POWERED_DOWN ||
 		    bitset_test(l->keep, n->index) || state_excluded(l->c, n))
 			return;
@@ -504,7 +506,7 @@ void power_run(struct core *c, struct effects *out)
 
 	if (c->now < c->power.at || c->shutting_down)
 		return;
-	if (!power_enabled(c)) {
+	if (!power_by_order(c)) {
 		c->power.at = NEVER;
 		return;
 	}
@@ -561,7 +563,7 @@ void power_setup(struct core *c)
 {
 	bool enabled = power_enabled(c);
 
-	c->power.at = enabled ? c->now : NEVER;
+	c->power.at = power_by_order(c) ? c->now : NEVER;
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 
@@ -569,7 +571,7 @@ void power_setup(struct core *c)
 			node_touch(c, n);
 		n->can_resume = enabled;
 		/* Nobody would ever wake it. */
-		if (!enabled && n->state & POWER_STATES && !(n->conf->state & POWER_STATES) && !node_boots_for_job(n))
+		if (!power_by_order(c) && n->state & POWER_STATES && !(n->conf->state & POWER_STATES) && !node_boots_for_job(n))
 			node_move(c, n, n->state & ~(uint32_t)POWER_STATES);
 	}
 }
@@ -589,14 +591,6 @@ static int by_name(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static bool power_listed(const char *list, const char *item)
-{
-	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
-		if (word_is(p, strcspn(p, ","), item))
-			return true;
-	return false;
-}
-
 static uint32_t power_words(struct effects *out, const char *list, char **v, uint32_t n)
 {
 	char *copy = arena_strdup(&out->mem, list), *save = NULL;
@@ -608,7 +602,7 @@ static uint32_t power_words(struct effects *out, const char *list, char **v, uin
 }
 
 /* Sorted, as stock's lists are after a change. */
-static void list_change(struct effects *out, char **where, const char *text, uint32_t mode)
+static void list_change(struct effects *out, char **where, const char *text, uint32_t mode, bool any_case)
 {
 	size_t most = (*where ? strlen(*where) : 0) + strlen(text) + 2;
 	char **v = arena_alloc(&out->mem, most * sizeof(*v));
@@ -617,10 +611,13 @@ static void list_change(struct effects *out, char **where, const char *text, uin
 
 	if (mode == UPDATE_ADD)
 		n = power_words(out, text, v, n);
+	for (uint32_t i = 0; any_case && i < n; i++)
+		for (char *p = v[i]; *p; p++)
+			*p = *p >= 'A' && *p <= 'Z' ? (char)(*p - 'A' + 'a') : *p;
 	qsort(v, n, sizeof(*v), by_name);
 	for (uint32_t i = 0; i < n; i++) {
 		if ((i && strcmp(v[i], v[i - 1]) == 0) ||
-		    (mode == UPDATE_REMOVE && power_listed(text, v[i])))
+		    (mode == UPDATE_REMOVE && (any_case ? words_have_nocase : words_have)(text, v[i])))
 			continue;
 		strbuf_sep(&b, ",");
 		strbuf_add(&b, v[i]);
@@ -712,7 +709,7 @@ void rpc_suspend_exc(struct core *c, const struct core_event *ev, struct effects
 		if (nodes)
 			nodes_change(c, out, where, text, m->mode);
 		else
-			list_change(out, where, text, m->mode);
+			list_change(out, where, text, m->mode, !parts);
 	}
 	effect_log(out, 3, "Setting %s to '%s'", nodes ? "SuspendExcNodes" :
 		   parts ? "SuspendExcParts" : "SuspendExcStates", *where ? *where : "(null)");

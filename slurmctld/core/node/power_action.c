@@ -32,6 +32,13 @@ static const struct conf_power_action *action_of(const struct core *c, const str
 	return conf_power_action(c->conf, own && power_action_valid(c, deed, own) ? own : usual_name(c, deed));
 }
 
+bool power_action_for(const struct core *c, const struct node *n, enum power_deed deed)
+{
+	const struct conf_power_action *a = action_of(c, n, deed);
+
+	return power_action_valid(c, deed, a ? a->name : NULL);
+}
+
 static void run_here(struct core *c, const struct conf_power_action *a, const struct power_order *o,
 		     const struct bitset *nodes, struct effects *out)
 {
@@ -40,7 +47,7 @@ static void run_here(struct core *c, const struct conf_power_action *a, const st
 
 	if (a) {
 		argv = conf_power_argv(a->program, names, o->features, &out->mem);
-	} else {                /* a path may have blanks */
+	} else {                /* a path may have blanks: who runs it finds out */
 		argv = arena_zalloc(&out->mem, 4 * sizeof(*argv));
 		argv[0] = arena_strdup(&out->mem, usual_name(c, o->deed));
 		argv[1] = names;

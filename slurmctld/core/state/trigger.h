@@ -64,6 +64,8 @@ extern const uint32_t trigger_node_event[TRIGGER_NODE_EVENTS];
 void trigger_node(struct core *c, const struct node *n, uint32_t old);
 /* A node is DOWN, DRAIN or FAIL for a new reason, whether it had that state before or not. */
 void trigger_node_again(struct core *c, const struct node *n, uint32_t state);
+/* A node is back from a reboot, though it stays down. */
+void trigger_node_back(struct core *c, const struct node *n);
 /* A node was given State=RESUME, or its ResumeAfter has come. */
 void trigger_node_resumed(struct core *c, const struct node *n);
 /* A node that is DOWN is taken from the job. */

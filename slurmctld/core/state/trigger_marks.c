@@ -56,6 +56,12 @@ void trigger_node_again(struct core *c, const struct node *n, uint32_t state)
 	trigger_node(c, n, state == NODE_STATE_DOWN ? (n->state & ~NODE_STATE_BASE) | NODE_STATE_IDLE : n->state & ~state);
 }
 
+void trigger_node_back(struct core *c, const struct node *n)
+{
+	if (c->trig_first)
+		note_node(c, TRIGGER_UP, n);
+}
+
 void trigger_node_resumed(struct core *c, const struct node *n)
 {
 	if (c->trig_first)

@@ -405,6 +405,8 @@ static enum err not_now_code(struct core *c, const struct job *j, enum wire_vers
 		return waits_for_repair(c, j) ? E_NODE_NOT_AVAIL : E_NODES_BUSY;
 	case WAIT_MPI_PORTS_BUSY:
 		return E_PORTS_BUSY;
+	case WAIT_MAX_POWERED_NODES:
+		return E_MAX_POWERED_NODES;
 	}
 	if (assoc_is_limit(j->reason))
 		return E_ACCOUNTING_POLICY;
