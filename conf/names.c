@@ -119,7 +119,7 @@ static const struct conf_name enforce_names[] = {
 	{"wckeys", 0x05, 0}, {"qos", 0x09, 0}, {"nojobs", 0x60, 0},
 	{"nosteps", 0x40, 0}, {"all", 0xff9f, 0x60},
 };
-TABLE(enforce, .base = 0);
+TABLE(enforce, .in_order = true);
 
 static const struct conf_name store_names[] = {
 	{"job_comment", CONF_FLAG_STORE_COMMENT, 0},
@@ -271,7 +271,7 @@ bool conf_names_parse(const struct conf_names *t, const char *list,
 		}
 		if (name) {
 			set |= name->set;
-			clear |= name->clear;
+			clear = (t->in_order ? clear & ~name->set : clear) | name->clear;
 		}
 		p += n;
 		p += *p != '\0';

@@ -18,6 +18,7 @@ struct conf_names {
 	uint64_t base;          /* bits to start from */
 	bool inside;            /* a word counts when it contains the name */
 	bool abbrev;            /* ... when the name starts with it */
+	bool in_order;          /* a word clears only what those before it have set */
 };
 
 #define CONF_NAMES(table) extern const struct conf_names conf_names_##table;

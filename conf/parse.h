@@ -104,6 +104,8 @@ void nodes_build(struct parse *p);
 uint32_t nodes_index(const struct conf *c, const char *name);
 /* parts.c: NodeSet and PartitionName records. */
 void parts_build(struct parse *p);
+/* A host list with the nodes that each feature{NAME} in it stands for; in the conf's arena. */
+char *parts_features_expand(struct conf *c, char *list);
 /* gres.c: Gres= of nodes merged with the gres.conf records. */
 void gres_build(struct parse *p);
 /* The word of detect_words in AutoDetect=, NULL and a warning for none. */

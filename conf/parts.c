@@ -359,6 +359,39 @@ static bool has_feature(const char *features, const char *feature)
 	return false;
 }
 
+/* "feature{x}" is cut to "feature{x". */
+static bool feature_named(char *name)
+{
+	if (strncmp(name, "feature{", 8) || !streq(strchr(name, '}'), "}"))
+		return false;
+	*strchr(name, '}') = '\0';
+	return true;
+}
+
+char *parts_features_expand(struct conf *c, char *list)
+{
+	struct arena mem = {0};
+	struct strbuf b = {0};
+	char **names;
+	uint32_t count;
+
+	if (list && strstr(list, "feature{") && !hostlist_expand(list, &mem, &names, &count, NULL)) {
+		for (uint32_t i = 0; i < count; i++) {
+			bool feature = feature_named(names[i]);
+
+			for (uint32_t k = 0; k < (feature ? c->node_count : 1); k++)
+				if (!feature || has_feature(c->nodes[k].features, names[i] + 8)) {
+					strbuf_sep(&b, ",");
+					strbuf_add(&b, feature ? c->nodes[k].name : names[i]);
+				}
+		}
+		list = b.s ? arena_strdup(&c->mem, b.s) : list;
+	}
+	strbuf_fini(&b);
+	arena_fini(&mem);
+	return list;
+}
+
 static void set_used(struct strbuf *used, const char *name)
 {
 	if (!used)
@@ -400,8 +433,7 @@ static void nodes_mark(struct parse *p, const struct record *r,
 						     set->feature);
 			if (set->nodes)
 				nodes_mark(p, r, set->nodes, in, NULL);
-		} else if (strncmp(names[i], "feature{", 8) == 0 && streq(strchr(names[i], '}'), "}")) {
-			*strchr(names[i], '}') = '\0';
+		} else if (feature_named(names[i])) {
 			for (uint32_t k = 0; k < c->node_count; k++)
 				in[k] |= has_feature(c->nodes[k].features, names[i] + 8);
 		} else if (strcasecmp(names[i], "ALL") == 0) {

@@ -104,7 +104,7 @@ static bool resource_pair(struct yread *r, const char *key, yaml_node_t *n, void
 		x->name = yread_text(r, n);
 	} else if (streq(key, "mode")) {
 		for (int i = 0; i < 3; i++)
-			if (streq(yread_scalar(r, n), mode[i]))
+			if (yread_scalar(r, n) && !strcasecmp(yread_scalar(r, n), mode[i]))
 				x->mode = (enum conf_mode)(CONF_MODE_ONE + i);
 	} else if (streq(key, "variables")) {
 		struct amounts all = amounts_read(r, n);
@@ -130,7 +130,7 @@ static void layer_nodes(struct yread *r, const yaml_node_t *n, struct parse *p,
 	char **names = NULL, *text;
 	uint32_t count = 0;
 
-	if (hostlist_expand(l->nodes, &mem, &names, &count, NULL))
+	if (hostlist_expand(parts_features_expand(p->c, l->nodes), &mem, &names, &count, NULL))
 		yread_fail(r, n, "Invalid nodes", l->nodes);
 	for (uint32_t i = 0; i < count && !r->failed; i++) {
 		uint32_t at = nodes_index(p->c, names[i]);

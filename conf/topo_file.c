@@ -236,6 +236,8 @@ void conf_topo_read(struct parse *p)
 	for (uint32_t i = 0; i < p->c->topo_count; i++) {
 		struct check k = { p, &p->c->topos[i] };
 
+		for (struct conf_topo_unit *u = p->c->topos[i].unit; u < p->c->topos[i].unit + p->c->topos[i].unit_count; u++)
+			u->nodes = parts_features_expand(p->c, u->nodes);
 		names.quiet = i > 0;
 		all[i] = topo_new(&p->c->topos[i], &names, check_say, &k);
 	}

@@ -234,13 +234,15 @@ static uint32_t nodes_add(struct core *c)
 
 /* One that slurm.conf does not have: it went, or was made by an admin, who has
  * to make it again after a reconfigure.  A quiet one, for nodes that come and go
- * by themselves, leaves it. */
+ * by themselves, leaves it; so does KeepPartInfo, under which it is as if an admin had made it. */
 static void part_unconfigured(struct core *c, struct part *p, bool keep)
 {
-	if (p->conf || !keep) {
+	if (!keep) {
 		if (!p->deleted)
 			core_row_gone(c, TAB_PART, name_key(p->name));
 		p->deleted = true;
+	} else if (p->conf && !p->deleted) {
+		part_dirty(c, p);
 	}
 	p->conf = NULL;
 }
@@ -273,6 +275,7 @@ static void parts_follow(struct core *c, bool quiet)
 		struct part *p = c->part[i];
 		const struct conf_part *cp = conf_part_find(c->conf, p->name);
 		uint16_t state = p->state_up;
+		bool was_deleted = p->deleted;
 
 		bits_widen(&p->nodes, c->node_count);
 		if (!cp) {
@@ -293,7 +296,7 @@ static void parts_follow(struct core *c, bool quiet)
 		}
 		part_from_conf(c, p, cp);
 		p->deleted = false;
-		if (keep & KEEP_PART_STATE && p->state_up != state) {
+		if (keep & KEEP_PART_STATE && !was_deleted && p->state_up != state) {
 			p->state_up = state;
 			part_dirty(c, p);
 		} else {
@@ -469,7 +472,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	if (bitset_count(fresh))        /* jobs may have named a dynamic node that is back */
 		jobs_release_impossible(c);
 	if (!ev->quiet)
-		jobs_hold_unlicensed(c, out);
+		jobs_hold_unlicensed(c, c->accounts != NULL, out);
 	nodes_taken_out(c, old, out);
 	timers_follow(c, old);
 	conf_unref(old);

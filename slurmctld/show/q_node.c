@@ -140,11 +140,26 @@ void rpc_q_node(struct ctld *c, struct request *r)
 	rpc_answer(c, r, RESPONSE_NODE_INFO, &m);
 }
 
+/* A place for each line of slurm.conf, then one for each partition that has none; NULL in those that are empty. */
+static const struct part **parts_in_order(const struct core *c, struct arena *mem)
+{
+	const struct part **v = arena_zalloc(mem, (c->conf->part_count + c->part_count + 1) * sizeof(*v));
+
+	for (uint32_t i = 0; i < c->part_count; i++) {
+		const struct part *p = c->part[i];
+
+		if (p && !p->deleted)
+			v[p->conf ? (uint32_t)(p->conf - c->conf->parts) : c->conf->part_count + i] = p;
+	}
+	return v;
+}
+
 void rpc_q_parts(struct ctld *c, struct request *r)
 {
 	const struct part_info_request_msg *q = r->body;
 	struct partition_info_msg m;
 	const struct core *k = c->core;
+	const struct part **listed;
 
 	if (rpc_private(c, r, PRIVATE_PARTS)) {
 		log_debug("Security violation, PARTITION_INFO RPC from uid=%u",
@@ -159,10 +174,11 @@ void rpc_q_parts(struct ctld *c, struct request *r)
 	wire_init(&partition_info_msg_desc, &m);
 	m.last_update = clock_wall_usec() / 1000000;
 	m.partition_array = arena_zalloc(&r->mem, (k->part_count + 1) * sizeof *m.partition_array);
-	for (uint32_t i = 0; i < k->part_count; i++) {
-		const struct part *p = k->part[i];
+	listed = parts_in_order(k, &r->mem);
+	for (uint32_t i = 0; i < k->conf->part_count + k->part_count; i++) {
+		const struct part *p = listed[i];
 
-		if (!p || p->deleted)
+		if (!p)
 			continue;
 		if (!(q->show_flags & SHOW_ALL) && !r->caller.operator_ &&
 		    !part_visible(p, r->caller.uid, r->caller.gid))

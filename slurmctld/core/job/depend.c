@@ -356,6 +356,8 @@ static bool depend_known(struct core *c, const struct cond *d)
 /* A task may wait for another of its array. */
 static bool names_itself(struct core *c, const struct job *j, const struct cond *d)
 {
+	if (!j->id)             /* it is being submitted */
+		return d->job_id == c->next_job_id && !depend_known(c, d);
 	if (j->array_job_id == d->job_id && d->task != NO_VAL && d->task != INFINITE)
 		return job_find_task(c, d->job_id, d->task) == j;
 	return d->job_id == j->id || d->job_id == j->array_job_id;
@@ -370,7 +372,7 @@ static void visit_check(void *arg, const struct cond *d, const char *from, const
 	(void)to;
 	if (d->kind == SINGLETON)
 		return;
-	if (k->j->id && names_itself(k->c, k->j, d))
+	if (names_itself(k->c, k->j, d))
 		k->rc = E_DEPENDENCY;
 	if (d->kind == EXPAND)
 		k->rc = E_NOT_SUPPORTED;

@@ -485,13 +485,12 @@ static int64_t begin_again(const struct core *c, const struct job *j, int64_t de
 }
 
 /* A waiting job whose licenses the cluster has no more would wait for ever, and not say why. */
-static void hold_unlicensed(struct core *c, struct job *j, struct effects *out)
+static void hold_unlicensed(struct core *c, struct job *j, bool remote, struct effects *out)
 {
 	unsigned allowed = conf_sub_set(c->conf, CONF_SUB(schedulerparameters, allow_zero_lic)) ? LICENSES_BEYOND : 0;
 	const char *want = job_str(j, JS_LICENSES);
 
-	/* licenses of a server come with the accounts, which may not be there yet */
-	if (!want || !job_is_pending(j) || !j->priority || strchr(want, '@') || licenses_valid(c, want, allowed))
+	if (!want || !job_is_pending(j) || !j->priority || (!remote && strchr(want, '@')) || licenses_valid(c, want, allowed))
 		return;
 	j->priority = 0;
 	effect_log(out, 2, "JobId=%u is held: the cluster no longer has the licenses %s", j->id, want);
@@ -595,7 +594,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_dirty(c, j);
 	if (j->listed)
 		sched_job_changed(c, j);
-	hold_unlicensed(c, j, out);
+	hold_unlicensed(c, j, false, out);
 	depend_refresh(c, j, out);
 	if (keep & JOB_SPECIAL_EXIT)    /* afternotok does not wait for its nodes */
 		depend_wake(c, j, out);
@@ -610,10 +609,10 @@ void job_launch_again(struct core *c, struct job *j, int64_t delay_sec, struct e
 		job_reason(c, j, WAIT_MAX_REQUEUE, NULL);
 }
 
-void jobs_hold_unlicensed(struct core *c, struct effects *out)
+void jobs_hold_unlicensed(struct core *c, bool remote, struct effects *out)
 {
 	for (struct job *j = c->job_first; j; j = j->next)
-		hold_unlicensed(c, j, out);
+		hold_unlicensed(c, j, remote, out);
 }
 
 void job_purge(struct core *c, struct job *j, struct effects *out)

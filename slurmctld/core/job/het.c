@@ -153,12 +153,17 @@ void het_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 
 void het_end(struct core *c, struct job *j, uint32_t state, struct effects *out)
 {
+	het_end_but(c, j, state, NULL, out);
+}
+
+void het_end_but(struct core *c, struct job *j, uint32_t state, bool (*spared)(const struct job *), struct effects *out)
+{
 	struct job *l = het_leader(c, j);
 	uint32_t reason = j->reason, code = j->run->exit_code;
 	char *desc = mem_strdup(job_str(j, JS_STATE_DESC));
 
 	for (struct job *k = l ? l : j; k; k = l ? k->ties->het_next : NULL) {
-		if (job_is_finished(k))
+		if (job_is_finished(k) || (k != j && spared && spared(k)))
 			continue;
 		if (k != j) {
 			job_run(k)->exit_code = code;

@@ -76,8 +76,9 @@ void job_notify_alloc(struct core *c, struct job *j, struct effects *out);
 /* For programs at the controller; ended by NULL, in the effects' arena. */
 const char **job_environment(struct core *c, struct effects *out, const struct job *j,
 			     bool has_ended);
-/* finish.c: jobs that wait for licenses which slurm.conf no longer has, or not so many, are held. */
-void jobs_hold_unlicensed(struct core *c, struct effects *out);
+/* finish.c: jobs that wait for licenses which slurm.conf no longer has, or not so many, are held.
+ * remote: also for those of a server.  These come with the accounts, which may not be there yet at a start. */
+void jobs_hold_unlicensed(struct core *c, bool remote, struct effects *out);
 /* inactive.c: ask the clients of idle allocations whether they live, every so many seconds; what came of it. */
 void inactive_ping(struct core *c, struct effects *out);
 int64_t inactive_period(const struct core *c, int64_t most);
@@ -327,6 +328,8 @@ bool het_may_requeue(const struct core *c, const struct job *j);
 void het_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
 		 struct effects *out);
 void het_end(struct core *c, struct job *j, uint32_t state, struct effects *out);
+/* het_end(), but other components go on if `spared` (or NULL) says so. */
+void het_end_but(struct core *c, struct job *j, uint32_t state, bool (*spared)(const struct job *), struct effects *out);
 /* A node of the job, or its Epilog, has failed: that decides about --requeue=expedite. */
 void job_note_node_fault(struct core *c, struct job *j);
 /* A component that waited is over: so are the others that wait. */

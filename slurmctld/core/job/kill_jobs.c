@@ -185,10 +185,10 @@ static bool kill_jobs_wanted(struct sweep *s, const struct job *j,
 	if (het_is_part(j) && s->leader == j->rare->het_job_id)
 		return false;
 	if (het_is_part(j) && (job_is_pending(j) || het_is_whole(s->c))) {
-		kill_jobs_answer(s, &own, j->id, E_NOT_WHOLE_HET_JOB, !id ? NULL :
-				 job_is_pending(j) ?
-				 "Het job component cannot be signalled while pending" :
-				 "slurm.conf whole_hetjob is set");
+		if (id)
+			kill_jobs_answer(s, &own, j->id, E_NOT_WHOLE_HET_JOB, job_is_pending(j) ?
+					 "Het job component cannot be signalled while pending" :
+					 "slurm.conf whole_hetjob is set");
 		return false;
 	}
 	if (!job_may_act(s->c, s->ev, j)) {
@@ -361,10 +361,12 @@ static enum err filters_check(struct sweep *s)
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 		if (names[i] && strlen(names[i]) > NAME_LONGEST)
 			return E_PATHNAME_TOO_LONG;
-	if (m->nodelist) {      /* a name that does not exist is nobody's */
-		s->nodes = bitset_new(s->c->node_count);
+	if (!m->nodelist)
+		return E_OK;
+	s->nodes = bitset_new(s->c->node_count);
+	/* A name that does not exist is nobody's.  So are ALL and functions: stock cancels nothing for them. */
+	if (strcasecmp(m->nodelist, "ALL") && !strchr(m->nodelist, '{'))
 		nodes_parse(s->c, m->nodelist, s->nodes, NULL);
-	}
 	return E_OK;
 }
 

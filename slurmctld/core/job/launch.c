@@ -376,7 +376,7 @@ static void start_times(struct core *c, struct job *j, uint32_t limit_min, bool 
 	    !assoc_lifts(c, j, QOS_PART_TIME))
 		j->time_limit_min = j->part->max_time_min;
 	j->time_limit_min = assoc_minutes_left(c, j);
-	if (c->resv_first && j->rare->time_min_min && j->rare->time_min_min != NO_VAL)
+	if (c->resv_first && j->rare->time_min_min && j->rare->time_min_min != NO_VAL && !j->rare->deadline)
 		resv_shorten(c, j);
 	if (j->rare->deadline > c->now && (uint64_t)(j->rare->deadline - c->now) / 60 < j->time_limit_min)
 		j->time_limit_min = (uint32_t)((j->rare->deadline - c->now) / 60);

@@ -250,7 +250,7 @@ static void mail_send(struct core *c, const struct job *j, uint16_t type, struct
 
 static void mail_event(struct core *c, const struct job *j, uint16_t type, struct effects *out)
 {
-	if (j->rare->mail_type & type && c->conf->mailprog)
+	if (j->rare->mail_type & type && c->conf->mailprog && !het_is_part(j))
 		mail_send(c, j, type, out);
 }
 

@@ -46,18 +46,26 @@ static bool never_woke(const struct core *c, const struct job *j, const struct n
 		conf_sub_set(c->conf, CONF_SUB(schedulerparameters, requeue_on_resume_failure));
 }
 
+/* --no-kill: the job goes on with the nodes that are left. */
+static bool outlives_a_node(const struct job *j)
+{
+	return !j->rare->kill_on_node_fail && j->alloc && j->alloc->node_count > 1 && !(j->state & JOB_CONFIGURING);
+}
+
 void node_job_fail(struct core *c, struct job *j, const struct node *n, bool vanished, struct effects *out)
 {
 	struct job *l = het_leader(c, j);
+	bool again = j->batch && (het_may_requeue(c, j) || never_woke(c, j, n));
+	bool (*spared)(const struct job *) = !again && l && l != j && outlives_a_node(l) ? outlives_a_node : NULL;
 
-	for (struct job *k = l ? l : j; k; k = l ? k->ties->het_next : NULL) {  /* all components fail with it */
-		if (job_is_finished(k) && k != j)
+	for (struct job *k = l ? l : j; k; k = l ? k->ties->het_next : NULL) {  /* other components fail with it */
+		if (k != j && (job_is_finished(k) || (spared && spared(k))))
 			continue;
 		job_str_set(k, JS_FAILED_NODE, n->name);
 		if (!k->run->exit_code)
 			job_run(k)->exit_code = 1;
 	}
-	if (j->batch && (het_may_requeue(c, j) || never_woke(c, j, n))) {
+	if (again) {
 		effect_log(out, 3, "requeue job JobId=%u due to failure of node %s", j->id,
 			   n->name);
 		job_note_node_fault(c, j);
@@ -70,15 +78,14 @@ void node_job_fail(struct core *c, struct job *j, const struct node *n, bool van
 	}
 	effect_log(out, 3, "Killing JobId=%u on failed node %s", j->id, n->name);
 	job_reason(c, j, FAIL_DOWN_NODE, NULL);
-	het_end(c, j, JOB_NODE_FAIL, out);
+	het_end_but(c, j, JOB_NODE_FAIL, spared, out);
 }
 
 void node_job_lost(struct core *c, struct job *j, const struct node *n, struct effects *out)
 {
 	job_tell_node_fail(c, j, n, out);
-	/* --no-kill: goes on with the nodes that are left, unless its script was yet to start on this one. */
-	if (!j->rare->kill_on_node_fail && j->alloc->node_count > 1 && !(j->state & JOB_CONFIGURING) &&
-	    !(j->batch && !het_is_part(j) && !j->run->launched && job_batch_node(c, j) == n->index)) {
+	/* It does not go on if its script was yet to start on this node. */
+	if (outlives_a_node(j) && !(j->batch && !het_is_part(j) && !j->run->launched && job_batch_node(c, j) == n->index)) {
 		struct bitset *gone = bitset_new(c->node_count);
 
 		effect_log(out, 2, "Removing failed node %s from JobId=%u", n->name, j->id);

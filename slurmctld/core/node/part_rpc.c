@@ -103,8 +103,8 @@ static void change_strings(struct part *p, const struct update_partition_msg *m)
 	};
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
-		bool denies = all[i].to == &p->deny_accounts || all[i].to == &p->deny_qos;
-		const char *unset = all[i].to == &p->alternate ? "NONE" : denies ? "" : "ALL";
+		bool plain = all[i].to == &p->deny_accounts || all[i].to == &p->deny_qos || all[i].to == &p->qos;
+		const char *unset = all[i].to == &p->alternate ? "NONE" : plain ? "" : "ALL";
 
 		if (all[i].from)
 			node_set_str(all[i].to, strcasecmp(all[i].from, unset) ? all[i].from : NULL);
@@ -165,7 +165,7 @@ static enum err nodes_wanted(const struct core *c, const struct part *p, const c
 		const char *one = next_signed(&text, &mem);
 
 		bitset_clear_all(some);
-		rc = node_names_parse(c, one + 1, some, NULL, *one == '+' ? why : NULL);
+		rc = node_names_parse(c, one + 1, some, *one == '+' ? sets : NULL, *one == '+' ? why : NULL);
 		if (rc != E_OK && *one == '-' && hostlist_expand(one + 1, &mem, &(char **){ NULL }, &(uint32_t){ 0 }, NULL) == E_OK) {
 			(void)nodes_parse(c, one + 1, some, NULL);      /* a node that is gone is out already */
 			rc = E_OK;

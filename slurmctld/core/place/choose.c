@@ -333,6 +333,19 @@ bool tally_enough(const struct attempt *a, const struct tally *t)
 	return attempt_enough(a, t->nodes, t->cpus) && (t->units ? units_enough(a, t->units) : gres_done(a));
 }
 
+bool attempt_gres_among(const struct attempt *a, const struct bitset *nodes)
+{
+	for (uint32_t k = 0; a->of && k < a->of->count; k++) {
+		uint64_t units = 0;
+
+		bitset_foreach(i, nodes)
+			units += a->of->now[i]->gres[k].units;
+		if (a->gres_left[k] > units)
+			return false;
+	}
+	return true;
+}
+
 struct loaded {
 	uint64_t weight, idle;          /* idle: the share of its CPUs, in 2^-32 */
 	uint32_t node;
@@ -546,14 +559,18 @@ bool attempt_take_set(struct attempt *a, const struct bitset *set, const struct 
 	return false;
 }
 
+/* Other ways of choosing nodes go before the tree, and then --switches does not count. */
+static bool follows_tree(const struct requirements *r)
+{
+	return r->topo && r->topo->kind == CONF_TOPO_TREE && !r->contiguous && !r->must_tasks && !r->spread && !r->lln;
+}
+
 /* True: the network decides, *good tells whether it could. */
 static bool choose_by_network(struct attempt *a, bool *good)
 {
 	const struct topo *t = a->r->topo;
 
-	if (!t || t->kind != CONF_TOPO_TREE || a->r->contiguous || a->r->must_tasks ||
-	    a->r->spread || a->r->lln ||
-	    (a->r->serial_end && a->r->min_cpus == 1 && a->want_nodes == 1))
+	if (!follows_tree(a->r) || (a->r->serial_end && a->r->min_cpus == 1 && a->want_nodes == 1))
 		return false;
 	*good = a->r->dragonfly ? choose_dragonfly(a, t) : choose_tree(a, t);
 	return true;
@@ -753,7 +770,7 @@ static bool switches_good(struct attempt *a, bool *again)
 	uint32_t most;
 
 	*again = false;
-	if (!a->r->max_switches ||
+	if (!a->r->max_switches || !follows_tree(a->r) ||
 	    tree_leaves(a->r->topo, a->taken) <= a->r->max_switches)
 		return true;
 	most = a->want_nodes > a->r->min_nodes ? tree_most_nodes(a, a->r->max_switches) : 0;

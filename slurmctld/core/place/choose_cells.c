@@ -19,7 +19,7 @@ struct cells {
 	struct attempt *a;
 	const struct topo *t;
 	struct bitset *map;             /* nodes that may be taken */
-	struct bitset *place, *larger;  /* toruses: room for the nodes of a shape, and of the next larger one */
+	struct bitset *place, *larger;  /* room for the nodes that are looked at, and in toruses for the next larger shape */
 	uint32_t size, segments;        /* nodes of each */
 };
 
@@ -40,6 +40,17 @@ static bool ring_weight(const struct cells *w, const struct topo_unit *u, uint32
 	return true;
 }
 
+/* Of a job with several segments it is not known what each has to bring. */
+static bool ring_has_gres(const struct cells *w, const struct topo_unit *u, uint32_t at)
+{
+	if (!w->a->of || w->segments > 1)
+		return true;
+	bitset_clear_all(w->place);
+	for (uint32_t i = 0; i < w->size; i++)
+		bitset_set(w->place, u->cell[(at + i) % u->cells]);
+	return attempt_gres_among(w->a, w->place);
+}
+
 static struct part_found ring_best(const struct cells *w, const struct topo_unit *u)
 {
 	struct part_found best = { .idle = bitset_count_and(u->nodes, w->map) };
@@ -47,7 +58,7 @@ static struct part_found ring_best(const struct cells *w, const struct topo_unit
 	for (uint32_t at = 0; at < u->cells && u->cells >= w->size; at++) {
 		uint64_t weight;
 
-		if (!ring_weight(w, u, at, &weight) || (best.unit && weight >= best.weight))
+		if (!ring_weight(w, u, at, &weight) || (best.unit && weight >= best.weight) || !ring_has_gres(w, u, at))
 			continue;
 		best.unit = u;
 		best.at = at;
@@ -153,7 +164,7 @@ static void torus_look(const struct cells *w, const struct topo_unit *u, const s
 			if (attempt_weight(w->a, i) > f.weight)
 				f.weight = attempt_weight(w->a, i);
 		f.breaks = breaks_of(w, &f, set);
-		if (!torus_better(&f, best))
+		if (!torus_better(&f, best) || (w->segments == 1 && !attempt_gres_among(w->a, set)))
 			continue;
 		*best = f;
 		bitset_copy(chosen, set);
@@ -165,7 +176,6 @@ static bool torus_choose(struct cells *w)
 	const struct bitset *must = w->segments == 1 ? w->a->r->must : NULL;
 	struct bitset *chosen = attempt_set(w->a);
 
-	w->place = attempt_set(w->a);
 	w->larger = attempt_set(w->a);
 	for (uint32_t k = 0; k < w->segments; k++) {
 		struct part_found best = { 0 };
@@ -229,6 +239,7 @@ bool choose_cells(struct attempt *a, const struct topo *t)
 	}
 	attempt_restart(a);             /* what is required comes in its order */
 	w.map = attempt_set(a);
+	w.place = attempt_set(a);
 	bitset_foreach(i, t->nodes)
 		if (a->cand[i].cpus)
 			bitset_set(w.map, i);

@@ -76,6 +76,8 @@ struct tally {
 void tally_add(const struct attempt *a, struct tally *t, uint32_t node);
 /* Is that enough for what is left, gres too? */
 bool tally_enough(const struct attempt *a, const struct tally *t);
+/* Have these nodes the gres that the job wants in all? */
+bool attempt_gres_among(const struct attempt *a, const struct bitset *nodes);
 
 /* Nodes of a set by weight, in classes: those of the lower weights are all
  * taken before any of a higher one. */

@@ -3,12 +3,6 @@
  * See node_view.h: what counts as used on a node, for one request. */
 #include "slurmctld/core/place/node_view.h"
 
-uint64_t node_memory(const struct node *n)
-{
-	return n->real_memory_mb > n->mem_spec_limit_mb ?
-		n->real_memory_mb - n->mem_spec_limit_mb : 0;
-}
-
 uint32_t node_cpus_closed(const struct core *c, const struct node *n, const struct bitset *set, uint32_t first, uint32_t count)
 {
 	uint32_t unit = c->conf->selecttypeparameters & CR_SOCKET && n->cores_per_socket ? n->cores_per_socket : 1, cores = 0;

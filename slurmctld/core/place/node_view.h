@@ -30,8 +30,6 @@ struct core_view {
 	bool bound;                     /* the view shows an offer to a job that must be near its devices */
 	const uint8_t *gpu_of;          /* gpu_cores(), where the request's cores and GPUs must match; else NULL */
 };
-/* Memory that jobs may have of the node. */
-uint64_t node_memory(const struct node *n);
 /* The CPUs of a node that are closed to others by cores, of which `count` stand in the set from `first` on.  With
  * CR_Socket these are whole sockets, also where a job with GPUs has only some of their cores. */
 uint32_t node_cpus_closed(const struct core *c, const struct node *n, const struct bitset *set, uint32_t first, uint32_t count);

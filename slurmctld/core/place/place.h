@@ -36,6 +36,11 @@ static inline uint32_t requirements_set16(uint16_t v)
 	return v == NO_VAL16 || v == INFINITE16 ? 0 : v;
 }
 
+static inline uint32_t requirements_set32(uint32_t v)
+{
+	return v == NO_VAL || v == INFINITE ? 0 : v;
+}
+
 /* What reservations keep from a request, of one node, by gres type: units of what is only
  * counted, and devices by number. */
 struct gres_kept {

@@ -17,11 +17,6 @@
 #include "wire/base/hostlist.h"
 #include "wire/base/words.h"
 
-static uint32_t requirements_set32(uint32_t v)
-{
-	return v == NO_VAL || v == INFINITE ? 0 : v;
-}
-
 /* ---- equal requests ---------------------------------------------------- */
 static uint64_t requirements_mix(uint64_t h, uint64_t v)
 {
@@ -353,6 +348,12 @@ static void request_mem(struct core *c, struct requirements *r)
 	}
 }
 
+/* select/linear knows whole nodes alone, and nothing of sockets and cores. */
+static bool selects_nodes(const struct core *c)
+{
+	return c->conf->selecttype && strstr(c->conf->selecttype, "linear");
+}
+
 static void request_cpus(struct core *c, struct requirements *r)
 {
 	const struct job *j = r->job;
@@ -365,8 +366,8 @@ static void request_cpus(struct core *c, struct requirements *r)
 	if (!r->cpt)
 		r->cpt = 1;
 	r->tpn = requirements_set16(j->rare->ntasks_per_node);
-	r->tps = requirements_set16(j->rare->ntasks_per_socket);
-	r->tpcore = requirements_set16(job_tasks_per_core(c, j));
+	r->tps = selects_nodes(c) ? 0 : requirements_set16(j->rare->ntasks_per_socket);
+	r->tpcore = selects_nodes(c) ? 0 : requirements_set16(job_tasks_per_core(c, j));
 	r->pn_cpus = requirements_set16(j->pn_min_cpus);
 	r->min_cpus = requirements_set32(j->min_cpus);
 	if (!r->min_cpus)
@@ -404,7 +405,7 @@ static void request_share(struct core *c, struct requirements *r)
 
 	r->rows = 1;
 	r->mixes = job_mixes(j, p);
-	if (c->conf->selecttype && strstr(c->conf->selecttype, "linear"))
+	if (selects_nodes(c))
 		r->whole = true;
 	if (part_gives_whole_nodes(p, j))
 		r->whole = true;

@@ -79,6 +79,15 @@ static enum err nodes_of_list(struct step_req *q, const char *expr, bool strict,
 	return E_OK;
 }
 
+/* The job's partition may count none, though the cluster does. */
+static bool has_memory(const struct job_alloc *a)
+{
+	for (uint32_t i = 0; i < a->node_count; i++)
+		if (a->share[i].mem_mb)
+			return true;
+	return false;
+}
+
 static enum err req_init(struct step_req *q, struct err_text *why)
 {
 	const struct job_step_create_request_msg *m = q->msg;
@@ -94,7 +103,7 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 	q->cpus = q->overcommit || q->external ? 0 : m->cpu_count;
 	if (q->cpus == NO_VAL)
 		q->cpus = 0;
-	q->mem_counts = q->c->conf->selecttypeparameters & CR_MEMORY;
+	q->mem_counts = q->c->conf->selecttypeparameters & CR_MEMORY && has_memory(q->alloc);
 	q->mem_mb = q->external || m->pn_min_memory == NO_VAL64 ||
 		m->pn_min_memory == MEM_PER_CPU ? 0 : m->pn_min_memory;
 	q->min_nodes = m->min_nodes == NO_VAL ? 1 : m->min_nodes;

@@ -8,9 +8,12 @@
 
 int64_t window_length_sec(const struct core *c, const struct requirements *r)
 {
-	uint32_t least = r->full_time ? 0 : r->job->rare->time_min_min;
+	int64_t deadline = r->job->rare->deadline;      /* where there is one, it alone shortens the job */
+	uint32_t least = r->full_time || deadline ? 0 : r->job->rare->time_min_min;
 	int64_t m = least && least != NO_VAL ? least : request_limit_min(c, r->job, r->part);
 
+	if (deadline > c->now && (deadline - c->now) / 60 < m)
+		m = (deadline - c->now) / 60;
 	/* who takes turns with others is there so many times as long */
 	if (c->conf->preemptmode & PREEMPT_MODE_GANG && r->part->max_share & ~SHARED_FORCE)
 		m *= r->part->max_share & ~SHARED_FORCE;
@@ -190,15 +193,16 @@ bool window_has_named(const struct core *c, const struct job *j, const struct pa
 {
 	const char *names = job_str(j, JS_RESERVATION), *nodes = job_str(j, JS_REQ_NODES);
 	struct bitset *set;
-	bool has = false;
+	bool has = false, some;
 
 	if (!names || !nodes)
 		return true;
 	set = bitset_new(c->node_count);
 	nodes_parse(c, nodes, set, NULL);
+	some = bitset_count(set) > requirements_set32(j->min_nodes);    /* more than it wants: none of them is required */
 	for (const struct resv *v = c->resv_first; v && !has; v = v->next)
 		has = resv_listed(names, v->name) && resv_leads_to(c, j, v, p) &&
-			(!resv_binds(c, v) || bitset_subset(set, v->nodes));
+			(some || !resv_binds(c, v) || bitset_subset(set, v->nodes));
 	bitset_free(set);
 	if (!has)
 		err_set(why, E_OK, "Problem using reservation");

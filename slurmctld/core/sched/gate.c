@@ -105,7 +105,7 @@ bool sched_holds_place(const struct core *c, const struct job *j)
 {
 	int64_t prio = assoc_min_prio(c, j), age;
 
-	if (assoc_lifts(c, j, QOS_NO_RESERVE))
+	if (assoc_lifts(c, j, QOS_NO_RESERVE) && sched_has_backfill(c))
 		return false;
 	if (!c->conf->schedulerparameters)
 		return j->priority >= prio;

@@ -58,7 +58,8 @@ static uint64_t wanted(const struct core *c, const struct job *j, const char *na
 /* A job in a reservation has licenses of its own, and comes first anyway. */
 static bool takes_part(const struct core *c, const struct job *j)
 {
-	return !job_str(j, JS_RESERVATION) && conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_licenses));
+	return !job_str(j, JS_RESERVATION) && conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_licenses)) &&
+	       sched_has_backfill(c);
 }
 
 /* The job of a claim; NULL: it has started, or waits for something that licenses do not bring nearer. */

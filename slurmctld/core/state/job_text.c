@@ -250,7 +250,7 @@ char *job_tres_asked(struct core *c, const struct job *j)
 		/* All memory of the nodes: as much as the first has. */
 		uint32_t first = bitset_next(j->part->nodes, 0);
 
-		mem = first == UINT32_MAX ? 0 : c->node[first]->real_memory_mb * j->min_nodes;
+		mem = first == UINT32_MAX ? 0 : node_memory(c->node[first]) * j->min_nodes;
 	}
 	gres_asked(c, j, units);
 	mem = mem_per_gres(c, j, units, mem);

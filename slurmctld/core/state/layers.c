@@ -35,12 +35,22 @@ static void layer_add(struct core *c, const struct conf_resource *of, const stru
 	}
 }
 
+static bool is_lowest(const struct core *c, const struct layer *l)
+{
+	for (const struct layer *k = c->layer; k < c->layer + c->layer_count; k++)
+		if (k->of == l->of && k->conf->node_count < l->conf->node_count && bitset_subset(k->nodes, l->nodes))
+			return false;
+	return true;
+}
+
 void layers_build(struct core *c)
 {
 	layers_free(c);
 	for (uint32_t i = 0; i < c->conf->resource_count; i++)
 		for (uint32_t k = 0; k < c->conf->resources[i].layer_count; k++)
 			layer_add(c, &c->conf->resources[i], &c->conf->resources[i].layer[k]);
+	for (uint32_t i = 0; i < c->layer_count; i++)
+		c->layer[i].lowest = is_lowest(c, &c->layer[i]);
 }
 
 /* ---- names ------------------------------------------------------------- */
@@ -97,6 +107,17 @@ char *layers_words(const struct core *c, const char *text)
 
 /* ---- what is in use ---------------------------------------------------- */
 
+/* The layer that a job has units of.  If its nodes were edited since, that is the first which has one of the job's. */
+static const struct layer *layer_held(const struct core *c, const struct license_text *t, const struct bitset *nodes)
+{
+	const struct layer *l = layer_of(c, t);
+
+	for (uint32_t i = 0; !l && nodes && i < c->layer_count; i++)
+		if (same_text(c->layer[i].of->name, t->name, t->len) && bitset_overlap(c->layer[i].nodes, nodes))
+			l = &c->layer[i];
+	return l;
+}
+
 /* Units of the layer in a list of licenses; nodes: of the job that has them, NULL of nobody. */
 static uint64_t units_in(const struct core *c, const char *list, const struct layer *l,
 			 const struct bitset *nodes)
@@ -108,13 +129,18 @@ static uint64_t units_in(const struct core *c, const char *list, const struct la
 		if (!same_text(l->of->name, t.name, t.len))
 			continue;
 		if (!nodes || l->of->mode == CONF_MODE_ONE)
-			n += layer_of(c, &t) == l ? t.count : 0;
+			n += layer_held(c, &t, nodes) == l ? t.count : 0;
 		else if (l->of->mode == CONF_MODE_ALL)
 			n += bitset_overlap(l->nodes, nodes) ? t.count : 0;
 		else
 			n += t.count * bitset_count_and(l->nodes, nodes);
 	}
 	return n;
+}
+
+uint64_t layer_asked(const struct core *c, const char *list, const struct license_text *t)
+{
+	return strchr(list, '|') ? t->count : units_in(c, list, layer_of(c, t), NULL);
 }
 
 static bool is_gone(const struct job *j, const struct without *w)
@@ -178,17 +204,22 @@ static void item_close(const struct core *c, const struct job *j, const struct l
 		       bool empty, struct bitset *set, const struct without *w)
 {
 	const struct layer *first = layer_of(c, t);
+	uint64_t want = first ? layer_asked(c, job_str(j, JS_LICENSES), t) : 0;
 	struct bitset *open, *shut;
 
-	if (!first || (empty && first->of->mode != CONF_MODE_NODES))
+	if (!want || (empty && first->of->mode != CONF_MODE_NODES))
 		return;
 	open = bitset_new(c->node_count);
 	shut = bitset_new(c->node_count);
 	for (uint32_t i = 0; i < c->layer_count; i++) {
 		const struct layer *l = &c->layer[i];
 
-		if (l->of == first->of)
-			bitset_or(layer_left(c, l, j, empty, w) >= t->count ? open : shut, l->nodes);
+		if (l->of != first->of)
+			continue;
+		if (layer_left(c, l, j, empty, w) < want)
+			bitset_or(shut, l->nodes);
+		else if (l->lowest || l->of->mode != CONF_MODE_NODES)
+			bitset_or(open, l->nodes);
 	}
 	bitset_and(set, open);
 	if (first->of->mode != CONF_MODE_ONE)
@@ -233,7 +264,7 @@ const struct layer *layer_taken(const struct core *c, const struct job *j,
 		const struct layer *l = &c->layer[i];
 
 		if (l->of == first->of && bitset_overlap(l->nodes, j->alloc->nodes) &&
-		    layer_left(c, l, j, false, w) >= t->count)
+		    layer_left(c, l, j, false, w) >= layer_asked(c, job_str(j, JS_LICENSES), t))
 			return l;
 	}
 	return first;
@@ -248,8 +279,8 @@ const struct conf_resource *layers_per_node(const struct core *c, const struct j
 	while (license_next(&text, &t)) {
 		const struct layer *l = layer_of(c, &t);
 
-		*each = t.count;
-		if (l && l->of->mode == CONF_MODE_NODES)
+		*each = l ? layer_asked(c, job_str(j, JS_LICENSES), &t) : 0;
+		if (*each && l->of->mode == CONF_MODE_NODES)
 			return l->of;
 	}
 	return NULL;

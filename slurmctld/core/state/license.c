@@ -246,7 +246,7 @@ bool licenses_valid(const struct core *c, const char *text, unsigned allowed)
 {
 	const char *list = text;
 	struct license_text t;
-	uint32_t per_node = 0;
+	const struct layer *per_node = NULL;
 	bool one = is_choice(text);
 
 	if (!licenses_readable(text))
@@ -254,10 +254,14 @@ bool licenses_valid(const struct core *c, const char *text, unsigned allowed)
 	while (license_next(&text, &t)) {
 		const struct layer *l = layer_of(c, &t);
 
-		per_node += l && l->of->mode == CONF_MODE_NODES;
-		if (!l && !one)
-			t.count = count_of(list, t.name, t.len);
-		if (!t.len || (t.nodes && !(l && allowed & LICENSES_OF_NODES)) || per_node > 1)
+		if (l && l->of->mode == CONF_MODE_NODES) {      /* one resource of that mode at most */
+			if (per_node && (per_node != l || one))
+				return false;
+			per_node = l;
+		}
+		if (!one)
+			t.count = l ? layer_asked(c, list, &t) : count_of(list, t.name, t.len);
+		if (!t.len || (t.nodes && !(l && allowed & LICENSES_OF_NODES)))
 			return false;
 		if (t.count > (l ? l->conf->total : licenses_count(c, t.name, t.len)) &&
 		    !(allowed & LICENSES_BEYOND && (l || license_known(c, &t))))

@@ -83,6 +83,7 @@ struct layer {
 	const struct conf_resource *of;
 	const struct conf_layer *conf;
 	struct bitset *nodes;           /* over core->node */
+	bool lowest;                    /* no other layer of its resource lies within it */
 	bool counted;                   /* used is right while core->license_turn is turn */
 	uint64_t turn, used;
 };
@@ -99,6 +100,8 @@ const struct layer *layer_of(const struct core *c, const struct license_text *t)
 /* The one that a job on these nodes has its licenses of; NULL: not of a single one. */
 const struct layer *layer_taken(const struct core *c, const struct job *j,
 				const struct license_text *t, const struct without *w);
+/* What a list asks for of that item's layer: all such items together, unless the list is a choice. */
+uint64_t layer_asked(const struct core *c, const char *list, const struct license_text *t);
 uint64_t layer_used(const struct core *c, const struct layer *l, const struct without *w);
 uint64_t layer_reserved(const struct core *c, const struct layer *l);   /* now */
 /* What the job could have of it; empty: if nothing were in use.  UINT64_MAX: any number. */

@@ -73,6 +73,12 @@ bool node_base_up(const struct node *n)
 	       !(n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL));
 }
 
+uint64_t node_memory(const struct node *n)
+{
+	return n->real_memory_mb > n->mem_spec_limit_mb ?
+		n->real_memory_mb - n->mem_spec_limit_mb : 0;
+}
+
 bool node_usable(const struct node *n)
 {
 	uint32_t base = n->state & NODE_STATE_BASE;

@@ -140,6 +140,8 @@ struct node *node_find(const struct core *c, const char *name);
 struct node *node_find_ever(const struct core *c, const char *name);
 /* May new work start here now (state only)? */
 bool node_usable(const struct node *n);
+/* Memory that jobs may have of the node. */
+uint64_t node_memory(const struct node *n);
 /* While an Epilog runs there no job starts: it may clear up the whole node, or drain it. */
 bool node_in_epilog(const struct core *c, const struct node *n);
 /* The marks of a node that reboots for a job (--reboot); one that does so for an administrator is DOWN. */

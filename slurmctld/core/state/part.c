@@ -392,5 +392,6 @@ uint16_t part_cr_type(const struct core *c, const struct part *p)
 {
 	uint16_t all = c->conf->selecttypeparameters;
 
-	return p && p->cr_type ? (uint16_t)((all & ~(CR_CPU | CR_CORE | CR_SOCKET)) | p->cr_type) : all;
+	/* as slurm.conf(5) has it: only in the place of CR_Core or CR_Socket, with memory or without */
+	return p && p->cr_type && all & (CR_CORE | CR_SOCKET) ? (uint16_t)((all & ~(CR_CORE | CR_SOCKET | CR_MEMORY)) | p->cr_type) : all;
 }

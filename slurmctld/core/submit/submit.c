@@ -208,7 +208,7 @@ static enum err check_request(struct core *c, struct draft *t)
 		rc = array_parse(d->array_inx, c->conf->maxarraysize, &t->array);
 		if (rc != E_OK)
 			return rc;
-		if (t->array->total > (NUMBER(max_array_tasks) ? NUMBER(max_array_tasks) : c->conf->maxarraysize))
+		if (conf_sub_set(c->conf, CONF_SUB(schedulerparameters, max_array_tasks)) && t->array->total > NUMBER(max_array_tasks))
 			return E_INVALID_ARRAY;
 	}
 	if (d->x11 && !(c->conf->prologflags & 0x0010))

@@ -275,7 +275,7 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 	uint32_t least = k->d->time_min != NO_VAL ? k->d->time_min : j->rare->time_min_min;
 	int64_t was;
 
-	if (want != NO_VAL && job_is_running(j) && j->run->preempt_time)        /* its GraceTime runs */
+	if (want != NO_VAL && !job_is_pending(j) && j->run->preempt_time)       /* its GraceTime runs */
 		return E_JOB_FINISHED;
 	if (want == NO_VAL || want == j->time_limit_min)
 		return E_OK;
@@ -350,7 +350,8 @@ static void change_begin(struct core *c, struct job *j, int64_t begin)
 	} else {
 		if (j->eligible_time)
 			j->eligible_time = c->now;
-		if (j->accrue_time)     /* its age begins again, as with a time that is to come */
+		/* its age begins again, as with a time that is to come */
+		if (j->accrue_time > c->now || (j->accrue_time && c->conf->accountingstorageenforce & ENFORCE_LIMITS))
 			j->accrue_time = c->now;
 		if (j->reason == WAIT_TIME)
 			job_reason(c, j, WAIT_NO_REASON, NULL);
@@ -385,7 +386,8 @@ static enum err change_throttle(struct core *c, struct job *j, const struct chan
 	if (inx) {
 		char *text;
 
-		inx[strcspn(inx, "%")] = '\0';
+		for (char *p = strchr(inx, '%'); p; p = strchr(p, '%'))         /* "1-2%1,5-6" */
+			memmove(p, p + strcspn(p, ","), strlen(p + strcspn(p, ",")) + 1);
 		text = n ? mem_printf("%s%%%lu", inx, n) : mem_strdup(inx);
 		job_str_set(head, JS_ARRAY_INX, text);
 		free(text);

@@ -273,6 +273,21 @@ static void node_lost(void)
 	world_end(&w);
 }
 
+static void node_lost_no_kill(void)
+{
+	uint32_t id;
+
+	begin();
+	id = submit_two();
+	job_find(w.c, id)->requeue = 0;
+	job_rare(job_find(w.c, id))->kill_on_node_fail = 0;
+	sched(&w);
+	node_down(w.c, node_find(w.c, "q1"), "lost", &w.out);
+	ok(bases(id) == JOB_RUNNING && !job_find(w.c, id)->run->exit_code && bases(id + 1) == JOB_NODE_FAIL,
+	   "a leader with --no-kill and two nodes outlives the node of another component");
+	world_end(&w);
+}
+
 static void restarted(void)
 {
 	uint32_t run, wait;
@@ -374,6 +389,7 @@ int main(void)
 	orders();
 	too_late();
 	node_lost();
+	node_lost_no_kill();
 	restarted();
 	steps();
 	whole("whole_hetjob");
