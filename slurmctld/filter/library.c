@@ -53,9 +53,10 @@ static int slurm_log(lua_State *l)
 {
 	static const enum log_level levels[] = { LVL_INFO, LVL_VERBOSE, LVL_DEBUG, LVL_DEBUG2,
 						 LVL_DEBUG3, LVL_DEBUG4 };
-	lua_Integer n = luaL_checkinteger(l, 1);
+	bool alone = lua_gettop(l) == 1;        /* a text without a level */
+	lua_Integer n = alone ? 0 : luaL_checkinteger(l, 1);
 
-	script_log(l, levels[n < 0 ? 0 : n > 5 ? 5 : n], luaL_optstring(l, 2, ""));
+	script_log(l, levels[n < 0 ? 0 : n > 5 ? 5 : n], luaL_optstring(l, alone ? 1 : 2, ""));
 	return 0;
 }
 
@@ -279,6 +280,10 @@ void library_open(struct script *s, lua_State *l, const char *cluster)
 		lua_setfield(l, -2, constants[i].name);
 	}
 	errors_set(l);
+	for (int i = 0; i < 2; i++) {   /* for what a script does while it is loaded */
+		lua_newtable(l);
+		lua_setfield(l, -2, i ? "jobs" : "reservations");
+	}
 	for (size_t i = 0; i < sizeof loggers / sizeof *loggers; i++) {
 		lua_pushinteger(l, loggers[i].level);
 		lua_pushcclosure(l, slurm_log_format, 1);

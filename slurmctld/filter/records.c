@@ -48,6 +48,8 @@ static const struct alias aliases[] = {
 	{ "pack_job_id_set", "het_job_id_set", PLAIN, 0 },
 	{ "min_cpus", "num_cpus", PLAIN, 0 },
 	{ "min_nodes", "num_nodes", PLAIN, 0 },
+	{ "total_cpus", "num_cpus", PLAIN, 0 },
+	{ "total_nodes", "num_nodes", PLAIN, 0 },
 	{ "curr_dependency", "dependency", PLAIN, 0 },
 	{ "origin_cluster", "fed_origin_str", PLAIN, 0 },
 	{ "gres_req", "tres_req_str", PLAIN, 0 },
@@ -314,6 +316,8 @@ static int record_index(lua_State *l)
 		texts_push(l, *(const char *const *const *)(member + f->off), n, 0);
 	else if (f && f->codec <= C_flag)
 		number_push(l, wire_load(member + f->off, f->size), f->size, &how);
+	else if (f && f->codec == C_f64)
+		lua_pushnumber(l, *(const double *)(member + f->off));
 	else
 		lua_pushnil(l);
 	return 1;

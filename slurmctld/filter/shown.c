@@ -85,18 +85,27 @@ static void resvs_copy(struct ctld *c, struct request *r, struct script_call *k)
 
 /* ---- the user ----------------------------------------------------------- */
 
+static int by_text(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
 static const char *qos_names(const struct core *c, const struct slurmdb_assoc_rec *a,
 			     struct arena *mem)
 {
-	const char *out = NULL;
+	uint32_t count = a->qos_list_count == NO_VAL ? 0 : a->qos_list_count, n = 0;
+	const char **name = arena_alloc(mem, (count + 1) * sizeof *name), *out = NULL;
 
-	for (uint32_t i = 0; a->qos_list_count != NO_VAL && i < a->qos_list_count; i++) {
+	for (uint32_t i = 0; i < count; i++) {
 		const struct qos *q = a->qos_list[i] ?
 			qos_find(c, (uint32_t)strtoul(a->qos_list[i], NULL, 10)) : NULL;
 
 		if (q)
-			out = arena_printf(mem, "%s%s%s", out ? out : "", out ? "," : "", q->rec->name);
+			name[n++] = q->rec->name;
 	}
+	qsort(name, n, sizeof *name, by_text);
+	for (uint32_t i = 0; i < n; i++)
+		out = arena_printf(mem, "%s%s%s", out ? out : "", out ? "," : "", name[i]);
 	return out;
 }
 
@@ -192,6 +201,8 @@ static void record_copy(const struct ctld *c, const struct job *j, struct script
 	fill_job(c->core, j, SHOW_DETAIL, &m, k->mem);
 	k->record = arena_alloc(k->mem, sizeof *k->record);
 	wire_copy(&job_info_members_desc, k->record, &m, k->mem);
+	k->record->features = arena_strdup(k->mem, job_str(j, JS_FEATURES));    /* clients are shown those that it preferred */
+	k->record->std_out = arena_strdup(k->mem, job_std_out(j));
 	job_more(j, k);
 }
 
@@ -201,7 +212,6 @@ struct script_call *shown_ended(struct ctld *c, const struct job *j, uint32_t st
 
 	k->mem = mem;
 	record_copy(c, j, k);
-	k->record->std_out = arena_strdup(mem, job_std_out(j));
 	if (state == JOB_RESIZING)
 		k->record->job_state |= state;
 	else if (job_is_pending(j))
@@ -238,7 +248,7 @@ struct script_call *shown_new(struct ctld *c, struct request *r, const struct jo
 
 	if (r->frame.header.type == REQUEST_UPDATE_JOB) {
 		j = shown_job(c->core, first);
-		if (!j || !job_may_act(c->core, &ev, j))
+		if (!j || job_is_finished(j) || !job_may_act(c->core, &ev, j))
 			return NULL;            /* the core knows the right words */
 		uid = j->uid;
 	} else if (uid == NO_VAL || uid == AUTH_NOBODY) {

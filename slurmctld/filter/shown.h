@@ -10,7 +10,7 @@
 struct job_desc_msg;
 struct job_script;
 
-/* first: the first job of the request.  NULL: it is about a job that is not there, or not the
+/* first: the first job of the request.  NULL: it is about a job that is not there, has ended, or is not the
  * caller's to change. */
 struct script_call *shown_new(struct ctld *c, struct request *r, const struct job_desc_msg *first);
 /* For jobcomp.lua: a job whose run ends in that state. */

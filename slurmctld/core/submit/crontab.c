@@ -169,10 +169,8 @@ static enum err crontab_update(struct core *c, const struct core_event *ev,
 		assoc_fellows_set(c, &checked);
 		rc = entry_build(c, ev, q, &d[i], &made[i], &why);
 		assoc_fellows_set(c, NULL);
-		if (rc == E_OK && (uint64_t)c->job_count + i + 1 >= c->conf->maxjobcount) {
+		if (rc == E_OK && (rc = submit_room(c, ev, i + 1)) != E_OK)
 			job_free(made[i]);
-			rc = (enum err)EAGAIN;
-		}
 		if (rc == E_OK) {
 			entry_count(&checked, made[i]);
 			continue;
