@@ -85,12 +85,15 @@ static void lineage_set(struct request *r, struct slurmdb_assoc_rec *rec, const 
 		rec->lineage = arena_printf(r->mem, "%s0-%s/", above, rec->user);
 }
 
+/* Under AllowNoDefAcct only a user's first account becomes his default by itself. */
 static bool default_lacks(struct request *r, const struct slurmdb_assoc_rec *rec)
 {
 	struct query q;
 
-	query_begin(&q, r->db, "SELECT count(*) FROM assoc WHERE deleted=0 AND is_def=1 AND user=");
+	query_begin(&q, r->db, "SELECT count(*) FROM assoc WHERE deleted=0 AND user=");
 	query_str(&q, "", rec->user);
+	if (!r->set->allow_no_def_acct)
+		query_add(&q, " AND is_def=1");
 	query_str(&q, " AND cluster=", rec->cluster);
 	return !query_value(&q, 1);
 }
@@ -103,8 +106,9 @@ static enum err made_tell(struct request *r, const struct slurmdb_assoc_rec *rec
 
 	if (!assoc_whole(r, rec, &whole))
 		return E_FAIL;
-	/* root comes with a new cluster, whose QOS are often given next */
-	if (whole.user && r->type != DBD_ADD_CLUSTERS)
+	/* Root comes with a new cluster, whose QOS are often given next.  Since 23.11 only sacctmgr load and the like send
+	 * lists, which have to bring back whatever a dump has. */
+	if (whole.user && r->type != DBD_ADD_CLUSTERS && (r->type == DBD_ADD_USERS_COND || wire_version_in(r->version, UNTIL(23_02))))
 		assoc_default_qos_check(r, &whole, &lost);
 	if (lost.text)
 		return E_NO_REMOVE_DEFAULT_QOS;

@@ -270,7 +270,7 @@ bool limits_change(struct query *q, const struct limit *t, const void *rec, cons
 		} else if (t->kind == LIMIT_REAL) {
 			double v = *real_of(t, rec);
 
-			if (v == NO_VAL)
+			if (v == NO_VAL || (v <= 0 && !strcmp(t->column, "limit_factor")))
 				continue;
 			if (v == INFINITE && !strcmp(t->column, "usage_factor"))
 				v = 1;  /* a QOS always has a usage factor */

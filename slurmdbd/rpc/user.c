@@ -84,6 +84,7 @@ enum err user_get(struct request *r)
 	struct slurmdb_assoc_cond ac = c->assoc_cond;
 	bool defs = assoc_cond_flags(&ac) & ASSOCCOND_ONLY_DEFS;
 	bool assocs = c->with_assocs || defs, wckeys = c->with_wckeys || defs;
+	struct slurmdb_user_cond narrowed = *c;
 	struct slurmdb_wckey_cond wc;
 	struct slurmdb_wckey_rec *w = NULL;
 	struct assoc_list l = { 0 };
@@ -118,7 +119,9 @@ enum err user_get(struct request *r)
 	if (c->with_coords)
 		coords = coords_all(r);
 	query_begin(&q, r->db, "SELECT deleted, name, admin_level FROM user u WHERE 1");
-	user_cond_add(&q, r, c);
+	narrowed.assoc_cond.cluster_list = ac.cluster_list;
+	narrowed.assoc_cond.cluster_list_count = ac.cluster_list_count;
+	user_cond_add(&q, r, &narrowed);
 	if (r->set->hide & PRIVATE_USERS && !who_is_operator(r))
 		query_str(&q, " AND u.name=", r->s->user);
 	query_add(&q, " ORDER BY name");

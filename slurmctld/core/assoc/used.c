@@ -373,10 +373,25 @@ static void charge_linger(struct core *c, struct job *j)
 	charge_count(c, j, true);
 }
 
+/* A waiting job whose association is gone takes the one that its user, account and partition have now. */
+static void assoc_replace(struct core *c, struct job *j)
+{
+	const struct assoc *a;
+
+	if (!c->accounts || !j->assoc_id || !job_is_pending(j) || assoc_find(c, j->assoc_id))
+		return;
+	a = assoc_of_user(c, j->uid, job_str(j, JS_ACCOUNT), j->part ? j->part->name : NULL);
+	if (!a)
+		return;
+	j->assoc_id = a->rec->id;
+	job_touch(c, j);
+}
+
 void assoc_job_follow(struct core *c, struct job *j)
 {
 	int64_t counted = 0, accrued = j->accrue_time;
 
+	assoc_replace(c, j);
 	if (c->started)
 		assoc_job_age(c, j);
 	if (j->accrue_time != accrued)
@@ -465,6 +480,7 @@ void assoc_recount(struct core *c)
 			continue;
 		if (!j->assoc_id && (a = assoc_of_user(c, j->uid, job_str(j, JS_ACCOUNT), NULL)))
 			j->assoc_id = a->rec->id;       /* it came before the database did */
+		assoc_replace(c, j);
 		if (c->started && age_limit_lifted(c, j)) {
 			j->accrue_time = j->eligible_time;
 			job_dirty(c, j);
