@@ -152,15 +152,16 @@ enum err ports_check(const struct core *c, const struct job_desc_msg *d)
  * stock refuses a job that never asked for ports; here it has all of them.) */
 static uint32_t ports_by_job(const struct job *j, const struct placement *p, uint32_t exist)
 {
-	uint32_t most = 0;
+	uint32_t most = 0, each = requirements_set16(j->rare->ntasks_per_node), all = requirements_set32(j->num_tasks);
+	bool by_tasks = j->bitflags & JOB_NTASKS_SET || each || requirements_set16(j->rare->ntasks_per_tres);
 
 	if (j->rare->resv_port_cnt != NO_VAL16)
 		return j->rare->resv_port_cnt;
 	if (j->rare->overcommit == 1)
-		most = (j->num_tasks + p->node_count - 1) / p->node_count;
+		most = each ? each : ((all ? all : p->total_cpus) + p->node_count - 1) / p->node_count;
 	for (uint32_t i = 0; i < p->node_count && j->rare->overcommit != 1; i++) {
 		const struct job_share *s = &p->share[i];
-		uint32_t n = 2 * (uint32_t)(j->bitflags & JOB_NTASKS_SET ? s->tasks : s->cpus);
+		uint32_t n = 2 * (uint32_t)(by_tasks ? s->tasks : s->cpus);
 
 		most = n > most ? n : most;
 	}

@@ -421,11 +421,22 @@ static void client_close(struct client *c)
 	c->stream = NULL;
 }
 
-/* Its answer has been read when it closes. */
+static void on_last_words(struct bufferevent *b, void *arg)
+{
+	(void)b;
+	client_close(arg);
+}
+
+/* The socket is closed behind the answer: a second MPI program in that task fails, and does not wait. */
 static void do_finalize(struct client *c, const char *text)
 {
+	bufferevent_data_cb words;
+	bufferevent_event_cb gone;
+
 	(void)text;
 	c->begun = false;
+	bufferevent_getcb(c->stream, &words, NULL, &gone, NULL);
+	bufferevent_setcb(c->stream, words, on_last_words, gone, c);
 	ANSWER(c, c->version == 1 ? "finalize_ack" : "finalize-response", "rc", "0");
 }
 

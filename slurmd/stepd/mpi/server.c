@@ -120,6 +120,10 @@ static void *abort_main(void *arg)
 	wire_init(&job_step_kill_msg_desc, &m);
 	m.step_id = v->step->id;
 	m.step_id.step_het_comp = NO_VAL;
+	if (v->step->job_id != v->step->id.job_id) {    /* the leader stands for all components */
+		m.step_id.job_id = v->step->job_id;
+		m.step_id.sluid = 0;
+	}
 	/* since 26.05 the other ranks have KillWait to save their work */
 	m.signal = wire_version_in(v->step->release, SINCE(26_05)) ? WSIG_TERM_KILL : SIGKILL;
 	m.flags = o->tell && !o->status ? KILL_NO_SIG_FAIL : 0;
