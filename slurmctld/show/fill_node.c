@@ -64,7 +64,7 @@ static bool shows_numbers(const struct core *c, const struct node *n, uint32_t g
 		return false;
 	if (SHARING_HAS_IDX >> v & 1 && streq(c->gres_name[g], "gpu"))
 		for (uint32_t k = 0; k < c->gres_type_count; k++)
-			if (conf_gres_shared(c->gres_name[k]))
+			if (conf_gres_shared(c->gres_name[k]) && n->gres[k].total)
 				return true;
 	for (uint32_t i = 0; d && i < d->rec_count; i++)
 		if (streq(d->rec[i].name, c->gres_name[g]) &&

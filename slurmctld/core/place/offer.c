@@ -113,6 +113,25 @@ struct offers *offers_new(struct core *c, struct requirements *r)
 
 /* ---- what is free ------------------------------------------------------ */
 
+static uint64_t units_join(const struct offer_gres *x, uint64_t a, uint64_t b)
+{
+	return x->of_one ? most64(a, b) : a + b;
+}
+
+/* The units near that socket are not to be had. */
+static void socket_strike(const struct node *n, struct offer_gres *x, uint32_t socket)
+{
+	uint64_t rest = x->any;
+
+	if (!x->of_one)
+		x->units -= least64(x->units, x->near[socket]);
+	x->near[socket] = 0;
+	for (uint32_t k = 0; x->of_one && k < n->sockets; k++)
+		rest = most64(rest, x->near[k]);
+	if (x->of_one)
+		x->units = least64(x->units, rest);
+}
+
 static void offer_places(const struct core *c, const struct offers *of, const struct node *n,
 			 const struct gres_view *v, uint32_t i, bool alone, struct offer_gres *x)
 {
@@ -135,14 +154,17 @@ static void offer_places(const struct core *c, const struct offers *of, const st
 			x->parts = true;
 			x->tasks = split ? x->tasks + tasks : most64(x->tasks, tasks);
 		}
-		if (shared && v->live && !gres_may_split(c, n, p->type))
+		x->of_one = shared && !gres_may_split(c, n, p->type);
+		if (x->of_one && v->live)
 			x->most = most64(x->most, units);
-		sum += units;
+		if (x->of_one)
+			units = least64(units, x->units);
+		sum = units_join(x, sum, units);
 		if (!gres_has_sockets(n, p))
-			x->any += units;
+			x->any = units_join(x, x->any, units);
 		else
 			for (uint32_t k = 0; k < n->sockets; k++)
-				x->near[k] += gres_near(n, p, k) ? units : 0;
+				x->near[k] = units_join(x, x->near[k], gres_near(n, p, k) ? units : 0);
 	}
 	if (!x->placed) {
 		x->any = x->units;
@@ -185,12 +207,9 @@ static bool offer_units(struct core *c, const struct offers *of, const struct re
 	x->units = gres_free(c, n, of->type[i], &v->gres);
 	offer_places(c, of, n, &v->gres, i, r->job->bitflags & GRES_ONE_TASK_PER_SHARING, x);
 	offer_by_socket(n, g->socket, bound, o, x);
-	for (uint32_t k = 0; bound && k < n->sockets; k++) {
-		if (o->sock[k])
-			continue;
-		x->units -= least64(x->units, x->near[k]);
-		x->near[k] = 0;
-	}
+	for (uint32_t k = 0; bound && k < n->sockets; k++)
+		if (!o->sock[k])
+			socket_strike(n, x, k);
 	if (!x->placed)
 		least = most64(least, g->socket);
 	return x->units >= least;
@@ -559,17 +578,15 @@ static uint64_t units_found(struct fitting *f, uint32_t t, struct offer_gres *x,
 		if (near_counts(f) && per)
 			here = least64(here, f->o->sock[k] * f->per_core / per);
 		if (g->socket > x->any + here || !(x->any + here)) {
-			if (g->socket > x->any + here || f->bound) {
-				x->units -= least64(x->units, x->near[k]);
-				x->near[k] = 0;
-			}
+			if (g->socket > x->any + here || f->bound)
+				socket_strike(f->n, x, k);
 			if (f->rest->first)
 				cores_drop(f, k, &f->cores, least);
 		}
 		f->left += f->o->sock[k];
 		if (near_counts(f) && !f->o->sock[k])
 			continue;
-		sum += here;
+		sum = units_join(x, sum, here);
 		if ((!enough && here) || x->any) {
 			f->needed[k] = true;
 			++*needed;

@@ -14,6 +14,7 @@ struct offer_gres {
 	uint64_t *near;                 /* those near each */
 	uint64_t tasks;                 /* parts of devices: tasks that find theirs on one device */
 	bool parts;
+	bool of_one;                    /* parts that have to be of one device: those of several places do not add up */
 	bool placed;                    /* they are devices, and not only a number */
 };
 

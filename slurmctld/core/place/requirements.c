@@ -542,8 +542,8 @@ static void request_per_gpu(const struct core *c, struct requirements *r)
 static enum err request_gpus(struct core *c, struct requirements *r, struct err_text *why)
 {
 	uint32_t per = r->job->rare->ntasks_per_tres, gpu = UINT32_MAX;
-	uint64_t job = 0, node = 0;
-	bool named = false;
+	uint64_t job = 0, node = 0, nodes = 0;
+	bool named = false, untyped = false;
 
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
 		const struct gres_need *g = r->gres ? &r->gres[t] : NULL;
@@ -556,10 +556,15 @@ static enum err request_gpus(struct core *c, struct requirements *r, struct err_
 			named = true;
 			job += g->job;
 			node += g->node;
+			untyped |= t == gpu;
+			if (g->node && (g->job + g->node - 1) / g->node > nodes)
+				nodes = (g->job + g->node - 1) / g->node;
 		}
 	}
-	if (job && node && (job + node - 1) / node > r->min_nodes)
-		r->min_nodes = (uint32_t)((job + node - 1) / node);
+	if (untyped && node)            /* else what is said of one type says nothing of another */
+		nodes = (job + node - 1) / node;
+	if (nodes > r->min_nodes)
+		r->min_nodes = (uint32_t)nodes;
 	if (named || !requirements_set16((uint16_t)per) || !r->tasks || gpu == UINT32_MAX)
 		return E_OK;
 	if (r->tasks % per)

@@ -71,10 +71,23 @@ void feature_str_set(struct job *j, enum job_string which, const char *expr)
 	free(text);
 }
 
-/* Raise `units` to the amounts in `other`.  All types of a gres name are compared, and replaced, together. */
+/* Does one of the two have units of that type's name without a type? */
+static bool either_untyped(const struct core *c, uint32_t t, const uint64_t *a, const uint64_t *b)
+{
+	for (uint32_t k = 0; k < c->gres_type_count; k++)
+		if ((a[k] || b[k]) && gres_same_name(c, k, t) && gres_is_bare(c, k))
+			return true;
+	return false;
+}
+
+/* Raise `units` to the amounts in `other`, type by type.  Where one has no type, all of the name are compared, and replaced, together. */
 static void gres_raise(const struct core *c, uint64_t *units, const uint64_t *other)
 {
 	for (uint32_t t = 0; t < c->gres_type_count; t++) {
+		if (other[t] && !either_untyped(c, t, units, other)) {
+			units[t] = other[t] > units[t] ? other[t] : units[t];
+			continue;
+		}
 		if (!other[t] || gres_sum(c, t, other) <= gres_sum(c, t, units))
 			continue;
 		for (uint32_t k = 0; k < c->gres_type_count; k++)
