@@ -225,6 +225,24 @@ static enum err registrations_count(struct roll *r)
 	return query_end(&q);
 }
 
+struct node_away {
+	struct adding all;
+	struct resv *in;                /* the reservation that has had the node longest meanwhile, or NULL */
+	int64_t held;                   /* for so many seconds */
+};
+
+/* What a reservation holds is counted as that. */
+static void away_add(uint32_t tres, uint64_t count, void *arg)
+{
+	const struct node_away *a = arg;
+	struct adding rest = a->all;
+
+	if (a->in && tally_of(&a->in->has, tres, false))
+		rest.secs -= a->held;
+	if (rest.secs > 0)
+		add_one(tres, count, &rest);
+}
+
 static enum err nodes_count(struct roll *r)
 {
 	int64_t end = r->start + r->hours * HOUR;
@@ -247,14 +265,15 @@ static enum err nodes_count(struct roll *r)
 			struct hour *o = &r->hour[h];
 			int64_t from = later(query_col(&q, 1), o->start),
 				to = earlier(query_col(&q, 2), o->end);
-			int64_t held = 0;
+			struct node_away a = { { &o->has, planned ? PDOWN : DOWN, to - from, 0, false }, NULL, 0 };
 
-			for (uint32_t i = 0; i < r->resvs && to > from; i++)
-				if (resv_has_node(&r->resv[i], query_text(&q, 0)))
-					held = later(held, common(from, to, r->resv[i].start,
-								  r->resv[i].end));
-			add_text(&o->has, query_text(&q, 3), planned ? PDOWN : DOWN,
-				 to - from - held, 0, false);
+			for (struct resv *v = r->resv; v < r->resv + r->resvs && to > from; v++)
+				if (!(v->flags & RESV_IGNORE_JOBS) && common(from, to, v->start, v->end) > a.held &&
+				    resv_has_node(v, query_text(&q, 0))) {
+					a.in = v;
+					a.held = common(from, to, v->start, v->end);
+				}
+			tres_each(query_text(&q, 3), away_add, &a);
 		}
 	}
 	return query_end(&q);

@@ -153,7 +153,8 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 	c->reboot_due |= new_state & NODE_STATE_REBOOT_REQUESTED && old & NODE_STATE_NO_RESPOND;
 	actions_expire(n);
 	trigger_node(c, n, old);
-	if (node_lasting(old) != node_lasting(new_state) || node_is_emptied(old) != node_is_emptied(new_state))
+	if (node_lasting(old) != node_lasting(new_state) || node_is_emptied(old) != node_is_emptied(new_state) ||
+	    (n->record_lost && (old ^ new_state) & NODE_STATE_MAINT))   /* the accounts count it otherwise from now on */
 		node_dirty(c, n);
 	else
 		node_touch(c, n);
