@@ -143,6 +143,8 @@ struct conf_downnodes {
 	uint32_t state;         /* NODE_STATE_* | flags */
 };
 
+enum { CONF_NO_SUSPEND_PROGRAM = 1, CONF_NO_RESUME_PROGRAM = 2 };
+
 /* PowerAction= line (26.05). */
 struct conf_power_action {
 	char *name, *program;
@@ -311,7 +313,7 @@ struct conf {
 	uint32_t downnodes_count;
 	struct conf_power_action *power_actions;
 	uint32_t power_action_count;
-	bool resume_missing;            /* slurmctld has not found the file of ResumeProgram */
+	uint8_t power_missing;          /* CONF_NO_*: files that slurmctld has not found */
 	bool have_cgroup_conf, have_gres_conf, have_mpi_conf;
 	const char *gres_autodetect;    /* AutoDetect= of gres.conf for all nodes, or NULL */
 	bool gpu_lines;                 /* gres.conf names GPUs of the first node; a dynamic node's own conf has no other */

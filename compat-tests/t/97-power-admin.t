@@ -108,6 +108,8 @@ def enough():
     same((t.get("JobState"), t.get("Reason") if new else "MaxPoweredUpNodes"), ("PENDING", "MaxPoweredUpNodes"),
          "and says for what")
     run(f"scancel {j}", c=C)
+    if VER >= (26, 5):
+        check("srun -I -p normal -w c2 true", c=C, rc=1, out=None, err=rx("Max powered up nodes reached"))
     boot("c1")
 
 

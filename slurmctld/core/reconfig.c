@@ -261,8 +261,10 @@ static void parts_add(struct core *c, bool quiet)
 	for (uint32_t i = 0; i < c->conf->part_count; i++) {
 		const struct conf_part *cp = &c->conf->parts[i];
 
-		if (!part_find(c, cp->name) && !(quiet && part_was_deleted(c, cp)))
-			part_from_conf(c, part_new(c, cp->name), cp);
+		if (part_find(c, cp->name) || (quiet && part_was_deleted(c, cp)))
+			continue;
+		part_from_conf(c, part_new(c, cp->name), cp);
+		core_row_gone(c, TAB_PART, name_key(cp->name));         /* it may say that scontrol has deleted one of that name */
 	}
 }
 

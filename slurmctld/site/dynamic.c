@@ -187,20 +187,20 @@ static void kept_lines_join(const char *state_dir, struct conf **conf)
 	free(lines);
 }
 
-/* Nodes that nobody could wake are not to be powered down. */
-static void resume_check(struct conf *conf, struct conf_problems *problems)
+/* Nodes that nobody could switch off, or wake, are not to be taken for powered down. */
+static void power_program_check(struct conf *conf, const char *key, const char *name, uint8_t mark, struct conf_problems *problems)
 {
-	const struct conf_power_action *a = conf_power_action(conf, conf->resumeprogram);
-	const char *program = a ? a->program : conf->resumeprogram;
+	const struct conf_power_action *a = conf_power_action(conf, name);
+	const char *program = a ? a->program : name;
 	char *first;
 
-	if (!program || *program != '/' || !access(program, X_OK))
+	if (!program || *program != '/' || (a && !a->on_slurmctld) || !access(program, X_OK))
 		return;
 	first = mem_printf("%.*s", (int)strcspn(program, " "), program);
-	conf->resume_missing = access(first, X_OK) < 0;
-	if (conf->resume_missing)
-		conf_problem_add(problems, false, conf->path, 0, "ResumeProgram %s: %s: idle nodes are not powered down", first,
-				 strerror(errno));
+	if (access(first, X_OK)) {
+		conf->power_missing |= mark;
+		conf_problem_add(problems, false, conf->path, 0, "%s %s: %s: idle nodes are not powered down", key, first, strerror(errno));
+	}
 	free(first);
 }
 
@@ -218,7 +218,8 @@ enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf 
 	}
 	config_files_check(*out, problems);
 	kept_lines_join(state_dir, out);
-	resume_check(*out, problems);
+	power_program_check(*out, "SuspendProgram", (*out)->suspendprogram, CONF_NO_SUSPEND_PROGRAM, problems);
+	power_program_check(*out, "ResumeProgram", (*out)->resumeprogram, CONF_NO_RESUME_PROGRAM, problems);
 	return E_OK;
 }
 
@@ -228,7 +229,7 @@ enum err dynamic_conf_again(const struct conf *conf, struct conf **out, struct e
 	if (!*out)
 		return E_FAIL;
 	kept_lines_join(conf->statesavelocation, out);
-	(*out)->resume_missing = conf->resume_missing;
+	(*out)->power_missing = conf->power_missing;
 	return E_OK;
 }
 
@@ -245,7 +246,7 @@ struct conf *dynamic_conf_more(struct conf *conf, const char *lines)
 	old = lines_read(conf);
 	all = mem_printf("%s%s", old, lines);
 	lines_join(all, &more);
-	more->resume_missing = conf->resume_missing;
+	more->power_missing = conf->power_missing;
 	free(all);
 	free(old);
 	return more;

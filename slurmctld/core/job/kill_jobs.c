@@ -185,10 +185,10 @@ static bool kill_jobs_wanted(struct sweep *s, const struct job *j,
 	if (het_is_part(j) && s->leader == j->rare->het_job_id)
 		return false;
 	if (het_is_part(j) && (job_is_pending(j) || het_is_whole(s->c))) {
-		if (id)
-			kill_jobs_answer(s, &own, j->id, E_NOT_WHOLE_HET_JOB, job_is_pending(j) ?
-					 "Het job component cannot be signalled while pending" :
-					 "slurm.conf whole_hetjob is set");
+		kill_jobs_answer(s, &own, j->id, E_NOT_WHOLE_HET_JOB, !id ? NULL :
+				 job_is_pending(j) ?
+				 "Het job component cannot be signalled while pending" :
+				 "slurm.conf whole_hetjob is set");
 		return false;
 	}
 	if (!job_may_act(s->c, s->ev, j)) {

@@ -26,6 +26,13 @@ static enum power_deed deed_of(const struct update_node_msg *m)
 	return m->node_state & NODE_STATE_POWER_DOWN ? DEED_DOWN : DEED_UP;
 }
 
+static bool has_program(const struct core *c, const struct update_node_msg *m)
+{
+	uint8_t missing = deed_of(m) == DEED_UP ? CONF_NO_RESUME_PROGRAM : CONF_NO_SUSPEND_PROGRAM;
+
+	return power_action_valid(c, deed_of(m), m->power_action_name) && (m->power_action_name || !(c->conf->power_missing & missing));
+}
+
 static bool change_allowed(const struct core *c, const struct node *n, const struct update_node_msg *m)
 {
 	uint32_t base = base_of(n), want = m->node_state;
@@ -54,7 +61,7 @@ static bool change_allowed(const struct core *c, const struct node *n, const str
 		return n->state & NODE_STATE_REBOOT_REQUESTED;
 	default:
 		if (power_change_known(want))
-			return power_action_valid(c, deed_of(m), m->power_action_name);
+			return has_program(c, m);
 		return want == n->state;
 	}
 }
@@ -62,7 +69,7 @@ static bool change_allowed(const struct core *c, const struct node *n, const str
 /* What clients of a release know of it. */
 static enum err change_refusal(const struct core *c, const struct update_node_msg *m, enum wire_version client)
 {
-	if (m->node_state & (NODE_STATE_POWER_UP | NODE_STATE_POWER_DOWN) && !power_action_valid(c, deed_of(m), m->power_action_name) &&
+	if (m->node_state & (NODE_STATE_POWER_UP | NODE_STATE_POWER_DOWN) && !has_program(c, m) &&
 	    wire_version_in(client, SINCE(26_05)))
 		return E_INVALID_POWER_ACTION;
 	return wire_version_in(client, SINCE(25_11)) ? E_INVALID_NODE_STATE_TRANSITION :

@@ -156,6 +156,7 @@ static enum err nodes_wanted(const struct core *c, const struct part *p, const c
 	struct bitset *some = bitset_new(c->node_count);
 	struct arena mem = { 0 };
 	enum err rc = E_OK;
+	bool fewer = false;
 
 	if (*text != '+' && *text != '-')
 		rc = node_names_parse(c, text, next, sets, why);
@@ -170,6 +171,7 @@ static enum err nodes_wanted(const struct core *c, const struct part *p, const c
 			(void)nodes_parse(c, one + 1, some, NULL);      /* a node that is gone is out already */
 			rc = E_OK;
 		}
+		fewer |= *one == '-';
 		if (*one == '+')
 			bitset_or(next, some);
 		else
@@ -177,6 +179,8 @@ static enum err nodes_wanted(const struct core *c, const struct part *p, const c
 		if (*text && *text != '+' && *text != '-')
 			rc = E_INVALID_NODE_NAME;
 	}
+	if (fewer)      /* a set would bring back what was taken out of it */
+		strbuf_fini(sets);
 	arena_fini(&mem);
 	bitset_free(some);
 	return rc;

@@ -432,7 +432,7 @@ static void try_rest(struct look *l, struct node *n)
 	if (!power_suspendable(n) || !power_action_for(l->c, n, DEED_DOWN))
 		return;
 	if (!(n->state & NODE_STATE_POWER_DOWN)) {
-		if (!n->last_busy || limit == INFINITE || limit == NO_VAL || !n->can_resume || l->c->conf->resume_missing ||
+		if (!n->last_busy || limit == INFINITE || limit == NO_VAL || !n->can_resume || l->c->conf->power_missing ||
 		    n->state & NODE_STATE_POWERED_DOWN ||
 		    bitset_test(l->keep, n->index) || state_excluded(l->c, n))
 			return;
@@ -559,6 +559,14 @@ void power_exc_recover(struct core *c, enum power_exclusion which, const char *t
 		set(&c->power.exc[which], text);
 }
 
+/* Where programs for one way are lacking: can the node still get where its marks say that it goes? */
+static bool order_stands(const struct core *c, const struct node *n)
+{
+	bool wanted = n->state & (NODE_STATE_POWER_UP | NODE_STATE_POWERING_UP) || (n->run_jobs && n->state & NODE_STATE_POWERED_DOWN);
+
+	return power_action_for(c, n, wanted ? DEED_UP : DEED_DOWN);
+}
+
 void power_setup(struct core *c)
 {
 	bool enabled = power_enabled(c);
@@ -571,7 +579,7 @@ void power_setup(struct core *c)
 			node_touch(c, n);
 		n->can_resume = enabled;
 		/* Nobody would ever wake it. */
-		if (!power_by_order(c) && n->state & POWER_STATES && !(n->conf->state & POWER_STATES) && !node_boots_for_job(n))
+		if (!enabled && n->state & POWER_STATES && !(n->conf->state & POWER_STATES) && !node_boots_for_job(n) && !order_stands(c, n))
 			node_move(c, n, n->state & ~(uint32_t)POWER_STATES);
 	}
 }

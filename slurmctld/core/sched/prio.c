@@ -183,7 +183,7 @@ static double factor_age(const struct core *c, const struct job *j)
 	else if (!j->accrue_time && c->accounts && c->accounts->limits_aging)
 		return 0;
 	if (max <= 0)
-		return j->accrue_time != 0;
+		return j->accrue_time || c->conf->priorityflags & ACCRUE_ALWAYS;
 	if (c->now <= since)
 		return 0;
 	return (double)(c->now - since) >= max ? 1 : (double)(c->now - since) / max;

@@ -265,9 +265,11 @@ void node_gres_faults(const struct core *c, const struct node *n, const struct g
 		      const uint64_t *enough, char *why, size_t size)
 {
 	for (uint32_t t = 0; !*why && t < c->gres_type_count; t++) {
-		uint64_t want = gres_name_units(c, n, t), found = gres_told_units(rec, count, c->gres_name[t]);
+		uint64_t want = gres_name_units(c, n, t), found = gres_told_units(rec, count, c->gres_name[t]), does = 0;
 
-		if (found < want && (!enough || found < gres_sum(c, t, enough)))
+		for (uint32_t k = 0; enough && k < c->gres_type_count; k++)
+			does += streq(c->gres_name[k], c->gres_name[t]) ? enough[k] : 0;
+		if (found < want && (!enough || found < does))
 			snprintf(why, size, "gres/%s count reported lower than configured "
 				 "(%llu < %llu)", c->gres_name[t], (unsigned long long)found,
 				 (unsigned long long)want);

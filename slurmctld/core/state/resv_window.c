@@ -129,3 +129,18 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 	}
 	return a;
 }
+
+void resv_shorten(const struct core *c, struct job *j)
+{
+	const struct resv *own = resv_of_job(c, j);
+
+	for (const struct resv *r = c->resv_first; r; r = r->next) {
+		int64_t until = (resv_start(c, r) - c->now) / 60;
+
+		if (resv_goes_over(own, r) || until <= 0 || until >= j->time_limit_min || !r->nodes ||
+		    !j->alloc || !bitset_overlap(r->nodes, j->alloc->nodes))
+			continue;
+		j->time_limit_min = (uint32_t)until > j->rare->time_min_min ? (uint32_t)until :
+			j->rare->time_min_min;
+	}
+}
