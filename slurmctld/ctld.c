@@ -192,6 +192,8 @@ enum err ctld_reconfigure(struct ctld *c, struct err_text *why)
 		log_error("the key is not taken up: %s", keys.text);
 	sackds_tell(c);
 	jobcomp_follow(c);
+	if (c->core)
+		run_jobcomp_claim(c);
 	services_follow(c);
 	log_info("reconfigured from %s", conf->path);
 	anew_follow(c, !plugins);
@@ -410,6 +412,7 @@ static enum err start_core(struct ctld *c, bool waited, struct err_text *why)
 	c->core->took_over = c->index > 0;
 	c->core->control_index = c->index;
 	jobcomp_follow(c);
+	run_jobcomp_claim(c);
 	core_start(c->core, now, &eff);
 	c->started = now;
 	c->active = true;

@@ -105,8 +105,14 @@ void run_jobcomp(struct ctld *c, const char *line)
 	k->path = mem_strdup(c->conf->jobcomploc ? c->conf->jobcomploc
 						 : "/var/log/slurm_jobcomp.log");
 	k->mode = c->conf->privatedata & PRIVATE_JOBS ? 0600 : 0644;
-	k->line = mem_printf("%s\n", line);
+	k->line = line ? mem_printf("%s\n", line) : mem_strdup("");
 	pool_submit(c->slow, &k->work);
+}
+
+void run_jobcomp_claim(struct ctld *c)
+{
+	if (c->conf->jobcomptype && strstr(c->conf->jobcomptype, "filetxt"))
+		run_jobcomp(c, NULL);
 }
 
 /* ---- groups ------------------------------------------------------------ */

@@ -553,6 +553,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 			mail_requeued(c, j, record_state_back(j), out);
 		jobcomp_note(c, j, by_exit ? base : record_state_back(j), out);
 	}
+	j->reason_prev = WAIT_NO_REASON;
 	job_run(j)->restart_cnt++;      /* by it epilogs know that the job comes again */
 	if (ran)
 		run_clean(c, j, message, unheard, out);

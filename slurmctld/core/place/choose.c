@@ -150,13 +150,13 @@ static uint32_t cpus_to_take(const struct attempt *a, uint32_t i)
 	uint32_t least = r->pn_cpus > r->unit_cpus ? r->pn_cpus : r->unit_cpus;
 	int64_t left = a->rem_max;
 
+	if (r->must_tasks && r->must_tasks[i]) {
+		uint32_t want = (r->overcommit && !job_str(r->job, JS_TRES_PER_TASK) ? 1 : r->must_tasks[i]) * r->cpt;
+
+		return want > cpus && !r->overcommit ? 0 : want < cpus && !r->whole ? want : cpus;
+	}
 	if (r->whole)
 		return cpus;
-	if (r->must_tasks && r->must_tasks[i]) {
-		uint32_t want = r->must_tasks[i] * r->cpt;
-
-		return want > cpus && !r->overcommit ? 0 : want < cpus ? want : cpus;
-	}
 	if (r->cr_type & CR_SOCKET)
 		each *= n->cores_per_socket;
 	if (each < r->unit_cpus)

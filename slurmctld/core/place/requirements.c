@@ -225,8 +225,7 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 		if (e && !j->id)        /* once it is accepted, a node that has gone is avoided anyway */
 			return e;
 		if (r->must && bitset_overlap(exc, r->must))
-			return err_set(why, E_INVALID_NODE_NAME, "%s",
-				       err_str(E_INVALID_NODE_NAME));
+			return j->id ? E_INVALID_NODE_NAME : err_set(why, E_INVALID_NODE_NAME, "%s", err_str(E_INVALID_NODE_NAME));
 		bitset_and_not(cand, exc);
 	}
 	if (c->had_external_nodes && !(j->bitflags & EXTERNAL_JOB))     /* no slurmd is there */
