@@ -141,7 +141,7 @@ static void layer_nodes(struct yread *r, const yaml_node_t *n, struct parse *p,
 			bitset_set(set, at);
 	}
 	text = hostlist_compress((const char *const *)names, count);
-	if (!strchr(l->nodes, '{'))     /* one of a feature keeps its name when nodes come and go */
+	if (!strchr(l->nodes, '{'))     /* a layer of a feature keeps its name when nodes come and go */
 		l->nodes = arena_strdup(r->mem, text);
 	free(text);
 	l->node_index = arena_alloc(r->mem, (bitset_count(set) + 1) * sizeof(*l->node_index));

@@ -264,7 +264,7 @@ static void parts_add(struct core *c, bool quiet)
 		if (part_find(c, cp->name) || (quiet && part_was_deleted(c, cp)))
 			continue;
 		part_from_conf(c, part_new(c, cp->name), cp);
-		core_row_gone(c, TAB_PART, name_key(cp->name));         /* it may say that scontrol has deleted one of that name */
+		core_row_gone(c, TAB_PART, name_key(cp->name));         /* an old row may mark this name as deleted */
 	}
 }
 

@@ -231,7 +231,7 @@ struct node_away {
 	int64_t held;                   /* for so many seconds */
 };
 
-/* What a reservation holds is counted as that. */
+/* Resources that a reservation holds are counted with the reservation. */
 static void away_add(uint32_t tres, uint64_t count, void *arg)
 {
 	const struct node_away *a = arg;

@@ -356,7 +356,7 @@ static bool depend_known(struct core *c, const struct cond *d)
 /* A task may wait for another of its array. */
 static bool names_itself(struct core *c, const struct job *j, const struct cond *d)
 {
-	if (!j->id)             /* it is being submitted */
+	if (!j->id)             /* the job is being submitted */
 		return d->job_id == c->next_job_id && !depend_known(c, d);
 	if (j->array_job_id == d->job_id && d->task != NO_VAL && d->task != INFINITE)
 		return job_find_task(c, d->job_id, d->task) == j;

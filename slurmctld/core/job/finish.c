@@ -590,7 +590,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_per_gpu_forget(j);
 	job_part_first(c, j);
 	job_memory_follow(c, j);
-	if (resized)            /* it asks for its whole size again */
+	if (resized)            /* the job asks for its whole size again */
 		job_note_tres(c, j);
 	job_tres_complete(c, j);
 	assoc_time_follow(c, j);

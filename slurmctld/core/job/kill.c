@@ -465,7 +465,7 @@ void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *o
 	job_run(j)->suspend_time = c->now;
 	if (for_good) {
 		j->bitflags |= JOB_STOPPED_FOR_GOOD;
-		c->gang_gen = c->placer->holders_gen - 1;       /* who waits for his turn may have it now */
+		c->gang_gen = c->placer->holders_gen - 1;       /* a job that waits for its turn may run now */
 		j->priority = 0;
 	}
 	tell_suspend(c, j, SUSPEND_JOB, for_good, j->alloc->nodes, out);

@@ -485,7 +485,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	j->bitflags &= ~JOB_PREFER_MET;
 	j->bitflags |= JOB_WAS_RUNNING | (streq(job_features_had(c, j), job_str(j, JS_FEATURES)) ? 0 : JOB_PREFER_MET);
 	job_reason(c, j, WAIT_NO_REASON, NULL);
-	j->alloc->shares = job_shares(j);       /* the record of the start tells it */
+	j->alloc->shares = job_shares(j);       /* for the record that job_move() writes */
 	job_move(c, j, JOB_RUNNING);
 	alloc_charge(c, j);
 	manager_choose(c, j, out);

@@ -84,7 +84,7 @@ void node_job_fail(struct core *c, struct job *j, const struct node *n, bool van
 void node_job_lost(struct core *c, struct job *j, const struct node *n, struct effects *out)
 {
 	job_tell_node_fail(c, j, n, out);
-	/* It does not go on if its script was yet to start on this node. */
+	/* The job does not go on if its script was yet to start on this node. */
 	if (outlives_a_node(j) && !(j->batch && !het_is_part(j) && !j->run->launched && job_batch_node(c, j) == n->index)) {
 		struct bitset *gone = bitset_new(c->node_count);
 

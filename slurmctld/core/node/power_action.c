@@ -47,7 +47,7 @@ static void run_here(struct core *c, const struct conf_power_action *a, const st
 
 	if (a) {
 		argv = conf_power_argv(a->program, names, o->features, &out->mem);
-	} else {                /* a path may have blanks: who runs it finds out */
+	} else {                /* a path may have blanks: site/programs.c tells them from arguments */
 		argv = arena_zalloc(&out->mem, 4 * sizeof(*argv));
 		argv[0] = arena_strdup(&out->mem, usual_name(c, o->deed));
 		argv[1] = names;

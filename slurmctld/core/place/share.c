@@ -121,7 +121,7 @@ const struct bitset *share_view(struct core *c, const struct requirements *r, co
 	links_foreach(i, s, n) {
 		const struct job *k = s->link[i].job;
 
-		if (job_base(k) == JOB_SUSPENDED && k->bitflags & JOB_STOPPED_FOR_GOOD)         /* its cores are free meanwhile */
+		if (job_base(k) == JOB_SUSPENDED && k->bitflags & JOB_STOPPED_FOR_GOOD)         /* the job's cores are free meanwhile */
 			continue;
 		if (job_shares(k) && !(r->sharer_key && k->alloc->open_to == r->sharer_key) && !gone_in_trial(s, k->alloc))
 			add_job(s, r, k, s->link[i].share);

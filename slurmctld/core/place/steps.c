@@ -79,7 +79,7 @@ static enum err nodes_of_list(struct step_req *q, const char *expr, bool strict,
 	return E_OK;
 }
 
-/* The job's partition may count none, though the cluster does. */
+/* The job's partition may count no memory, though the cluster does. */
 static bool has_memory(const struct job_alloc *a)
 {
 	for (uint32_t i = 0; i < a->node_count; i++)

@@ -8,7 +8,7 @@
 
 int64_t window_length_sec(const struct core *c, const struct requirements *r)
 {
-	int64_t deadline = r->job->rare->deadline;      /* where there is one, it alone shortens the job */
+	int64_t deadline = r->job->rare->deadline;      /* beside a deadline --time-min does not count */
 	uint32_t least = r->full_time || deadline ? 0 : r->job->rare->time_min_min;
 	int64_t m = least && least != NO_VAL ? least : request_limit_min(c, r->job, r->part);
 
@@ -199,7 +199,7 @@ bool window_has_named(const struct core *c, const struct job *j, const struct pa
 		return true;
 	set = bitset_new(c->node_count);
 	nodes_parse(c, nodes, set, NULL);
-	some = bitset_count(set) > requirements_set32(j->min_nodes);    /* more than it wants: none of them is required */
+	some = bitset_count(set) > requirements_set32(j->min_nodes);    /* more nodes than the job wants: none is required */
 	for (const struct resv *v = c->resv_first; v && !has; v = v->next)
 		has = resv_listed(names, v->name) && resv_leads_to(c, j, v, p) &&
 			(some || !resv_binds(c, v) || bitset_subset(set, v->nodes));

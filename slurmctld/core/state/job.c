@@ -204,7 +204,7 @@ static bool reason_has_plan(uint32_t reason)
 
 void job_reason_note(struct job *j)
 {
-	if (job_is_running(j) || job_base(j) == JOB_SUSPENDED)  /* it waits for nothing */
+	if (job_is_running(j) || job_base(j) == JOB_SUSPENDED)  /* such a job waits for nothing */
 		return;
 	if (j->reason != WAIT_NO_REASON && j->reason != WAIT_PRIORITY && j->reason != WAIT_RESOURCES)
 		j->reason_prev = j->reason;

@@ -154,7 +154,7 @@ void node_move(struct core *c, struct node *n, uint32_t new_state)
 	actions_expire(n);
 	trigger_node(c, n, old);
 	if (node_lasting(old) != node_lasting(new_state) || node_is_emptied(old) != node_is_emptied(new_state) ||
-	    (n->record_lost && (old ^ new_state) & NODE_STATE_MAINT))   /* the accounts count it otherwise from now on */
+	    (n->record_lost && (old ^ new_state) & NODE_STATE_MAINT))   /* reports leave out events with MAINT */
 		node_dirty(c, n);
 	else
 		node_touch(c, n);

@@ -350,7 +350,7 @@ static void change_begin(struct core *c, struct job *j, int64_t begin)
 	} else {
 		if (j->eligible_time)
 			j->eligible_time = c->now;
-		/* its age begins again, as with a time that is to come */
+		/* the job's age begins again, as with a time that is to come */
 		if (j->accrue_time > c->now || (j->accrue_time && c->conf->accountingstorageenforce & ENFORCE_LIMITS))
 			j->accrue_time = c->now;
 		if (j->reason == WAIT_TIME)

@@ -345,7 +345,7 @@ static bool ldom_list(const struct place *p, const char *entry, cpu_set_t *set)
 	return true;
 }
 
-/* Of a map: a 0 in front does not make it octal. */
+/* A number of a map is not octal for a 0 in front. */
 static unsigned long map_number(const char *entry)
 {
 	return strtoul(entry, NULL, strncmp(entry, "0x", 2) ? 10 : 16);
