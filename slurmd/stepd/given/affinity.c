@@ -13,6 +13,7 @@
 
 #include "auth/cred.h"
 #include "slurmd/site/cpu_order.h"
+#include "conf/suboptions.h"
 #include "slurmd/stepd/given/bind.h"
 #include "slurmd/stepd/given/layout.h"
 #include "slurmd/stepd/step.h"
@@ -300,6 +301,15 @@ static enum err bind_by_layout(struct step *s, const struct place *p, struct err
 	return e;
 }
 
+/* salloc's shell may roam since 25.11.  Here it stays bound where the site names its CPUs, or wants their speed set. */
+static bool shell_roams(const struct step *s)
+{
+	bool wanted = (s->cpu_bind && *s->cpu_bind) || conf_sub_set(s->conf, CONF_SUB(launchparameters, interactive_step_set_cpu_freq));
+
+	return s->id.step_id == STEP_INTERACTIVE && wire_version_in(s->release, SINCE(25_11)) &&
+	       (s->cpu_bind_type & CPU_BIND_NONE || !wanted);
+}
+
 static enum err affinity_decide(struct step *s, const struct place *p, struct err_text *why)
 {
 	uint32_t cpt = s->cpus_per_task ? s->cpus_per_task : 1;
@@ -307,8 +317,7 @@ static enum err affinity_decide(struct step *s, const struct place *p, struct er
 
 	if (wire_version_in(s->release, UNTIL(24_11)))
 		modes |= CPU_BIND_RANK;
-	/* salloc's shell may roam, since 25.11. */
-	if (s->id.step_id == STEP_INTERACTIVE && wire_version_in(s->release, SINCE(25_11))) {
+	if (shell_roams(s)) {
 		s->cpu_bind_type = CPU_BIND_NONE;
 		s->cpu_bind = NULL;
 		return E_OK;
