@@ -513,7 +513,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		 struct effects *out)
 {
 	bool ran = job_is_running(j) || job_base(j) == JOB_SUSPENDED;
-	bool finished = job_is_finished(j), unheard = j->state & JOB_CONFIGURING, resized = j->run->resize_time;
+	bool finished = job_is_finished(j), unheard = j->state & JOB_CONFIGURING;
 	int64_t submit_time = record_new_time(c, j);    /* while it is known when the job last became smaller */
 	uint32_t keep = flags & (JOB_SPECIAL_EXIT | JOB_EXPEDITING);
 	uint32_t base = flags & JOB_STATE_BASE;
@@ -590,8 +590,6 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_per_gpu_forget(j);
 	job_part_first(c, j);
 	job_memory_follow(c, j);
-	if (resized)            /* the job asks for its whole size again */
-		job_note_tres(c, j);
 	job_tres_complete(c, j);
 	assoc_time_follow(c, j);
 	job_dirty(c, j);
