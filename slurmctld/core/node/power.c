@@ -35,7 +35,7 @@ static bool power_enabled(const struct core *c)
 	return power_action_valid(c, DEED_DOWN, NULL) && power_action_valid(c, DEED_UP, NULL);
 }
 
-/* An order needs a program for its own way alone. */
+/* Can any order be served?  One to power down needs no ResumeProgram, and the reverse. */
 static bool power_by_order(const struct core *c)
 {
 	return power_action_valid(c, DEED_DOWN, NULL) || power_action_valid(c, DEED_UP, NULL) || c->conf->power_action_count;

@@ -40,7 +40,7 @@ static bool ring_weight(const struct cells *w, const struct topo_unit *u, uint32
 	return true;
 }
 
-/* Of a job with several segments it is not known what each has to bring. */
+/* Do the neighbours from `at` on have the job's gres?  Not asked for a job with segments: a segment's part is not known. */
 static bool ring_has_gres(const struct cells *w, const struct topo_unit *u, uint32_t at)
 {
 	if (!w->a->of || w->segments > 1)

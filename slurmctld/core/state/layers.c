@@ -138,9 +138,18 @@ static uint64_t units_in(const struct core *c, const char *list, const struct la
 	return n;
 }
 
+/* Items that name no nodes, as all of a job's, are of one layer if they are of one name: no layer is searched for them. */
 uint64_t layer_asked(const struct core *c, const char *list, const struct license_text *t)
 {
-	return strchr(list, '|') ? t->count : units_in(c, list, layer_of(c, t), NULL);
+	struct license_text o;
+	uint64_t n = 0;
+
+	if (strchr(list, '|'))
+		return t->count;
+	while (license_next(&list, &o))
+		if (o.len == t->len && !strncmp(o.name, t->name, o.len) && ((!o.nodes && !t->nodes) || layer_of(c, &o) == layer_of(c, t)))
+			n += o.count;
+	return n;
 }
 
 static bool is_gone(const struct job *j, const struct without *w)
@@ -257,14 +266,16 @@ const struct layer *layer_taken(const struct core *c, const struct job *j,
 				const struct license_text *t, const struct without *w)
 {
 	const struct layer *first = layer_of(c, t);
+	uint64_t want;
 
 	if (!first || first->of->mode != CONF_MODE_ONE || !j->alloc)
 		return NULL;
+	want = layer_asked(c, job_str(j, JS_LICENSES), t);
 	for (uint32_t i = 0; i < c->layer_count; i++) {
 		const struct layer *l = &c->layer[i];
 
 		if (l->of == first->of && bitset_overlap(l->nodes, j->alloc->nodes) &&
-		    layer_left(c, l, j, false, w) >= layer_asked(c, job_str(j, JS_LICENSES), t))
+		    layer_left(c, l, j, false, w) >= want)
 			return l;
 	}
 	return first;

@@ -260,7 +260,7 @@ char *node_devices_word(const struct core *c, const struct node *n, uint32_t t, 
 const char *gres_away_word(enum gres_away away);
 void node_gres_free(struct node *n);
 /* Why a node that tells these may not be used, as stock has it: fewer than configured.  `enough` (or NULL) has
- * counts that do in any case. */
+ * counts with which the node is accepted, even if they are below its totals. */
 void node_gres_faults(const struct core *c, const struct node *n, const struct gres_conf_rec *rec, uint32_t count,
 		      const uint64_t *enough, char *why, size_t size);
 /* Give away or take back what a job has of a type. */

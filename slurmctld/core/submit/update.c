@@ -275,7 +275,7 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 	uint32_t least = k->d->time_min != NO_VAL ? k->d->time_min : j->rare->time_min_min;
 	int64_t was;
 
-	if (want != NO_VAL && !job_is_pending(j) && j->run->preempt_time)       /* its GraceTime runs */
+	if (want != NO_VAL && !job_is_pending(j) && j->run->preempt_time)       /* the job's GraceTime runs */
 		return E_JOB_FINISHED;
 	if (want == NO_VAL || want == j->time_limit_min)
 		return E_OK;
