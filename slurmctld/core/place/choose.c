@@ -370,7 +370,7 @@ static void choose_least_loaded(struct attempt *a)
 
 	bitset_foreach(i, a->c->placer->looked) {
 		const struct node *n = a->c->node[i];
-		uint64_t idle = a->cand[i].cpus && n->cpus > n->cpus_alloc ? ((uint64_t)(n->cpus - n->cpus_alloc) << 32) / n->cpus : 0;
+		uint64_t idle = a->cand[i].cpus ? ((uint64_t)a->cand[i].idle << 32) / n->cpus : 0;
 
 		if (a->cand[i].cpus && !bitset_test(a->taken, i))
 			v[count++] = (struct loaded){ attempt_weight(a, i), idle, i };

@@ -84,6 +84,8 @@ static bool node_config_fits(const struct requirements *r, const struct node *n)
 	if (r->tmp_disk > n->tmp_disk_mb || r->cfg_sockets > n->sockets ||
 	    r->cfg_cores > n->cores_per_socket || r->use_threads > n->threads)
 		return false;
+	if (r->tps > n->cores_per_socket * node_tpc(n) || (!r->tpcore && r->use_threads > node_tpc(n)))
+		return false;
 	if (!r->mem_counts && !r->mem_by_gres && r->mem > n->real_memory_mb)    /* nobody counts it, but it is there */
 		return false;
 	if (r->tpcore && (r->tpcore * r->cpt + n->threads - 1) / n->threads > n->cores)
@@ -124,17 +126,34 @@ static uint32_t socket_for_tasks(const struct requirements *r, uint32_t tpc, uin
 	return f < most ? f : most;
 }
 
+/* CR_Socket wants every core of a socket, unless the job shares cores or itself leaves some to the system. */
+static bool needs_whole_sockets(const struct requirements *r)
+{
+	return r->cr_type & CR_SOCKET && !r->share && !(r->whole && r->job->rare->core_spec != NO_VAL16);
+}
+
+uint32_t cores_idle(const struct requirements *r, const struct node *n, const struct core_view *v)
+{
+	uint32_t cores = 0;
+
+	for (uint32_t s = 0; s < n->sockets; s++) {
+		uint32_t f = socket_free(v, n, s);
+
+		cores += needs_whole_sockets(r) && f < n->cores_per_socket ? 0 : socket_limited(r, n, v, s, f);
+	}
+	return cores;
+}
+
 /* Cores still to be had, socket limits applied. */
 static uint32_t free_cores(const struct requirements *r, const struct node *n,
 			   const struct core_view *v, uint32_t tpc, uint32_t *task_limit)
 {
 	uint32_t total = 0, sockets = 0, tasks = 0, for_tasks = 0;
-	bool whole_sockets = r->cr_type & CR_SOCKET;
 
 	for (uint32_t s = 0; s < n->sockets; s++) {
 		uint32_t f = socket_free(v, n, s);
 
-		if (whole_sockets && f < n->cores_per_socket && !r->share)
+		if (needs_whole_sockets(r) && f < n->cores_per_socket)
 			f = 0;
 		f = socket_limited(r, n, v, s, f);
 		if (f < (r->cfg_cores ? r->cfg_cores : 1))
@@ -161,7 +180,7 @@ void cores_open(const struct requirements *r, const struct node *n, const struct
 	for (uint32_t s = 0; s < n->sockets; s++) {
 		uint32_t free = socket_free(v, n, s), left, skip = cps - free;
 
-		if (r->cr_type & CR_SOCKET && free < cps && !r->share)
+		if (needs_whole_sockets(r) && free < cps)
 			free = 0;
 		free = socket_limited(r, n, v, s, free);
 		left = free < (r->cfg_cores ? r->cfg_cores : 1) ? 0 : free < most ? free : most;
@@ -282,7 +301,7 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 	if (r->max_cpus_node != INFINITE) {
 		uint32_t used = part_cores_used(v, 0, n->cores) * node_tpc(n);
 
-		if (used >= r->max_cpus_node || (r->whole && cpus > r->max_cpus_node))
+		if (used >= r->max_cpus_node || (r->whole && cores * node_tpc(n) > r->max_cpus_node))
 			return 0;
 		if (cpus > r->max_cpus_node - used) {
 			uint32_t all = tasks;
@@ -375,7 +394,7 @@ static uint32_t pick_tasks(const struct requirements *r, const struct core_view 
 
 	for (uint32_t s = 0; s < n->sockets && got < cores; s++) {
 		uint32_t cpus = socket_free(v, n, s) * tpc;
-		uint32_t left = (cpus - cpus % r->cpt + tpc - 1) / tpc, k;
+		uint32_t left = (cpus_taken(r, tpc, cpus - cpus % r->cpt) + tpc - 1) / tpc, k;
 
 		while (left-- && got < cores &&
 		       (k = core_next(v, n, s, taken, off)) != UINT32_MAX) {
@@ -444,18 +463,22 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 	struct requirements by_tasks;
 	struct bitset *used;
 
-	if (r->tps || r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn) ||
-	    !(r->cr_type & (CR_CORE | CR_SOCKET)))
+	if ((r->tps && !r->tpn) || r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn))
 		return NULL;
-	by_tasks = *r;          /* MaxCPUsPerNode says how many it gets, and must not push a task over the edge of a socket */
+	by_tasks = *r;          /* MaxCPUsPerNode and memory say how many it gets, and must not push a task over the edge of a socket */
 	by_tasks.max_cpus_node = INFINITE;
+	by_tasks.mem_counts = false;
 	left = (cpus_taken(r, tpc, cores_avail(&by_tasks, n, v)) + tpc - 1) / tpc;
 	used = bitset_new(n->cores);
-	for (uint32_t k = 0; k < n->cores; k++) {
-		if (bitset_test(v->used, k) || !left)
+	for (uint32_t k = 0, here = 0; k < n->cores; k++) {
+		if (k % n->cores_per_socket == 0)
+			here = socket_for_tasks(r, tpc, n->cores_per_socket);
+		if (bitset_test(v->used, k) || !left || !here) {
 			bitset_set(used, k);
-		else
+		} else {
 			left--;
+			here--;
+		}
 	}
 	return used;
 }

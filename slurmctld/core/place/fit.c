@@ -112,6 +112,7 @@ static bool node_see(struct core *c, const struct requirements *r, enum fit_view
 	node_view(c, r, n, view, &v);
 	k->cpus = cores_avail(r, n, &v);
 	k->tasks = UINT32_MAX;
+	k->idle = r->lln ? cores_idle(r, n, &v) * node_tpc(n) : 0;
 	if (of) {
 		of->node[i] = k->cpus ? offer_new(c, of, r, n, &v, k->cpus) : NULL;
 		k->cpus = of->node[i] ? of->node[i]->cpus : 0;

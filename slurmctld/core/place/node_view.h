@@ -37,6 +37,8 @@ void node_view(struct core *c, const struct requirements *r, const struct node *
 	       enum fit_view view, struct core_view *v);
 /* fit.c: may this user's job go there, whoever runs there now? */
 bool fit_node_open(struct core *c, const struct requirements *r, const struct node *n);
+/* Cores of the node that are free for the request, whatever its tasks and its memory. */
+uint32_t cores_idle(const struct requirements *r, const struct node *n, const struct core_view *v);
 /* CPUs of the node that the request could use; 0: none. */
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v);
 /* Take cores for so many CPUs: bits in taken from off on.  CPUs charged. */

@@ -132,6 +132,7 @@ struct cand {
 	uint32_t cpus;          /* usable for this job; 0: not this node */
 	uint32_t cap;           /* what the choice will take of it */
 	uint32_t tasks;         /* gres' limit on tasks, UINT32_MAX none */
+	uint32_t idle;          /* LLN: CPUs of the cores that are free for this job */
 	uint32_t last;          /* all from this one to that see the same, for the first of them */
 };
 
