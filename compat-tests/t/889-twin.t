@@ -16,12 +16,12 @@ from sltest import REL, STOCK, TOP, like, main, same  # noqa: E402
 # limit 1800
 
 
-MENDED = f"{TOP}/compat-tests/twin.d/mended"
+SCENES = {"26.05": "mended", "22.05": "older"}
 
 
 def twin() -> None:
     said = subprocess.run([f"{TOP}/compat-tests/twin", f"--release={REL}", f"--beside={REL if STOCK else 'ours'}",
-                           *([f"--play={MENDED}", "--jobs=4"] if REL == "26.05" else []),      # they are of that release
+                           *([f"--play={TOP}/compat-tests/twin.d/{SCENES[REL]}", "--jobs=4"] if REL in SCENES else []),
                            "--area=depend,arrays", "--seed=1", "--count=15", "--seconds=20"], capture_output=True, text=True)
     same(said.returncode, 0, "nothing differs that is not in twin.d/known.py", said.stdout, said.stderr)
     like(said.stdout, r"arrays: 15 commands", "all commands were typed")

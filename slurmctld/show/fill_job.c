@@ -555,6 +555,8 @@ static int64_t jobs_fill(const struct core *c, const void *object, uint16_t flag
 
 	if (m->state_reason == FAIL_SIGNAL && HAS_NO_FAIL_SIGNAL >> v & 1)
 		m->state_reason = FAIL_LAUNCH;
+	if (m->state_reason > WAIT_RESV_DELETED && !m->state_desc && wire_version_in(v, UNTIL(24_05)))  /* else shown as a number */
+		m->state_desc = job_reason_text(m->state_reason);
 	fill_gres_spelling((const char **[]){ &m->cpus_per_tres, &m->mem_per_tres, &m->tres_per_job, &m->tres_per_node,
 					      &m->tres_per_socket, &m->tres_per_task, NULL }, v, mem);
 	return expires;

@@ -43,6 +43,15 @@ struct assoc_list {
 /* Associations that meet c, with what they inherit; by cluster and lineage. */
 enum err assoc_load(struct request *r, const struct slurmdb_assoc_cond *c, struct assoc_list *out);
 
+/* What assoc_place() has learnt of one cluster.  Begins as zeros; mem is the caller's to end. */
+struct assoc_places {
+	struct arena mem;
+	const char **lineage;   /* of all, in order; NULL: not read yet */
+	uint32_t count, asked;
+};
+/* The `lft` that clients before 23.11 are told of an association; 0 for NULL. */
+uint32_t assoc_place(struct request *r, struct assoc_places *all, const char *cluster, const char *lineage);
+
 /* One association by its parts (user and partition "" for none), as it is in the
  * database, without what it inherits; false: there is none. */
 bool assoc_row(struct request *r, const char *cluster, const char *acct, const char *user,

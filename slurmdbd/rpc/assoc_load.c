@@ -296,6 +296,45 @@ static void places_set(struct request *r, struct assoc_list *out, uint32_t from,
 	query_end(&q);
 }
 
+static void places_read(struct request *r, struct assoc_places *all, const char *cluster)
+{
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT count(*) OVER (), lineage FROM assoc WHERE cluster=");
+	query_str(&q, "", cluster);
+	query_add(&q, " ORDER BY lineage");
+	while (query_next(&q)) {
+		if (!all->lineage)
+			all->lineage = arena_alloc(&all->mem, (size_t)query_col(&q, 0) * sizeof(*all->lineage));
+		all->lineage[all->count++] = arena_strdup(&all->mem, query_text(&q, 1));
+	}
+	query_end(&q);
+}
+
+uint32_t assoc_place(struct request *r, struct assoc_places *all, const char *cluster, const char *lineage)
+{
+	struct slurmdb_assoc_rec one = { .lineage = lineage, .cluster = cluster };
+	uint32_t low = 0;
+
+	if (!lineage)
+		return 0;
+	if (++all->asked <= FEW) {
+		place_set(r, &one);
+		return one.lft;
+	}
+	if (!all->lineage)
+		places_read(r, all, cluster);
+	for (uint32_t high = all->count; low < high; ) {
+		uint32_t mid = low + (high - low) / 2;
+
+		if (strcmp(all->lineage[mid], lineage) <= 0)
+			low = mid + 1;
+		else
+			high = mid;
+	}
+	return 2 * low;
+}
+
 enum err assoc_load(struct request *r, const struct slurmdb_assoc_cond *c, struct assoc_list *out)
 {
 	uint32_t flags = assoc_cond_flags(c);

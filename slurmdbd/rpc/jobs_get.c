@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "slurmdbd/rpc/assoc.h"
 #include "slurmdbd/rpc/jobs.h"
 #include "slurmdbd/store/usage.h"
 #include "wire/base/hostlist.h"
@@ -24,6 +25,7 @@ struct pass {
 	char **nodes; /* asked for (sacct -N), expanded and sorted; NULL: any */
 	uint32_t node_count;
 	int64_t last_job, together; /* the id before; of one array or het job */
+	struct assoc_places places;
 };
 
 /* ---- steps ------------------------------------------------------------- */
@@ -309,6 +311,8 @@ static enum err pass_run(struct pass *p, bool own)
 		if (job.state != JOB_RESIZING) /* the latest is still to come */
 			p->last_job = job.jobid;
 		job.cluster = p->cluster;
+		if (wire_dbd_has_places(p->r->version))
+			job.lft = assoc_place(p->r, &p->places, p->cluster, job.lineage);
 		over = job.end;
 		job_times(p, &job, query_col(&q, 0));
 		if (p->with_steps)
@@ -316,6 +320,7 @@ static enum err pass_run(struct pass *p, bool own)
 		go_on = answer_add(p->r, &slurmdb_job_rec_desc, &job);
 	}
 	arena_fini(&p->mem);
+	arena_fini(&p->places.mem);
 	return query_end(&q);
 }
 

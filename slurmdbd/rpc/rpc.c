@@ -89,12 +89,20 @@ void answer_drop(struct request *r)
 	spool_clear(r->spool);
 }
 
+/* Clients before these codes print "Unknown error" for them. */
+static uint32_t rc_known(const struct request *r, uint32_t rc)
+{
+	if (rc == E_NO_REMOVE_DEFAULT_QOS && wire_version_in(r->version, UNTIL(23_11)))
+		return E_INVALID_QOS;
+	return rc == E_COORD_NO_INCREASE_JOB_LIMIT && wire_version_in(r->version, UNTIL(24_05)) ? E_ACCESS_DENIED : rc;
+}
+
 static void answer_rc(struct request *r, uint32_t rc)
 {
 	struct slurm_persist_rc_msg m;
 
 	wire_init(&slurm_persist_rc_msg_desc, &m);
-	m.rc = rc;
+	m.rc = rc_known(r, rc);
 	m.comment = r->comment;
 	m.ret_info = r->type;
 	answer_body(r, DBD_RC, &m);

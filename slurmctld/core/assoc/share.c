@@ -114,6 +114,18 @@ static void assoc_forget(const struct core *c, struct assoc *a)
 	below_forget(c, a);
 }
 
+static void qos_usage_set(struct core *c, uint32_t id, long double raw)
+{
+	struct qos *q = qos_find(c, id);
+
+	if (!q)
+		return;
+	if (raw == 0)
+		sum_decay(c, &q->sum, 0);
+	q->sum.raw = raw;
+	q->sum.dirty = true;
+}
+
 void rpc_usage_set(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct accounting_update_msg *m = ev->body;
@@ -129,16 +141,10 @@ void rpc_usage_set(struct core *c, const struct core_event *ev, struct effects *
 			if (a)
 				assoc_forget(c, a);
 		}
-		for (uint32_t k = 0; o->type == CHANGE_QOS_USAGE && k < o->qos_usage_count; k++) {
-			struct qos *q = qos_find(c, o->qos_usage[k].object.id);
-
-			if (!q)
-				continue;
-			if (o->qos_usage[k].usage.usage_raw == 0)
-				sum_decay(c, &q->sum, 0);
-			q->sum.raw = o->qos_usage[k].usage.usage_raw;
-			q->sum.dirty = true;
-		}
+		for (uint32_t k = 0; o->type == CHANGE_QOS_USAGE && k < o->qos_usage_count; k++)
+			qos_usage_set(c, o->qos_usage[k].object.id, o->qos_usage[k].usage.usage_raw);
+		for (uint32_t k = 0; o->type == CHANGE_QOS_USAGE && k < o->qos_unused_count; k++)       /* before 23.11 */
+			qos_usage_set(c, o->qos_unused[k].id, 0);
 	}
 	c->share_at = c->now;           /* the sums are saved with their time */
 	(void)share_run(c, out);

@@ -201,7 +201,7 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 	if (sum)
 		job_str_set(j, JS_TRES_PER_JOB, sum);
 	free(sum);
-	if (d->cpus_per_task != NO_VAL16)
+	if (d->cpus_per_task != NO_VAL16 || (d->tres_per_task && j->bitflags & JOB_CPUS_SET))   /* srun ends if the two differ */
 		update_cpus_in_text(j);
 	return E_OK;
 }

@@ -37,15 +37,17 @@ const char *gres_bind_word(const char *bind, const char *name, bool *verbose)
 }
 
 /* The number behind "per_task:" and the like; false: it is another word.  srun of 22.05 puts the type
- * of GPU before the number: "per_task:a100:1". */
+ * of GPU before the number, and may name several: "per_task:a100:1,v100:1". */
 static bool word_number(const char *w, const char *with, uint32_t *n)
 {
 	size_t len = strlen(with), type;
 
 	if (strncasecmp(w, with, len))
 		return false;
-	type = strcspn(w + len, ":,+");
-	*n = (uint32_t)strtoul(w + len + (w[len + type] == ':' ? type + 1 : 0), NULL, 10);
+	for (w += len, *n = 0; *w && *w != '+'; w += strcspn(w, ",+"), w += *w == ',') {
+		type = strcspn(w, ":,+");
+		*n += (uint32_t)strtoul(w + (w[type] == ':' ? type + 1 : 0), NULL, 10);
+	}
 	return true;
 }
 
