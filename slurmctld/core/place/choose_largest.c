@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * The last resort of the choice of nodes: those with the most CPUs, or GPUs, whatever their weight and order.  A job
+ * The last resort of the choice of nodes: those with the most CPUs, or gres, whatever their weight and order.  A job
  * that may not have more nodes can start on these when leaving out the smaller ones did not help; stock makes it wait.
  * Changes nothing but scratch space. */
 #include <stdlib.h>
@@ -59,6 +59,12 @@ static bool holds_job(const struct requirements *r, uint32_t unit, bool one_leaf
 	return t->kind == CONF_TOPO_BLOCK && unit < t->base_count && !r->segment && !r->must_tasks;
 }
 
+/* What an offer has of the gres that may be short in all. */
+static uint64_t devices_of(const struct offer *o)
+{
+	return o->fed ? o->fed : o->gpus;
+}
+
 /* The nodes of `from` (NULL: all) that are still to be had, largest first.  Returns their number. */
 static uint32_t by_size(const struct attempt *a, const struct bitset *from, const uint32_t *cpus, bool by_gpus, struct weighed *v)
 {
@@ -66,7 +72,7 @@ static uint32_t by_size(const struct attempt *a, const struct bitset *from, cons
 
 	bitset_foreach(i, from ? from : a->c->placer->looked)
 		if (cpus[i] && !bitset_test(a->taken, i))
-			v[n++] = (struct weighed){ ~((by_gpus ? (uint64_t)a->of->node[i]->gpus << 32 : 0) | cpus[i]), i };
+			v[n++] = (struct weighed){ ~((by_gpus ? devices_of(a->of->node[i]) << 32 : 0) | cpus[i]), i };
 	qsort(v, n, sizeof(*v), weighed_cmp);
 	return n;
 }

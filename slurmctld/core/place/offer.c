@@ -304,6 +304,8 @@ static bool offer_limits(const struct core *c, const struct offers *of,
 	if (is_gpu(c, of->type[i])) {
 		o->gpus += (uint32_t)x->units;
 		o->close += (uint32_t)least64(near, x->most ? x->most : near);
+	} else if (g->task) {
+		o->fed = (uint16_t)least64(x->units / g->task, o->fed ? o->fed : UINT16_MAX);
 	}
 	return true;
 }
@@ -481,6 +483,8 @@ static void tasks_there(struct fitting *f)
 		f->most = fit < f->least ? 0 : fit < f->most ? fit : f->most;
 	if (r->tasks && r->tasks < f->most)
 		f->most = r->tasks;
+	if (f->o->fed)
+		f->most = (uint32_t)least64(f->most, most64(f->o->fed, f->least));
 	if (f->rest->tasks)
 		f->most = (uint32_t)least64(f->most, most64(f->rest->tasks, f->least));
 	f->step = f->least;

@@ -32,6 +32,7 @@ struct offer {
 	uint32_t least;                 /* CPUs that come with the gres; 0 none */
 	uint32_t close;                 /* GPUs near free cores: nodes with more are taken first */
 	uint32_t gpus;
+	uint16_t fed;                   /* tasks that find their other gres there, such as a QPU each; 0: they ask for none */
 	struct bitset *cores;           /* that it may have ... */
 	uint16_t *sock;                 /* ... but no more than so many of each socket */
 	uint32_t sockets;
@@ -39,10 +40,10 @@ struct offer {
 	const struct restricted *restricted;    /* NULL: its cores do not depend on its GPUs */
 };
 
-/* The size of a node for a request: CPUs, times the GPUs of the offer where there is one. */
+/* The size of a node for a request: CPUs, times the GPUs of the offer where there is one.  Other gres break ties. */
 static inline uint64_t offer_size(const struct offer *o, uint32_t cpus)
 {
-	return (uint64_t)cpus * (o && o->gpus ? o->gpus : 1);
+	return cpus && o ? (uint64_t)cpus * (o->gpus ? o->gpus : 1) << 16 | o->fed : (uint64_t)cpus << 16;
 }
 
 /* A request for gres as the choice of nodes sees it, and what each node gives to it. */

@@ -201,6 +201,27 @@ bool ports_free_for(const struct core *c, const struct job *j, const struct plac
 	return enough;
 }
 
+struct bitset *ports_short(struct core *c, const struct job *j, const struct placement *p)
+{
+	struct bitset *nodes = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
+	uint32_t *used = arena_zalloc(&c->placer->mem, c->node_count * sizeof(*used));
+	uint32_t first = 1, last = 0, spare;
+
+	(void)conf_mpi_ports(c->conf, &first, &last);
+	spare = last + 1 - first;
+	spare -= ports_by_job(j, p, spare) < spare ? ports_by_job(j, p, spare) : spare;
+	bitset_init(nodes, c->node_count);
+	for (const struct holder *h = c->placer->holders; h; h = h->next) {
+		const struct job_alloc *a = h->job->alloc;
+		uint32_t count = a && h->job != j ? ports_count(h->job) : 0;
+
+		for (uint32_t i = 0; count && i < a->node_count; i++)
+			if ((used[a->share[i].node] += count) > spare)
+				bitset_set(nodes, a->share[i].node);
+	}
+	return nodes;
+}
+
 void ports_give(struct core *c, struct job *j, const struct placement *p)
 {
 	struct bitset *free_ = NULL;

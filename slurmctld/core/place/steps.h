@@ -33,6 +33,8 @@ enum err ports_check(const struct core *c, const struct job_desc_msg *d);
 /* Are enough free for a job that would start there, if it has ports of its own?  Those
  * that its step manager shares out among its steps. */
 bool ports_free_for(const struct core *c, const struct job *j, const struct placement *p);
+/* The nodes where other jobs have left fewer ports than such a placement needs.  In scratch. */
+struct bitset *ports_short(struct core *c, const struct job *j, const struct placement *p);
 /* The job starts there and gets its ports (JS_RESV_PORTS). */
 void ports_give(struct core *c, struct job *j, const struct placement *p);
 /* How many ports the job has. */

@@ -260,10 +260,25 @@ static void spare_stopped(struct core *c, const struct requirements *r, struct g
 		*t->place = beside;
 }
 
+/* A job whose first choice of nodes lacks ports tries those that have enough. */
+static bool place_has_ports(struct core *c, const struct requirements *r, struct gate_ask *t)
+{
+	struct requirements elsewhere = *r;
+	struct bitset *closed;
+
+	if (ports_free_for(c, r->job, t->place))
+		return true;
+	closed = ports_short(c, r->job, t->place);
+	if (r->closed)
+		bitset_or(closed, r->closed);
+	elsewhere.closed = closed;
+	return fit_request(c, &elsewhere, FIT_NOW, t->mem, t->place) == E_OK && ports_free_for(c, r->job, t->place);
+}
+
 /* In one reservation, or outside of all. */
 static enum err gate_place_in(struct core *c, struct requirements *r, struct gate_ask *t)
 {
-	bool promised = t->plan && t->plan->promises;
+	bool promised = t->plan && t->plan->promises, ports;
 	enum err e;
 
 	t->reason = window_now(c, r, t->desc);
@@ -281,11 +296,12 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	e = fit_request(c, r, FIT_NOW, t->mem, t->place);
 	if (e == E_OK)
 		spare_stopped(c, r, t);
+	ports = e == E_OK && place_has_ports(c, r, t);
 	c->placer->extra_counts = false;
 	c->placer->extra = NULL;
 	if (e == E_OK) {
 		t->place->resv_id = r->own ? r->own->id : 0;
-		if (ports_free_for(c, r->job, t->place))
+		if (ports)
 			return E_OK;
 		t->reason = WAIT_MPI_PORTS_BUSY;
 		return E_PORTS_BUSY;
