@@ -171,9 +171,9 @@ class Pair:
             return self.settle()
         alone = all(answer.status for answer in (said[0], *said[2:])) and not said[1].status
         back = known.taken_back(self.release, self.told(), said[0].err) if alone else ""
-        if alone and not back and referee.takes_job(*self.halves[:2], line, said[0].err):
+        if alone and not back and "-J " in line and referee.takes_job(*self.halves[:2], line, said[0].err):
             back = re.search(r"-J (\w+)", line)[1]
-        if referee.NO_NODES in said[1].err and not said[0].status:
+        if referee.NO_NODES in said[1].err and not said[0].status and "-J " in line:
             if referee.never_starts(self.halves[0], line):
                 back = re.search(r"-J (\w+)", line)[1]
             elif referee.fails_when_idle(self.halves, line):

@@ -311,6 +311,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 	for (uint32_t i = 0; i < c->node_count; i++)
 		node_line_settle(c, c->node[i], out);
 	jobs_hold_unlicensed(c, false, out);
+	assoc_parts_check(c, out);
 	depend_start(c, out);
 	burst_settle(c, false, out);
 	all = effects_bitset(out, c->node_count);

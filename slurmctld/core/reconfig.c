@@ -63,6 +63,7 @@ static void node_idle_again(struct node *n)
 	n->run_jobs = n->comp_jobs = n->sharing_jobs = n->apart_jobs = 0;
 	n->owner_uid = NO_VAL;
 	n->owner_jobs = 0;
+	node_set_str(&n->mcs_label, NULL);
 	node_gres_idle(n);
 }
 
@@ -268,6 +269,23 @@ static void parts_add(struct core *c, bool quiet)
 	}
 }
 
+/* Nodes that are configured no more leave the partition.  A list from scontrol forgets their names, too: a later node may get one. */
+static void part_drop_retired(struct core *c, struct part *p)
+{
+	bool by_hand = !p->conf || !streq(p->node_text, p->conf->nodes_text ? p->conf->nodes_text : p->conf->nodes), fewer = false;
+
+	bitset_foreach(k, p->nodes)
+		if (c->node[k]->keep) {
+			bitset_clear(p->nodes, k);
+			fewer = true;
+		}
+	part_count(c, p);
+	if (fewer && by_hand && !p->deleted) {
+		node_set_str(&p->node_text, p->node_names);
+		part_dirty(c, p);
+	}
+}
+
 static void parts_follow(struct core *c, bool quiet)
 {
 	uint16_t keep = c->conf->reconfigflags;
@@ -313,10 +331,7 @@ static void parts_follow(struct core *c, bool quiet)
 		if (quiet && p->nodesets)       /* a node set that scontrol named may have grown */
 			(void)node_names_parse(c, p->nodesets, p->nodes, NULL, NULL);
 		part_follow_features(c, p);
-		bitset_foreach(k, p->nodes)
-			if (c->node[k]->keep)   /* the node is configured no more */
-				bitset_clear(p->nodes, k);
-		part_count(c, p);
+		part_drop_retired(c, p);
 		if (!p->deleted && p->flags & PART_FLAG_DEFAULT)
 			c->default_part = p;
 	}
@@ -473,8 +488,10 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	queue_again(c);
 	if (bitset_count(fresh))        /* jobs may have named a dynamic node that is back */
 		jobs_release_impossible(c);
-	if (!ev->quiet)
+	if (!ev->quiet) {
 		jobs_hold_unlicensed(c, c->accounts != NULL, out);
+		assoc_parts_check(c, out);
+	}
 	nodes_taken_out(c, old, out);
 	timers_follow(c, old);
 	conf_unref(old);

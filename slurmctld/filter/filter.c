@@ -490,6 +490,7 @@ void filter_message_add(struct request *r, uint16_t type, void *body)
 	struct job_info_list_msg *list = body;
 	struct submit_response_msg *batch = body;
 	struct will_run_response_msg *trial = body;
+	struct job_array_resp_msg *tasks = body;
 
 	if (!r->user_msg)
 		return;
@@ -507,6 +508,10 @@ void filter_message_add(struct request *r, uint16_t type, void *body)
 		break;
 	case RESPONSE_JOB_WILL_RUN:
 		trial->job_submit_user_msg = filter_message_before(r, trial->job_submit_user_msg, &r->mem);
+		break;
+	case RESPONSE_JOB_ARRAY_ERRORS:
+		for (uint32_t i = 0; i < tasks->job_array_count; i++)
+			tasks->items[i].err_msg = filter_message_before(r, tasks->items[i].err_msg, &r->mem);
 		break;
 	case RESPONSE_UPDATE_CRONTAB:
 		((struct crontab_update_response_msg *)body)->job_submit_user_msg = r->user_msg;

@@ -51,7 +51,7 @@ static void event_cond_add(struct query *q, struct request *r, const struct slur
 		uint32_t n;
 
 		if (!hostlist_expand(c->node_list, r->mem, &name, &n, &why))
-			query_in(q, "node_name", (const char *const *)name, n);
+			query_in_words(q, "node_name", (const char *const *)name, n);
 	}
 	if (c->cond_flags & EVENT_OPEN) {
 		query_int(q, " AND period_end=0 AND period_start>=", c->period_start);
@@ -137,7 +137,7 @@ enum err instance_get(struct request *r)
 		query_in(&q, "instance_id", LIST_OF(c, instance_id));
 		query_in(&q, "instance_type", LIST_OF(c, instance_type));
 		if (c->node_list && !hostlist_expand(c->node_list, r->mem, &name, &names, &why))
-			query_in(&q, "node_name", (const char *const *)name, names);
+			query_in_words(&q, "node_name", (const char *const *)name, names);
 		if (c->time_start) {
 			query_int(&q, " AND time_start<", c->time_end ? c->time_end : r->now);
 			query_int(&q, " AND (time_end=0 OR time_end>=", c->time_start);

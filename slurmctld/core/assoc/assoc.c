@@ -701,6 +701,7 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	of_qos = hash[2];
 	accounts_put(c, out, ROW_QOS, &dbd_qos_list_desc, &q, &hash[2]);
 	if (hash[2] != of_qos) {
+		assoc_parts_check(c, out);
 		settings_touch(c);
 		c->node_gen++;          /* the scheduler files jobs by whom they may preempt */
 	}

@@ -135,6 +135,10 @@ struct accounts_lists {
 	const char *tres_ids;           /* as core->tres_ids, of all clusters; NULL: as before */
 };
 
+/* ---- part_qos.c -------------------------------------------------------- */
+/* Logs each QOS that a partition names and the accounts lack. */
+void assoc_parts_check(const struct core *c, struct effects *out);
+
 /* ---- assoc.c ----------------------------------------------------------- */
 /* Take over what the database has now; copied. */
 void accounts_load(struct core *c, const struct accounts_lists *l, struct effects *out);

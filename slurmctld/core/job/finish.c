@@ -411,6 +411,7 @@ static uint32_t state_when_clean(struct core *c, struct job *j)
 	if (!own_fault)
 		return j->state & ~JOB_COMPLETING;
 	j->priority = 0;
+	j->eligible_time = j->accrue_time = job_rare(j)->begin_time = 0;
 	job_reason(c, j, WAIT_HELD_USER, "job requeued in held state");
 	return JOB_PENDING | JOB_REQUEUE_HOLD;
 }

@@ -108,7 +108,7 @@ void show_step(const struct core *c, const struct job *j, const struct step *s,
 		show_waiting(j, m);
 	m->network = s->network;
 	m->resv_ports = s->resv_ports;
-	if (s->id != STEP_INTERACTIVE)  /* salloc's shell has TRES in the accounts alone */
+	if (s->id != STEP_INTERACTIVE && !s->external)  /* salloc's shell and a launcher have TRES in the accounts alone */
 		m->tres_alloc_str = m->tres_fmt_alloc_str = tres_by_name(s->tres_alloc, mem);
 	m->start_protocol_ver = s->start_protocol;
 	m->cpus_per_tres = s->cpus_per_tres;

@@ -99,16 +99,18 @@ static void copy_text(char **to, const char *from)
 	*to = from && *from ? mem_strdup(from) : NULL;
 }
 
-/* What is not gres. */
-static void copy_items(char **to, const char *list)
+/* The items whose count is not 0, with or without those of gres. */
+static void copy_items(char **to, const char *list, bool gres)
 {
 	struct strbuf b = { 0 };
 
 	for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',') {
-		if (strncmp(p, "gres", 4) == 0)
+		size_t len = strcspn(p, ",");
+
+		if ((!gres && strncmp(p, "gres", 4) == 0) || (len > 1 && strncmp(p + len - 2, ":0", 2) == 0))
 			continue;
 		strbuf_sep(&b, ",");
-		strbuf_addn(&b, p, strcspn(p, ","));
+		strbuf_addn(&b, p, len);
 	}
 	*to = b.len ? strbuf_take(&b) : NULL;
 }
@@ -128,9 +130,11 @@ static void tres_copy(struct step *s, const struct job *j,
 
 	for (size_t i = 0; i < 4; i++) {
 		if (none)
-			copy_items(all[i].to, all[i].to == &s->tres_per_node ? NULL : all[i].own);
+			copy_items(all[i].to, all[i].to == &s->tres_per_node ? NULL : all[i].own, false);
+		else if (own)
+			copy_items(all[i].to, all[i].own, true);
 		else
-			copy_text(all[i].to, own ? all[i].own : job_str(j, all[i].of_job));
+			copy_text(all[i].to, job_str(j, all[i].of_job));
 	}
 }
 

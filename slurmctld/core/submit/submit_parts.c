@@ -28,11 +28,36 @@ static enum err submit_parts_alternate(struct core *c, struct part **p)
 	return E_OK;
 }
 
+/* Where one of the partitions is closed stock takes them by their tiers, so that the job has the defaults of the highest. */
+static void parts_order(struct part **named, uint32_t count)
+{
+	bool closed = false;
+
+	for (uint32_t i = 0; i < count; i++)
+		closed |= !(named[i]->state_up & PARTITION_SUBMIT);
+	for (uint32_t i = 1; closed && i < count; i++) {
+		struct part *p = named[i];
+		uint32_t at = i;
+
+		for (; at && named[at - 1]->priority_tier < p->priority_tier; at--)
+			named[at] = named[at - 1];
+		named[at] = p;
+	}
+}
+
+static bool part_is_among(const struct part *p, struct part *const *v, uint32_t count)
+{
+	while (count && v[count - 1] != p)
+		count--;
+	return count;
+}
+
 static enum err find_parts(struct core *c, struct draft *t)
 {
 	char *copy, *save = NULL;
 	enum err rc = E_OK, last = E_PARTITION_NOT_AVAIL;
-	struct part *first = NULL;
+	struct part *first = NULL, **named;
+	uint32_t count = 0;
 
 	if (!t->d->partition || !*t->d->partition) {
 		const struct resv *v = resv_find(c, t->d->reservation);
@@ -52,20 +77,23 @@ static enum err find_parts(struct core *c, struct draft *t)
 	if (rc != E_OK)
 		return rc;
 	copy = mem_strdup(t->d->partition);
-	for (char *n = strtok_r(copy, ",", &save); n && rc == E_OK; n = strtok_r(NULL, ",", &save)) {
-		struct part *p = part_find(c, n);
-		bool seen = false;
+	named = mem_alloc(c->part_count * sizeof(*named));
+	for (char *n = strtok_r(copy, ",", &save); n; n = strtok_r(NULL, ",", &save))
+		if (!part_is_among(part_find(c, n), named, count))
+			named[count++] = part_find(c, n);
+	parts_order(named, count);
+	for (uint32_t i = 0; i < count && rc == E_OK; i++) {
+		struct part *p = named[i];
 
 		last = submit_parts_alternate(c, &p);
-		for (uint32_t i = 0; i < t->part_count; i++)
-			seen |= t->part[i] == p;
-		if (last != E_OK || seen)
+		if (last != E_OK || part_is_among(p, t->part, t->part_count))
 			continue;
 		if (t->part_count < JOB_PARTS_MAX)
 			t->part[t->part_count++] = p;
 		else
 			rc = err_set(t->why, E_INVALID_PARTITION_NAME, "a job can name at most %d partitions", JOB_PARTS_MAX);
 	}
+	free(named);
 	free(copy);
 	return t->part_count ? rc : last;
 }

@@ -255,6 +255,7 @@ static void refusals(void)
 	struct crontab_update_request_msg q = { .crontab = "x\n", .uid = 1000, .gid = 1000 };
 	struct job_desc_msg d[2];
 	struct job_step_kill_msg kill = { .signal = 9 };
+	struct core_event old = { .kind = EV_RPC, .type = REQUEST_KILL_JOB, .caller = { .uid = 1000, .version = V23_11 } };
 	uint32_t id;
 
 	begin(&w, "ScronParameters=enable,explicit_scancel\n");
@@ -291,6 +292,15 @@ static void refusals(void)
 	kill.flags = KILL_CRON;
 	rpc_as(&w, 1000, REQUEST_KILL_JOB, &kill);
 	ok(reply_rc(&w) == 0 && state_of(&w, id) == JOB_CANCELLED, "scancel --cron");
+	r = update(&w, "x\n", 1);
+	kill.step_id.job_id = id = r ? r->jobids[0] : 0;
+	old.body = &kill;
+	kill.flags = KILL_NO_CRON;
+	step(&w, &old);
+	ok(reply_rc(&w) == E_CANNOT_CANCEL_CRON_JOB, "scancel of 23.11 without --cron");
+	kill.flags = 0;
+	step(&w, &old);
+	ok(reply_rc(&w) == 0 && state_of(&w, id) == JOB_CANCELLED, "and with it");
 	world_end(&w);
 	world_begin(&w, NULL);
 	update(&w, "x\n", 1);

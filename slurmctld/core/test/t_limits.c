@@ -747,6 +747,24 @@ static void test_types_alone(struct world *w, struct lists *l)
 	world_end(w);
 }
 
+static void test_unknown_qos(struct world *w, struct lists *l)
+{
+	char *typo = mem_printf("%sPartitionName=p Nodes=c1 QOS=hihg AllowQos=normal,low DenyQos=high\n", conf_text);
+
+	world_begin(w, conf_text);
+	lists_init(l);
+	lists_load(w, l);
+	world_edit(w, typo, false);
+	ok(lines_with(w, "p: QOS=hihg has no effect") && lines_with(w, "AllowQos=low") && lines_with(w, "no such QOS") == 2,
+	   "a reconfigure names each QOS of a partition that does not exist");
+	l->q[1].name = "hihg";
+	lists_load(w, l);
+	ok(lines_with(w, "DenyQos=high") && !lines_with(w, "QOS=hihg"), "and so does a change in the accounts");
+	world_restart(w);
+	ok(lines_with(w, "DenyQos=high"), "and a start");
+	world_end(w);
+}
+
 int main(void)
 {
 	struct lists l;
@@ -779,5 +797,6 @@ int main(void)
 	test_more_nodes(&w, &l);
 	world_end(&w);
 	test_types_alone(&w, &l);
+	test_unknown_qos(&w, &l);
 	return tap_done();
 }

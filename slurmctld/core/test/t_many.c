@@ -23,15 +23,6 @@ static void begin(const char *more)
 	register_all(&w);
 }
 
-static uint32_t lines_with(const char *words)
-{
-	uint32_t n = 0;
-
-	for (uint32_t i = 0; i < w.out.count; i++)
-		n += w.out.v[i].kind == EFF_LOG && strstr(w.out.v[i].text, words);
-	return n;
-}
-
 /* A switch fails: its nodes fall silent one by one, and make one line. */
 static void test_silence(void)
 {
@@ -40,18 +31,18 @@ static void test_silence(void)
 	begin("");
 	for (uint32_t i = 0; i < NODES; i++) {
 		node_answer(&w, w.c->node[i]->name, REQUEST_PING, 0, E_COMMUNICATIONS_CONNECTION_ERROR, 0);
-		lines += lines_with("not responding");
+		lines += lines_with(&w, "not responding");
 	}
 	ok(!lines, "a node that falls silent is not named at once");
 	ok(core_next_time(w.c) <= w.now + 2, "but soon");
 	tick(&w, 2);
-	ok(lines_with("Nodes n[1-300] not responding") == 1 && lines_with("not responding") == 1,
+	ok(lines_with(&w, "Nodes n[1-300] not responding") == 1 && lines_with(&w, "not responding") == 1,
 	   "all together");
 	tick(&w, 2);
-	ok(!lines_with("not responding"), "and once");
+	ok(!lines_with(&w, "not responding"), "and once");
 	tick(&w, 60);
-	ok(lines_with("Nodes n[1-300] not responding, setting DOWN") == 1 &&
-	   lines_with("not responding") == 1, "the same when they go down");
+	ok(lines_with(&w, "Nodes n[1-300] not responding, setting DOWN") == 1 &&
+	   lines_with(&w, "not responding") == 1, "the same when they go down");
 	world_end(&w);
 }
 

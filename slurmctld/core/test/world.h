@@ -189,6 +189,16 @@ __attribute__((unused)) static void world_restart(struct world *w)
 	core_begin(w);
 }
 
+/* Lines that the last event has logged with these words. */
+__attribute__((unused)) static uint32_t lines_with(const struct world *w, const char *words)
+{
+	uint32_t n = 0;
+
+	for (uint32_t i = 0; i < w->out.count; i++)
+		n += w->out.v[i].kind == EFF_LOG && strstr(w->out.v[i].text, words);
+	return n;
+}
+
 /* slurm.conf is this text from now on, by a restart or else by a reconfigure.  The text is freed. */
 __attribute__((unused)) static void world_edit(struct world *w, char *text, bool restart)
 {

@@ -262,7 +262,7 @@ void step_env_task(const struct step *s, const struct task *t, pid_t pid, struct
 	}
 	envv_set(e, "SLURM_CONF", "%s", s->start.conf_path);
 	envv_unset(e, "SLURM_CONF_SERVER");
-	if (s->cpus)
+	if (s->cpus && !(s->flags & LAUNCH_NO_ALLOC))
 		envv_set(e, "SLURM_CPUS_ON_NODE", "%u", s->cpus);
 	if (wire_version_in(s->release, SINCE(24_11)))
 		envv_set(e, "SLURM_OOM_KILL_STEP", "%d", oom_kill);
