@@ -22,6 +22,7 @@ class Known(NamedTuple):
     ours: str
     reason: str
     job: str = ""           # the state that the job or node has on stock, or a word of state_of()
+    site: str = ""          # what slurm.conf has
 
 
 class Idle(NamedTuple):
@@ -681,7 +682,17 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "NODE", "NO", "a job waits, and stock shows the partition which it has looked at last", "PENDING"),
     Known(ANY, "MpiParams=ports=", r"^job \S+ (JOB_GRES|on \w+ (CPUs|Mem))$", r"\(null\)|\d+", "",
           "the job waits for ports: stock shows what it would have of the nodes that it has tried", "UNPLACED"),
+    Known(ANY, r"--reservation=\w+,", "^queue order$", ".+", ".+", "ours shows the priority in the best partition of its reservations, stock in the first"),
+    Known(ANY, r"jobid=\S+ Gres=", r"^job \S+ Ages$", "no", "from the first", "it is held because no node has that: stock clears the time at its next start"),
+    Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", "None", "it runs: stock still tells why another of its partitions cannot have it", "RUNNING"),
+    Known(ANY, r"^in .*--overlap(?!.*(--gres|--gpus|-G))", "^command out$", r".* gpus=\d:1:.*", r".* gpus=\d:[2-4]:.*",
+          "the step has the --gpus of its job: stock gives it one on each node but the last, which may be fewer in all"),
+    Known(ANY, r"^in .*--gres=gpu:[12]", "^command out$", r"0 on g1 [^\n]* nodes=2:[^\n]* cuda=0.*", r"0 on g1 [^\n]* nodes=2:[^\n]* cuda=2.*",
+          "a step takes the GPUs near its job's cores; on stock only in a job of one node", site="gres.conf=(near|links)"),
+    Known(ANY, r"jobid=\S+ NumNodes=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}\S*gres/gpu=[1-4],\S+\|billing=.*", r"(\S+\|){5}\S*gres/gpu=[2-8],\S+\|billing=.*",
+          "stock leaves the sum of the GPUs of all nodes as it was"),
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "^(?!.*UNPLACED)"),
+    Known(ANY, r"scontrol requeue ", r"^job \S+ Priority$", r"\d+", r"\d+", "the same, of its last run", "PENDING", site="PriorityWeightTRES"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
@@ -800,6 +811,8 @@ TABLE: tuple[Known, ...] = (
           "none of its reservations has begun: stock calls it eligible, unlike a job that names one"),
     Known(ANY, "(conf|set) .*MaxMemPerCPU=", r"^job \S+ (CPUs/Task|env SLURM_CPUS_PER_TASK)$|^sacct \S+ \S+ ReqCPUS$", "3|6", "4|8",
           "stock gives each task fewer CPUs than -c has asked for when it reckons those for the job's memory"),
+    Known(ANY, "scontrol suspend", r"^node \S+ (State|AllocMem|AllocTRES)$", "IDLE|0|", r"MIXED|\d+|mem=\S+", "ours shows the memory that a suspended job keeps",
+          site="select/linear"),
     Known(ANY, "select/linear", r"^job \S+ Exclusive$", "NODE", "NO", "stock goes on showing the whole nodes of a job's last run", "PENDING"),
     Known(ANY, r"sacctmgr .*(withcoord|dump)", "^command (out|err)$", r".*(\||Coordinator=')sub\b.*", r"((?!\bsub\b).)*",
           "stock goes on naming the coordinator of an account that was deleted"),
@@ -979,7 +992,7 @@ BETTER: tuple[Better, ...] = (
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -G1 )(?=.* -n\d).*enforce-binding", "Requested node configuration is not available", r"\1",
            "both give a GPU on each node that a job's CPUs need; stock not where it has asked for a single bound one"),
-    Better(ANY, r"sbatch -J (\w+) ", "Immediate execution impossible, insufficient priority", r"\1",
+    Better(ANY, r"sbatch -J (\w+)", "Immediate execution impossible, insufficient priority", r"\1",
            "stock lets nobody start at once behind a job that waits, though that one has no use for the nodes"),
     Better("26.05", r"sbatch -J (\w+) .* : ", "accounting/QOS policy", r"\1",
            "26.05 holds against MinTRESPerJob what a component asks for, not what it will get"),
@@ -1199,7 +1212,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-d after:\{j\d+\}( |$)", "JobState", "PENDING|", "RUNNING|", "it waits for the start of an array that was cancelled: "
           "stock has not counted the tasks that never ran", lately="scancel"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
-    Apart(ANY, r"sbatch(?![^:]* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
+    Apart(ANY, r"sbatch(?![^:]* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING|COMPLETED", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
     Apart(ANY, r"-p main,shared(?![^:]* -n\d).*--mincpus=12", "Partition", "main", "shared", "the same, where another partition would do"),
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
     Apart(ANY, r"-p short (?=.*-O ).*--mincpus=12", "JobState", "PENDING|RUNNING", "|FAILED",
@@ -1590,6 +1603,11 @@ def about(typed: list[str], name: str) -> list[str]:
     return [line for line in typed if concerns(line, match[1])]
 
 
+def site_has(typed: list[str], site: str) -> bool:
+    """Is a row's pattern for slurm.conf met, or has it none?"""
+    return not site or any(re.match(f"conf .*{site}", line) for line in typed)
+
+
 def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
@@ -1617,7 +1635,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and cleaning >= row.cleaning and
                (not row.updated or any(re.search(rf"jobid=\{{{job}\D.*{row.updated}", line) for line in typed)) and
                any(re.search(row.lately, line) for line in typed[-5:]) and
-               (not row.site or any(re.match(f"conf .*{row.site}", line) for line in lines)) and
+               site_has(lines, row.site) and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)
@@ -1663,7 +1681,7 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
     rest, where = values, re.sub(r"\bj\d+", "j1", " ".join(key))       # no row is about a certain job
     idles, orders, _ = rows_at(release, where)
     for idle in idles:
-        if idle.site and not any(re.match(f"conf .*{idle.site}", line) for line in typed):
+        if not site_has(typed, idle.site):
             continue
         if not idle.typed or any(map(compiled(idle.typed).search, about(typed, key[0]))):
             alone, rest = ({re.sub(idle.words, "", v).strip(",") for v in some} for some in (values, rest))
@@ -1679,6 +1697,6 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
             return order.reason
     for row in rows_for(release, where, *values):
         if any(map(compiled(row.typed).search, typed[-1:] if key[0] == "command" else about(typed, key[0]))) and \
-                (not row.job or re.search(row.job, state_of(seen, key[0]))):
+                (not row.job or re.search(row.job, state_of(seen, key[0]))) and site_has(typed, row.site):
             return row.reason
     return ""

@@ -188,12 +188,17 @@ bool depend_is_awaited(struct core *c, uint64_t what)
 	return c->depends.cap && table_next(c, &c->depends, what, true, &before);
 }
 
+#define HOPELESS_MOST 8         /* waiters that can never start are passed by; beyond so many, any may be one that can */
+
 static bool is_still_awaited(struct core *c, uint64_t what)
 {
+	uint32_t before = 0, passed = 0;
 	struct job *o;
 
 	while ((o = table_next(c, &c->depends, what, true, &(uint32_t){ 0 })) && job_is_finished(o))
 		depend_unlink(c, o);
+	while ((o = table_next(c, &c->depends, what, true, &before)) && o->reason == WAIT_DEP_INVALID && passed < HOPELESS_MOST)
+		passed++;
 	return o;
 }
 
