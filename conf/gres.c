@@ -27,7 +27,7 @@ struct source {
 	uint32_t name_count;
 	char **files;           /* one for each device; NULL: the record has none, or other files than that */
 	uint32_t file_count;
-	bool flags_given, twice_told;
+	bool flags_given, twice_told, unused_told;
 };
 
 /* A file that stands for a device of the node. */
@@ -509,6 +509,21 @@ static uint32_t name_flags(const struct conf_node *n, const char *name, const st
 	return flags;
 }
 
+/* Files that gres.conf gives to a gres of the node, and Gres= has no room for, are no devices here: ConstrainDevices leaves them open. */
+static void files_unused(struct parse *p, const struct conf_node *n, const struct gres_list *l, struct source *s)
+{
+	bool named = false;
+
+	for (uint32_t i = 0; s->files && !s->unused_told && i < l->count; i++)
+		named |= source_is_of(s, n->name, l->v[i].name);
+	for (uint32_t i = 0; named && !s->unused_told && i < s->file_count; i++)
+		if (!taken_find(l, s, s->files[i])) {
+			record_problem(p, s->r, false, "Name=%s: %s is beyond Gres=%s of node %s: no job gets it, and none is kept from it",
+				       s->gres.name, s->files[i], n->gres, n->name);
+			s->unused_told = true;
+		}
+}
+
 static void node_merge(struct parse *p, struct conf_node *n,
 		       struct source *sources, uint32_t source_count_)
 {
@@ -537,6 +552,8 @@ static void node_merge(struct parse *p, struct conf_node *n,
 		for (flags = name_flags(n, want.name, sources, source_count_); first < l.count; first++)
 			l.v[first].flags |= flags;
 	}
+	for (uint32_t i = 0; i < source_count_ && !p->c->gres_autodetect && !n->gres_autodetect; i++)
+		files_unused(p, n, &l, &sources[i]);
 	parts_typed(&l);
 	n->gres_list = arena_alloc(mem, (l.count + 1) * sizeof(*l.v));
 	if (l.count)

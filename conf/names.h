@@ -4,8 +4,10 @@
 #ifndef CONF_NAMES_H
 #define CONF_NAMES_H
 
+#include <ctype.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 struct conf_name {
 	const char *name;
@@ -123,6 +125,19 @@ bool conf_names_parse(const struct conf_names *t, const char *list,
 #define PRIVATE_USAGE 0x0008
 #define PRIVATE_USERS 0x0010
 #define PRIVATE_RESV  0x0040
+
+#define CONF_MCS_BETWEEN ",; \t"        /* the words of MCSParameters */
+
+/* The item of RequeueExit at text, "3" or "3-5", up to a comma or blank.  False: it is something else. */
+static inline bool conf_exit_codes(const char *text, unsigned long *first, unsigned long *last)
+{
+	char *end;
+
+	*first = *last = strtoul(text, &end, 10);
+	if (*end == '-' && isdigit((unsigned char)end[1]))
+		*last = strtoul(end + 1, &end, 10);
+	return isdigit((unsigned char)*text) && (!*end || *end == ',' || *end == ' ');
+}
 
 #define CONF_HEALTH_START_ONLY 0x0200u  /* of HealthCheckNodeState */
 #define CONF_HEALTH_REBOOT_ONLY 0x0400u

@@ -478,6 +478,12 @@ static void nodes_fill(struct parse *p, const struct record *r,
 	free(in);
 }
 
+static void qos_check(struct parse *p, const struct record *r, const char *key, const char *names)
+{
+	if (!p->c->accountingstoragetype && names && *names && strcasecmp(names, "ALL") != 0)
+		record_problem(p, r, false, "PartitionName=%s: %s=%s is ignored: without AccountingStorageType there is no QOS", r->name, key, names);
+}
+
 static void part_fill(struct parse *p, const struct record *r,
 		      struct conf_part *part)
 {
@@ -498,9 +504,9 @@ static void part_fill(struct parse *p, const struct record *r,
 	part->cpu_bind = record_cpu_bind(p, r, PART_CpuBind);
 	part->billing_weights = record_weights(p, r, PART_TRESBillingWeights);
 	part->topology = record_text(p, r, PART_Topology);
-	if (!p->c->accountingstoragetype && part->allow_qos && strcasecmp(part->allow_qos, "ALL"))
-		record_problem(p, r, false, "PartitionName=%s: AllowQos=%s is ignored: without "
-			       "AccountingStorageType there is no QOS", part->name, part->allow_qos);
+	qos_check(p, r, "AllowQos", part->allow_qos);
+	qos_check(p, r, "DenyQos", part->deny_qos);
+	qos_check(p, r, "QOS", part->qos);
 }
 
 static void part_build(struct parse *p, const struct record *r)

@@ -936,7 +936,7 @@ IDLE: tuple[Idle, ...] = (
          "scontrol's ReqTRES is compared", r"jobid=\S+ (NumNodes|Partition|TresPerTask)="),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
     Idle("^command (out|err)$", ":Coordinator='sub'", "stock dumps who coordinates by UsersAreCoords only after a restart of slurmdbd", "(?i)UsersAreCoords"),
-    Idle("^command out$", r"(?<=\|cat\|)(CANCELLED\|0:53|FAILED\|1:0)", "stock notes the number of an error as a signal", "srun .*/proc/nosuch"),
+    Idle("^command out$", r"((?<=\|cat\|)|(?<=\|true\|))(CANCELLED\|0:53|FAILED\|1:0)", "stock notes the number of an error as a signal", "srun .*/proc/nosuch"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),

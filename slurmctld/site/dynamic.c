@@ -14,6 +14,7 @@
 #include "conf/keys.h"
 #include "conf/plugins.h"
 #include "conf/topo.h"
+#include "conf/suboptions.h"
 #include "slurmctld/core/state/node_names.h"
 #include "slurmctld/journal/journal.h"
 #include "slurmctld/site/config_files.h"
@@ -204,6 +205,29 @@ static void power_program_check(struct conf *conf, const char *key, const char *
 	free(first);
 }
 
+/* Else the first job, or the first node, would find that out. */
+static void program_check(const struct conf *conf, const char *key, const char *name, struct conf_problems *problems)
+{
+	char *first = name && *name == '/' && access(name, X_OK) ? mem_printf("%.*s", (int)strcspn(name, " "), name) : NULL;
+
+	if (first && !strpbrk(first, "*?[") && access(first, X_OK))
+		conf_problem_add(problems, false, conf->path, 0, "%s %s: %s", key, first, strerror(errno));
+	free(first);
+}
+
+static void programs_check(const struct conf *conf, struct conf_problems *problems)
+{
+	for (uint32_t i = 0; i < conf->prologslurmctld.count; i++)
+		program_check(conf, "PrologSlurmctld", conf->prologslurmctld.v[i], problems);
+	for (uint32_t i = 0; i < conf->epilogslurmctld.count; i++)
+		program_check(conf, "EpilogSlurmctld", conf->epilogslurmctld.v[i], problems);
+	program_check(conf, "ResumeFailProgram", conf->resumefailprogram, problems);
+	if (conf->origin[CONF_KEY_mailprog].text)
+		program_check(conf, "MailProg", conf->mailprog, problems);
+	if (conf_sub_set(conf, CONF_SUB(slurmctldparameters, reboot_from_controller)))
+		program_check(conf, "RebootProgram", conf->rebootprogram, problems);
+}
+
 enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf **out, struct conf_problems *problems)
 {
 	enum err e = conf_load_with(path, NULL, out, problems);
@@ -220,6 +244,7 @@ enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf 
 	kept_lines_join(state_dir, out);
 	power_program_check(*out, "SuspendProgram", (*out)->suspendprogram, CONF_NO_SUSPEND_PROGRAM, problems);
 	power_program_check(*out, "ResumeProgram", (*out)->resumeprogram, CONF_NO_RESUME_PROGRAM, problems);
+	programs_check(*out, problems);
 	return E_OK;
 }
 

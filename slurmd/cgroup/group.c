@@ -41,8 +41,11 @@ uint32_t cgroup_wanted(const struct conf *c)
 		want |= 1u << CG_FREEZER;
 	if (c->jobacctgathertype && strstr(c->jobacctgathertype, "cgroup"))
 		want |= 1u << CG_MEMORY_USE | 1u << CG_CPU_USE;
-	if (!c->taskplugin || !strstr(c->taskplugin, "cgroup"))
+	if (!c->taskplugin || !strstr(c->taskplugin, "cgroup")) {
+		if (g->constraincores || g->constraindevices || g->constrainramspace || g->constrainswapspace)
+			log_info("cgroup.conf: nothing is constrained without TaskPlugin=task/cgroup");
 		return want;
+	}
 	if ((g->constrainramspace || g->constrainswapspace) && c->selecttypeparameters & CONF_SELECT_MEMORY)
 		want |= 1u << CG_MEMORY;
 	else if (g->constrainramspace || g->constrainswapspace)

@@ -135,8 +135,8 @@ struct accounts_lists {
 	const char *tres_ids;           /* as core->tres_ids, of all clusters; NULL: as before */
 };
 
-/* ---- part_qos.c -------------------------------------------------------- */
-/* Logs each QOS that a partition names and the accounts lack. */
+/* ---- part_names.c ------------------------------------------------------ */
+/* Logs each QOS or account that a partition names and the accounts lack. */
 void assoc_parts_check(const struct core *c, struct effects *out);
 
 /* ---- assoc.c ----------------------------------------------------------- */

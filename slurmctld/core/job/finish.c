@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 
+#include "conf/names.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/jobs.h"
@@ -305,20 +306,12 @@ void job_timed_out(struct core *c, struct job *j, const char *why, struct effect
 
 static bool number_listed(const char *list, uint32_t n)
 {
-	char *copy = mem_strdup(list), *save = NULL;
-	bool found = false;
+	unsigned long first, last;
 
-	for (char *t = copy ? strtok_r(copy, ", ", &save) : NULL; t;
-	     t = strtok_r(NULL, ", ", &save)) {
-		char *end;
-		unsigned long a = strtoul(t, &end, 10), b = a;
-
-		if (*end == '-')
-			b = strtoul(end + 1, NULL, 10);
-		found |= n >= a && n <= b;
-	}
-	free(copy);
-	return found;
+	for (const char *p = list; p && *p; p += strcspn(p, ", "), p += *p != '\0')
+		if (conf_exit_codes(p, &first, &last) && n >= first && n <= last)
+			return true;
+	return false;
 }
 
 bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct effects *out)

@@ -4,6 +4,7 @@
  * jobs of the same label, and may be hidden from those who cannot have it. */
 #include <strings.h>
 
+#include "conf/names.h"
 #include "slurmctld/core/state/records.h"
 
 enum mcs { MCS_NONE, MCS_USER, MCS_GROUP, MCS_ACCOUNT, MCS_LABEL };
@@ -31,11 +32,11 @@ static bool mcs_says(const struct core *c, const char *word)
 		return false;
 	/* words up to a colon; what follows is the plugin's own */
 	for (const char *p = all; p && *p && *p != ':'; ) {
-		size_t n = strcspn(p, ",:");
+		size_t n = strcspn(p, CONF_MCS_BETWEEN ":");
 
 		if (n == len && strncasecmp(p, word, n) == 0)
 			return true;
-		p += n + (p[n] == ',');
+		p += n + strspn(p + n, CONF_MCS_BETWEEN);
 	}
 	return false;
 }

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/job/show.h"
 #include "slurmctld/core/place/steps.h"
@@ -66,7 +67,8 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 	if (ev->caller.uid != j->uid && !(ev->caller.root_or_slurm && m->user_id == j->uid))
 		return E_ACCESS_DENIED;
 	*out = j;
-	if (gres_too_long(m))
+	if (gres_too_long(m) ||
+	    (m->submit_line && (int64_t)strlen(m->submit_line) > conf_sub_number(c->conf, CONF_SUB(schedulerparameters, max_submit_line_size))))
 		return E_PATHNAME_TOO_LONG;
 	if (job_base(j) == JOB_SUSPENDED && !(m->flags & SSF_ASYNC))    /* that one waits in the step manager */
 		return E_DISABLED;

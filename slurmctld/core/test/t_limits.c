@@ -749,7 +749,7 @@ static void test_types_alone(struct world *w, struct lists *l)
 
 static void test_unknown_qos(struct world *w, struct lists *l)
 {
-	char *typo = mem_printf("%sPartitionName=p Nodes=c1 QOS=hihg AllowQos=normal,low DenyQos=high\n", conf_text);
+	char *typo = mem_printf("%sPartitionName=p Nodes=c1 QOS=hihg AllowQos=normal,low DenyQos=high DenyAccounts=bio,fys\n", conf_text);
 
 	world_begin(w, conf_text);
 	lists_init(l);
@@ -757,6 +757,7 @@ static void test_unknown_qos(struct world *w, struct lists *l)
 	world_edit(w, typo, false);
 	ok(lines_with(w, "p: QOS=hihg has no effect") && lines_with(w, "AllowQos=low") && lines_with(w, "no such QOS") == 2,
 	   "a reconfigure names each QOS of a partition that does not exist");
+	ok(lines_with(w, "DenyAccounts=fys") && lines_with(w, "no such account") == 1, "and each account that it would deny");
 	l->q[1].name = "hihg";
 	lists_load(w, l);
 	ok(lines_with(w, "DenyQos=high") && !lines_with(w, "QOS=hihg"), "and so does a change in the accounts");

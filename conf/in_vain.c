@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * Settings that are well formed and do not do what they say: another setting undoes them, or they name nothing.  Slurm ends
+ * at most of them.  Here they are warnings, for clusters have been running with them. */
+#include "conf/parse.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "conf/names.h"
+#include "conf/spec_cores.h"
+#include "conf/suboptions.h"
+#include "wire/base/hostlist.h"
+#include "wire/base/words.h"
+
+#define WARN_AT(p, o, ...) parse_problem_at(p, (o).file ? (o).file : (p)->c->path, (o).line, false, __VA_ARGS__)
+#define WARN(p, key, ...) WARN_AT(p, (p)->c->origin[CONF_KEY_##key], __VA_ARGS__)
+#define WARN_CGROUP(p, key, ...) WARN_AT(p, (p)->c->cgroup_origin[CONF_CGROUP_KEY_##key], __VA_ARGS__)
+
+static bool has(const char *text, const char *word)
+{
+	return text && strstr(text, word);
+}
+
+/* ---- confinement -------------------------------------------------------- */
+
+static void cgroup_check(struct parse *p)
+{
+	const struct conf *c = p->c;
+	const struct conf_cgroup *g = &c->cgroup;
+
+	if (has(g->cgroupplugin, "disabled")) {
+		if (has(c->taskplugin, "cgroup") || has(c->proctracktype, "cgroup") || has(c->jobacctgathertype, "cgroup"))
+			WARN_CGROUP(p, cgroupplugin, "CgroupPlugin=disabled: the cgroup plugins of slurm.conf have no effect, and no job is confined");
+		return;
+	}
+	if (g->cgroupplugin && !words_have("autodetect,cgroup/v1,cgroup/v2", g->cgroupplugin))
+		WARN_CGROUP(p, cgroupplugin, "CgroupPlugin=%s is none of autodetect, cgroup/v1, cgroup/v2 and disabled", g->cgroupplugin);
+}
+
+static void mcs_check(struct parse *p)
+{
+	const char *const known = "ondemand,enforced,noselect,select,ondemandselect,privatedata";
+
+	for (const char *s = p->c->mcsparameters; s && *s && *s != ':'; s += strspn(s, CONF_MCS_BETWEEN)) {
+		size_t len = strcspn(s, CONF_MCS_BETWEEN ":");
+
+		if (len && !words_have_by(known, s, len, strncasecmp))
+			WARN(p, mcsparameters, "MCSParameters: %.*s is unknown and has no effect", (int)len, s);
+		s += len;
+	}
+}
+
+/* ---- jobs --------------------------------------------------------------- */
+
+static void select_check(struct parse *p)
+{
+	const struct conf *c = p->c;
+	bool unit = c->selecttypeparameters & (CONF_SELECT_CPU | CONF_SELECT_CORE | CONF_SELECT_SOCKET);
+
+	if (!unit && has(c->selecttype, "cons_"))
+		WARN(p, selecttypeparameters, "SelectTypeParameters lacks a unit such as CR_Core_Memory: jobs get single CPUs%s",
+		     c->selecttypeparameters & CONF_SELECT_MEMORY ? "" : ", and memory is not counted");
+	if (unit && has(c->selecttype, "linear"))
+		WARN(p, selecttypeparameters, "SelectTypeParameters: its unit has no effect, select/linear gives whole nodes");
+}
+
+static void exit_codes_check(struct parse *p, const char *key, const struct conf_origin *at, const char *list)
+{
+	for (const char *s = list; s && *s; s += strspn(s, ", ")) {
+		unsigned long first, last;
+		size_t len = strcspn(s, ", ");
+
+		if (len && !conf_exit_codes(s, &first, &last))
+			WARN_AT(p, *at, "%s: %.*s is no exit code or range of them, and has no effect", key, (int)len, s);
+		s += len;
+	}
+}
+
+static void accounts_check(struct parse *p)
+{
+	if (!p->c->accountingstoragetype && p->c->accountingstorageenforce)
+		WARN(p, accountingstorageenforce, "AccountingStorageEnforce has no effect without AccountingStorageType");
+}
+
+/* ---- nodes -------------------------------------------------------------- */
+
+static void health_check(struct parse *p)
+{
+	uint32_t states = p->c->healthchecknodestate, once = CONF_HEALTH_START_ONLY | CONF_HEALTH_REBOOT_ONLY;
+
+	if (states & once && states & ~once)
+		WARN(p, healthchecknodestate, "HealthCheckNodeState: beside START_ONLY or REBOOT_ONLY the other words have no effect");
+}
+
+static bool is_nodeset(const struct conf *c, const char *name)
+{
+	for (uint32_t i = 0; i < c->nodeset_count; i++)
+		if (streq(c->nodesets[i].name, name))
+			return true;
+	return strcasecmp(name, "ALL") == 0;
+}
+
+/* "n[1-9]:4,login": the first name that is no node and no set, or NULL. */
+static const char *first_stranger(const struct conf *c, const char *list, struct arena *mem)
+{
+	char *plain = arena_strdup(mem, list), **name;
+	uint32_t count;
+
+	for (char *colon = plain; (colon = strchr(colon, ':')); )
+		memset(colon, ',', 1 + strspn(colon + 1, "0123456789"));
+	if (strchr(plain, '{') || hostlist_expand(plain, mem, &name, &count, NULL) != E_OK)
+		return NULL;
+	for (uint32_t i = 0; i < count; i++)
+		if (!conf_node_find(c, name[i]) && !is_nodeset(c, name[i]))
+			return name[i];
+	return NULL;
+}
+
+static void spared_check(struct parse *p)
+{
+	const struct conf *c = p->c;
+	struct arena mem = { 0 };
+	/* with MaxNodeCount the name may be that of a node that comes later */
+	const char *name = c->suspendexcnodes && !c->origin[CONF_KEY_maxnodecount].text ? first_stranger(c, c->suspendexcnodes, &mem) : NULL;
+
+	if (name)
+		WARN(p, suspendexcnodes, "SuspendExcNodes: there is no node %s", name);
+	for (const char *s = c->suspendexcparts; s && *s; s += strcspn(s, ","), s += *s == ',') {
+		name = arena_strndup(&mem, s, strcspn(s, ","));
+		if (*name && !conf_part_find(c, name))
+			WARN(p, suspendexcparts, "SuspendExcParts: there is no partition %s", name);
+	}
+	arena_fini(&mem);
+}
+
+/* Does "0-3,8" name a core beyond so many? */
+static bool cores_beyond(const char *list, uint32_t cores)
+{
+	for (char *end; list && *list; list = end + (*end != '\0'))
+		if (strtoul(list, &end, 10) >= cores)
+			return true;
+	return false;
+}
+
+static bool gres_is_far(struct parse *p, const struct conf_node *n)
+{
+	for (const struct conf_gres *g = n->gres_list; g < n->gres_list + n->gres_count; g++)
+		if (cores_beyond(g->cores, (uint32_t)n->sockets * n->cores)) {
+			parse_problem_at(p, n->file, n->line, false, "NodeName=%s has %u cores: of Cores=%s of its %s in gres.conf, no others count",
+					 n->name, (uint32_t)n->sockets * n->cores, g->cores, g->name);
+			return true;
+		}
+	return false;
+}
+
+static bool has_no_whole_socket(struct parse *p, const struct conf_node *n)
+{
+	struct bitset *kept = bitset_new((uint32_t)n->sockets * n->cores);
+	bool whole = false;
+
+	spec_cores_kept(n, kept);
+	for (uint32_t s = 0; s < n->sockets; s++)
+		whole |= !bitset_count_range(kept, s * n->cores, n->cores);
+	bitset_free(kept);
+	if (!whole)
+		parse_problem_at(p, n->file, n->line, false, "NodeName=%s keeps cores of every socket for the system: under CR_Socket jobs get none", n->name);
+	return !whole;
+}
+
+/* One node stands for all that have the same fault. */
+static void nodes_check(struct parse *p)
+{
+	const struct conf *c = p->c;
+	bool far = false, cramped = !(c->selecttypeparameters & CONF_SELECT_SOCKET);
+
+	for (const struct conf_node *n = c->nodes; n < c->nodes + c->node_count; n++) {
+		far = far || (n->gres_count && gres_is_far(p, n));
+		cramped = cramped || ((n->core_spec_cnt || n->cpu_spec_list) && has_no_whole_socket(p, n));
+	}
+}
+
+void in_vain_check(struct parse *p)
+{
+	struct conf *c = p->c;
+
+	cgroup_check(p);
+	mcs_check(p);
+	select_check(p);
+	exit_codes_check(p, "RequeueExit", &c->origin[CONF_KEY_requeueexit], c->requeueexit);
+	exit_codes_check(p, "RequeueExitHold", &c->origin[CONF_KEY_requeueexithold], c->requeueexithold);
+	accounts_check(p);
+	health_check(p);
+	spared_check(p);
+	if (c->node_count)
+		nodes_check(p);
+}
