@@ -191,6 +191,7 @@ struct placer {
 	struct bitset **load_cores;     /* per node: which cores the jobs of that load have; NULL where that is not known */
 	struct load *extra;             /* per node: reserved for others (backfill) */
 	bool extra_counts;              /* ... and this question respects it */
+	bool licenses_aside;            /* it only asks when its nodes come */
 	bool limits_aside;              /* those of accounts and QOS do not count: it only asks when */
 	bool part_aside;                /* the partition's state, limits and access lists do not count (--test-only) */
 	bool preferred_only;            /* FIT_NOW: nodes with the features of --prefer or none */

@@ -201,6 +201,15 @@ bool ports_free_for(const struct core *c, const struct job *j, const struct plac
 	return enough;
 }
 
+static uint32_t ports_in(const char *ranges)
+{
+	struct bitset *set = ranges ? bitset_new(PORTS) : NULL;
+	uint32_t n = set && bitset_from_ranges(set, ranges) ? bitset_count(set) : 0;
+
+	bitset_free(set);
+	return n;
+}
+
 struct bitset *ports_short(struct core *c, const struct job *j, const struct placement *p)
 {
 	struct bitset *nodes = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
@@ -218,6 +227,10 @@ struct bitset *ports_short(struct core *c, const struct job *j, const struct pla
 		for (uint32_t i = 0; count && i < a->node_count; i++)
 			if ((used[a->share[i].node] += count) > spare)
 				bitset_set(nodes, a->share[i].node);
+		for (const struct step *s = count ? NULL : h->job->steps; s; s = s->next)
+			for (uint32_t i = 0, n = ports_in(s->resv_ports); n && i < s->node_count; i++)
+				if ((used[s->node[i]] += n) > spare)
+					bitset_set(nodes, s->node[i]);
 	}
 	return nodes;
 }
@@ -238,10 +251,5 @@ void ports_give(struct core *c, struct job *j, const struct placement *p)
 
 uint16_t ports_count(const struct job *j)
 {
-	const char *own = job_str(j, JS_RESV_PORTS);
-	struct bitset *set = own ? bitset_new(PORTS) : NULL;
-	uint32_t n = set && bitset_from_ranges(set, own) ? bitset_count(set) : 0;
-
-	bitset_free(set);
-	return (uint16_t)n;
+	return (uint16_t)ports_in(job_str(j, JS_RESV_PORTS));
 }

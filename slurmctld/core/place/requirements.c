@@ -54,7 +54,7 @@ static uint64_t hash_request(const struct core *c, const struct job *j, bool siz
 		(uint64_t)j->gid << 32 | (j->rare->warn_flags & KILL_JOB_RESV ? j->rare->warn_time + 1u : 0),
 		j->bitflags & (SPREAD_SEGMENTS | CONSOLIDATE_SEGMENTS | SPREAD_JOB | USE_MIN_NODES | JOB_NTASKS_SET | JOB_CPUS_SET | JOB_MEM_SET |
 			       GRES_ENFORCE_BIND | GRES_DISABLE_BIND | GRES_ONE_TASK_PER_SHARING |
-			       EXTERNAL_JOB | JOB_NOTES),
+			       EXTERNAL_JOB | STEPMGR_ENABLED | JOB_NOTES),
 	};
 	uint64_t h = 0;
 

@@ -118,8 +118,8 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 {
 	enum err e = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	bool busy = false;              /* it waits for nodes in one of them */
-	bool looked = false;
 
+	t->looked = false;
 	t->reason = WAIT_PART_DOWN;
 	if (t->desc)
 		t->desc->text[0] = '\0';
@@ -128,6 +128,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		struct err_text own = { "" };
 		struct requirements r;
 
+		part[i]->shut_to = j->id;
 		if (wait) {
 			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : wait;
 			if (t->reason == WAIT_QOS || t->reason == WAIT_ACCOUNT)
@@ -139,7 +140,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		placer_reset(c);
 		/* such as nodes that are in another of its partitions: that one says why it waits */
 		if (request_build(c, j, part[i], &r, &own)) {
-			if (looked)
+			if (t->looked)
 				continue;
 			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : FAIL_BAD_CONSTRAINTS;
 			if (t->desc && t->reason != WAIT_RESERVATION)
@@ -147,10 +148,12 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			e = E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 			continue;
 		}
-		looked = true;
+		t->looked = true;
 		if (t->desc)
 			t->desc->text[0] = '\0';
 		e = gate_place(c, &r, t);
+		if (e != E_RESERVATION_BUSY && (e != E_ACCOUNTING_POLICY || conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop))))
+			part[i]->shut_to = 0;
 		if (e && t->reason == FAIL_BAD_CONSTRAINTS && busy) {
 			t->reason = WAIT_RESOURCES;     /* nothing is bad: it will run in the other one */
 			e = E_NODES_BUSY;

@@ -449,7 +449,7 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	}
 	if (must && start_with_promises_moved(c, b, ops, out, e, UINT32_MAX))
 		return BF_STARTED;
-	if (!preempt_enabled(c))        /* else somebody may give way to the next of its kind */
+	if (!preempt_enabled(c) && !b->plan.refused)    /* else somebody may give way to the next of its kind, or no limit stops that */
 		misses_add(c, &b->misses, e->group, j);
 	promise_note(c, b, ops, j, &e->tree.key, &a.place, a.start, a.limit_sec);
 	parts_count(c, b, q, j);
@@ -571,6 +571,14 @@ void backfill_group_gone(struct sched *s, const struct sched_group *g)
 		b->later[g->later - 1].group = NULL;
 }
 
+/* Such a job takes none of the turns of bf_max_job_user and its like. */
+static uint32_t has_no_turn(const struct core *c, const struct job *j, const struct part *p)
+{
+	uint32_t wait = part_refuses(c, j, p);
+
+	return wait ? wait : assoc_may_try(c, j, p);
+}
+
 static void round_begin(struct core *c, struct backfill *b)
 {
 	bf_options(c, b);
@@ -578,10 +586,10 @@ static void round_begin(struct core *c, struct backfill *b)
 	b->active = true;
 	b->dirty = false;
 	b->walk.last_set = false;
-	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = 0;
+	b->attempts = b->preempts = b->moves = b->later_count = b->later_at = b->starts = b->tested = 0;
 	b->move_looks = b->spare = b->spare_beside = b->comeback_count = b->qos_turns.count = 0;
 	b->later_sorted = false;
-	b->round_work = turns_give(c, part_refuses);
+	b->round_work = turns_give(c, has_no_turn);
 	b->turns = b->round_work;
 	b->parts = 0;
 	plan_clear(&b->plan);
@@ -797,6 +805,20 @@ static void preemptor_step(struct core *c, struct backfill *b, const struct sche
 }
 
 /* ---- steps of a round -------------------------------------------------- */
+/* Licenses are kept for a job only from when it can have its nodes, too. */
+static void claim_licenses(struct core *c, struct backfill *b, const struct part_queue *q, const struct job *j)
+{
+	struct plan_answer a;
+
+	job_claims_licenses(c, j);
+	if (sched_is_het(j) || !license_claims_has(c, j))
+		return;
+	arena_reset(&b->plan.place);
+	c->placer->licenses_aside = true;
+	license_claims_nodes_at(c, j, plan_job(c, &b->plan, j, q->part, q->part_count, true, true, &a) == E_OK ? a.start : INT64_MAX);
+	c->placer->licenses_aside = false;
+}
+
 /* One entry of the round. */
 static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *ops,
 		    struct effects *out, struct sched_entry *e)
@@ -822,6 +844,8 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		qos_turns_add(c, &b->qos_turns, j);
 	if (in_order && q->part_all > 1)
 		lists_withhold(c, e, 0, walk_rival(c->sched, e));
+	if (in_order && b->depth_max)   /* bf_max_job_test counts in the order of the queue, and only jobs that could start */
+		b->tested += !job_may_start_in_any(c, j, q->part, q->part_count, false);
 	if (in_order && put_aside(c, b, e)) {
 		q->part_count = q->part_all;
 		return;
@@ -841,7 +865,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		later_add(c, b, j->queued);
 	q->part_count = q->part_all;
 	if (g && j->reason == WAIT_LICENSES)
-		job_claims_licenses(c, j);
+		claim_licenses(c, b, q, j);
 	switch (result) {
 	case BF_STARTED:
 		start_count(c, b);
@@ -892,10 +916,9 @@ static struct sched_entry *bf_next(struct core *c, struct backfill *b)
 {
 	struct sched_entry *e;
 
-	if ((b->depth_max && c->stats.bf_depth >= b->depth_max) ||
-	    (b->starts_max && b->starts >= b->starts_max))
+	if (b->starts_max && b->starts >= b->starts_max)
 		return NULL;
-	e = b->later_sorted ? NULL : walk_next(c->sched, &b->walk);
+	e = b->later_sorted || (b->depth_max && b->tested >= b->depth_max) ? NULL : walk_next(c->sched, &b->walk);
 	return e ? e : later_next(b);
 }
 

@@ -88,6 +88,7 @@ struct backfill {
 	/* SchedulerParameters: */
 	int64_t interval_sec;
 	uint32_t part_promises;         /* of each partition; 0 all */
+	uint32_t tested;                /* requests of this round that count for depth_max */
 	uint32_t depth_max, starts_max; /* jobs looked at and started in a round; 0 any */
 	enum bf_order order;
 	bool limit_stop;

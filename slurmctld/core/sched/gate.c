@@ -151,7 +151,7 @@ uint32_t job_may_start(const struct core *c, const struct job *j, const struct p
 	}
 	if (!wait && conf_has_imex(c->conf) && !channels_suffice(c, j))
 		wait = WAIT_CHANNELS;
-	if (!wait && (!licenses_free(c, j) || job_licenses_are_kept(c, j, p))) {
+	if (!wait && !c->placer->licenses_aside && (!licenses_free(c, j) || job_licenses_are_kept(c, j, p))) {
 		wait = assoc_may_ask(c, j, p);  /* what nobody gives back is said first */
 		wait = wait ? wait : WAIT_LICENSES;
 	}
@@ -195,6 +195,11 @@ static uint32_t nodes_beyond_limit(struct core *c, const struct requirements *r)
 	return fit_alone(c, r) ? 0 : reason;
 }
 
+static bool names_all_nodes(const struct requirements *r)
+{
+	return r->must && bitset_count(r->must) >= r->job->min_nodes;
+}
+
 /* Nothing that is free will do: is it a limit, a reservation, nodes that are away, or others
  * who have them? */
 static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate_ask *t)
@@ -228,7 +233,7 @@ static enum err why_no_nodes(struct core *c, struct requirements *r, struct gate
 		t->reason = WAIT_NODE_NOT_AVAIL;
 		err_set(t->desc, E_OK, "%s", NODES_KEPT_TEXT);
 	}
-	t->by_node = r->must && bitset_count(r->must) >= r->job->min_nodes;
+	t->by_node = names_all_nodes(r);
 	return passed ? E_RESERVATION_BUSY : E_NODES_BUSY;
 }
 
@@ -284,7 +289,7 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 	t->reason = window_now(c, r, t->desc);
 	if (t->reason)
 		return why_reserved(c, r, t);
-	if (!licenses_free_in(c, r->job, r->own)) {
+	if (!c->placer->licenses_aside && !licenses_free_in(c, r->job, r->own)) {
 		t->reason = WAIT_LICENSES;
 		return E_RESERVATION_BUSY;
 	}
@@ -324,6 +329,7 @@ static enum err gate_place_any(struct core *c, struct requirements *r, struct ga
 		t->busy_in_resv |= at.own && e == E_NODES_BUSY;
 	}
 	r->own = first;
+	t->by_node |= (e == E_PORTS_BUSY || e == E_ACCOUNTING_POLICY) && names_all_nodes(r);
 	/* The end of a reservation will not help a job for which no nodes do. */
 	if (e == E_RESERVATION_BUSY && t->reason == WAIT_NODE_NOT_AVAIL && t->desc && !t->plan &&
 	    (streq(t->desc->text, NODES_MAINTAINED_TEXT) || streq(t->desc->text, NODES_KEPT_TEXT)) && fit_is_hopeless(c, r)) {

@@ -34,6 +34,7 @@ struct gate_ask {
 	uint32_t reason;                /* WAIT_* */
 	struct err_text *desc;          /* in words; may be NULL */
 	bool by_node;                   /* the job waits for nodes that it named, and needs no others */
+	bool looked;                    /* nodes were sought in one of its partitions */
 	bool busy;                      /* the job waits for nodes in one of its partitions */
 	bool busy_in_resv;              /* or in a reservation that it names or that draws it */
 };

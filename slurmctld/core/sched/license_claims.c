@@ -8,6 +8,7 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/license.h"
+#include "slurmctld/core/state/resv.h"
 
 struct claimed {
 	char *name;
@@ -20,6 +21,7 @@ struct license_claim {
 	uint32_t job_id, count;
 	struct sched_key key;           /* its place in the queue, when it was last tried */
 	struct claimed *v;
+	int64_t nodes_at;               /* when backfill has last found nodes for it; INT64_MAX: never */
 	int64_t at;
 	uint64_t turn;                  /* at and spare are of this license_turn, */
 	int64_t when;                   /* and of this second */
@@ -148,12 +150,30 @@ int64_t licenses_free_at(const struct core *c, const struct job *j)
 	return at;
 }
 
+/* The first time from `at` on when no reservation leaves the job too few of a license while it runs. */
+static int64_t after_reservations(const struct core *c, const struct license_claim *k, const struct job *j, int64_t at)
+{
+	int64_t length = j->part ? request_limit_min(c, j, j->part) * INT64_C(60) : 0, before;
+
+	do {
+		before = at;
+		for (const struct resv *r = c->resv_first; r && at != INT64_MAX; r = r->next)
+			for (const struct claimed *l = k->v; r->licenses && l < k->v + k->count; l++)
+				if (resv_start(c, r) < at + length && resv_end(c, r) > at &&
+				    licenses_listed(r->licenses, l->name) + l->want > licenses_count(c, l->name, strlen(l->name)))
+					at = resv_end(c, r);
+	} while (at != before);
+	return at;
+}
+
 static void claim_reckon(const struct core *c, struct license_claim *k, const struct job *j)
 {
 	uint32_t n;
 	struct giving *v = givings(c, &n);
 
 	k->at = j->start_time > c->now ? j->start_time : c->now;        /* it has no nodes before */
+	if (j->reason == WAIT_LICENSES && k->nodes_at > k->at)
+		k->at = k->nodes_at;
 	for (struct claimed *l = k->v; l < k->v + k->count; l++) {
 		int64_t have = free_now(c, l->name);
 
@@ -164,6 +184,7 @@ static void claim_reckon(const struct core *c, struct license_claim *k, const st
 		if (have < (int64_t)l->want)    /* nobody knows when */
 			k->at = INT64_MAX;
 	}
+	k->at = after_reservations(c, k, j, k->at);
 	for (struct claimed *l = k->v; l < k->v + k->count; l++) {
 		int64_t have = free_now(c, l->name) - (int64_t)l->want;
 
@@ -221,6 +242,28 @@ static void claim_fill(const struct core *c, struct license_claim *k, const stru
 			free(k->v[i].name);
 	}
 	k->count = kept;
+}
+
+static struct license_claim *claim_of(const struct core *c, const struct job *j)
+{
+	struct license_claim *k = c->sched->claims;
+
+	while (k && k->job_id != j->id)
+		k = k->next;
+	return k;
+}
+
+bool license_claims_has(const struct core *c, const struct job *j)
+{
+	return claim_of(c, j);
+}
+
+void license_claims_nodes_at(struct core *c, const struct job *j, int64_t at)
+{
+	struct license_claim *k = claim_of(c, j);
+
+	k->nodes_at = at;
+	k->when = 0;
 }
 
 void license_claims_note(struct core *c, const struct job *j, const struct sched_key *key)

@@ -303,6 +303,7 @@ static bool magnet_draws_only_others(const struct core *c, const struct job *j)
 static void hold_back(struct core *c, struct part_queue *q, const struct job *j, bool by_node)
 {
 	bool magnets = !sched_has_backfill(c) && magnet_draws_only_others(c, j);        /* else backfill starts those */
+	bool spared = false;
 
 	if (!sched_holds_place(c, j))
 		return;
@@ -322,8 +323,11 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 	for (uint32_t i = 0; i < q->part_count; i++) {
 		struct part *p = q->part[i];
 
-		if (q->part_count > 1 && (part_refuses(c, j, p) || sched_possible(c, j, p, NULL) != E_OK))
+		if (q->part_count > 1 && (part_refuses(c, j, p) || (!sched_has_backfill(c) && p->shut_to == j->id) ||
+					  sched_possible(c, j, p, NULL) != E_OK)) {
+			spared = !sched_has_backfill(c);
 			continue;
+		}
 		if (magnets)
 			hold_back_unreserved(c, p);
 		else
@@ -332,7 +336,7 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 			p->held_by = j->id;
 		p->held_in = c->sched->pass;
 	}
-	q->closed = !magnets;
+	q->closed = !magnets && !spared;
 }
 
 /* Does a job of another queue wait ahead of j in the partition that was tried last, or one in each of its reservations? */
@@ -349,13 +353,13 @@ static bool is_behind(const struct core *c, const struct part_queue *q, const st
 }
 
 /* Do those behind have to wait as well?  For a job that its account or QOS may not have now
- * only with assoc_limit_stop. */
+ * only with assoc_limit_stop, and not where it is the number of jobs that is too high. */
 static bool must_hold_back(const struct core *c, const struct job *j, enum err err, const struct gate_ask *t)
 {
 	if (t->busy_in_resv && (job_str(j, JS_RESERVATION) || conf_sub_set(c->conf, CONF_SUB(schedulerparameters, bf_allow_magnetic_slot))))
 		return true;
 	if (err == E_ACCOUNTING_POLICY)
-		return assoc_is_limit(t->reason) &&
+		return t->looked && assoc_is_limit(t->reason) &&
 			conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop));
 	return err == E_NODES_BUSY || err == E_PORTS_BUSY;
 }

@@ -325,6 +325,9 @@ void stopped_take_back(struct core *c);
 /* ---- license_claims.c -------------------------------------------------- */
 /* The job, or the leader of components, was found to wait for licenses; key is its place in the queue. */
 void license_claims_note(struct core *c, const struct job *j, const struct sched_key *key);
+bool license_claims_has(const struct core *c, const struct job *j);
+/* A job that has a claim could have its nodes from then on; INT64_MAX: never. */
+void license_claims_nodes_at(struct core *c, const struct job *j, int64_t at);
 /* Would the job have licenses, for so long, that are kept for one ahead of it? */
 bool license_claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec);
 /* When running jobs have given back the licenses that j needs, or else all of theirs; 0: it need not wait. */

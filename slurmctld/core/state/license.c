@@ -385,6 +385,8 @@ bool license_kept(const struct core *c, const struct job *j, const struct resv *
 		j->part ? j->part->max_time_min : INFINITE;
 	int64_t end = c->now + (min > 365 * 1440 ? 365 * 1440 : min) * INT64_C(60);
 
+	if (j->rare->deadline > c->now && j->rare->deadline < end)
+		end = j->rare->deadline;
 	if (resv_start(c, r) >= end || resv_end(c, r) <= c->now)
 		return false;
 	if (w && w->placed)
@@ -404,6 +406,11 @@ static uint64_t kept_for_others(const struct core *c, const struct job *j, const
 		if (license_kept(c, j, r, w))
 			n += count_of(r->licenses, name, len);
 	return n;
+}
+
+uint64_t licenses_listed(const char *list, const char *name)
+{
+	return count_of(list, name, strlen(name));
 }
 
 uint64_t licenses_reserved(const struct core *c, const char *name, size_t len)

@@ -52,6 +52,8 @@ void licenses_holder_gone(struct core *c, const struct job *j);
 /* The jobs whose licenses are out, in no order. */
 const struct job *const *licenses_holders(const struct core *c, uint32_t *count);
 uint64_t licenses_reserved(const struct core *c, const char *name, size_t len);
+/* How many of a license a list has. */
+uint64_t licenses_listed(const char *list, const char *name);
 /* One item of a list of licenses: "matlab:4", "power(n[1-16]):30". */
 struct license_text {
 	const char *name, *nodes, *word;        /* nodes, word: NULL none; word: what stands for the number */

@@ -180,6 +180,7 @@ struct part {
 	bool dirty;
 	struct part *dirty_next;
 	uint32_t held_in;               /* the main pass in which a waiting job last held its nodes back */
+	uint32_t shut_to;               /* the job last tried here, if something else than busy nodes kept it out */
 	uint32_t held_by;               /* the first job that did so in that pass */
 };
 struct part *part_find(const struct core *c, const char *name);
