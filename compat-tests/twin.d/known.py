@@ -813,6 +813,7 @@ TABLE: tuple[Known, ...] = (
           "stock gives each task fewer CPUs than -c has asked for when it reckons those for the job's memory"),
     Known(ANY, "scontrol suspend", r"^node \S+ (State|AllocMem|AllocTRES)$", "IDLE|0|", r"MIXED|\d+|mem=\S+", "ours shows the memory that a suspended job keeps",
           site="select/linear"),
+    Known(ANY, "State=CLOUD", r"^node \S+ GresUsed$", "", "gpu:0", "the node has no gres and is off: stock shows that once it has registered"),
     Known(ANY, "select/linear", r"^job \S+ Exclusive$", "NODE", "NO", "stock goes on showing the whole nodes of a job's last run", "PENDING"),
     Known(ANY, r"sacctmgr .*(withcoord|dump)", "^command (out|err)$", r".*(\||Coordinator=')sub\b.*", r"((?!\bsub\b).)*",
           "stock goes on naming the coordinator of an account that was deleted"),

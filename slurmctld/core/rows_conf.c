@@ -89,13 +89,16 @@ static void node_lines(const struct node *n, uint32_t *sum)
 static void node_state_edited(struct node *n)
 {
 	const struct conf_node *cn = n->conf;
-	uint32_t base = cn->state & NODE_STATE_BASE;
+	uint32_t base = cn->state & NODE_STATE_BASE, flags = cn->state & ~NODE_STATE_BASE;
 
+	/* a node that is up does not go off by becoming a cloud node: its jobs run there */
+	if ((n->state & NODE_STATE_BASE) != NODE_STATE_UNKNOWN && !(n->state & NODE_STATE_NO_RESPOND))
+		flags &= ~(uint32_t)NODE_STATE_POWERED_DOWN;
 	if (base == NODE_STATE_UNKNOWN && !(cn->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL)))
 		return;
 	if (base != NODE_STATE_UNKNOWN)
 		n->state = base | (n->state & ~NODE_STATE_BASE);
-	n->state |= cn->state & ~NODE_STATE_BASE;
+	n->state |= flags;
 	node_set_str(&n->reason, cn->reason);
 	n->reason_uid = 0;
 	n->reason_time = 0;

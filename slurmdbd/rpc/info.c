@@ -272,6 +272,8 @@ enum err problems_get(struct request *r)
 	for (int i = 0; i < 4 && !e; i++) {
 		struct query q;
 
+		if (looks[i].problem == NO_USERS && c->user_list_count)
+			continue;
 		query_begin(&q, r->db, looks[i].text);
 		if (looks[i].end) {
 			query_in(&q, "cluster", LIST_OF(c, cluster));

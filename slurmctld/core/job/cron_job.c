@@ -7,6 +7,11 @@
 #include "conf/suboptions.h"
 #include "slurmctld/core/job/jobs.h"
 
+uint16_t cron_kill_flags(const struct core_event *ev, uint16_t flags)
+{
+	return wire_version_in(ev->caller.version, UNTIL(24_05)) && !(flags & KILL_NO_CRON) ? flags | KILL_CRON : flags;
+}
+
 bool cron_job_kept(const struct core *c, const struct job *j, uint16_t flags)
 {
 	return j->bitflags & CRON_JOB && !(flags & KILL_CRON) &&

@@ -10,6 +10,7 @@
 #include "wire/base/sluid.h"
 #include "wire/base/strbuf.h"
 #include "wire/cpu_freq.h"
+#include "wire/frame.h"
 
 /* "4(x2),2" */
 const char *job_cpus_per_node(struct effects *out, const struct job *j)
@@ -255,6 +256,8 @@ uint32_t batch_environment(struct core *c, struct effects *out, const struct job
 	for (uint32_t i = 0; i < hets; i++)
 		e.v[e.n++] = het[i];
 	add_batch(&e, c, j);
+	if (wire_version_in(wire_version_nearest(j->start_protocol), UNTIL(23_11)))    /* its sbcast knows cloud nodes by that alone */
+		add(&e, "SLURM_NODE_ALIASES", remote_aliases(c, out, j));
 	*env = e.v;
 	return (uint32_t)e.n;
 }

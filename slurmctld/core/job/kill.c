@@ -200,7 +200,6 @@ void rpc_kill_job(struct core *c, const struct core_event *ev, struct effects *o
 	struct arena mem = { 0 };
 	struct job_targets t;
 	enum err rc = job_targets_of(c, m->sjob_id, &m->step_id, &mem, &t);
-	bool cron = wire_version_in(ev->caller.version, UNTIL(24_05)) && !(m->flags & KILL_NO_CRON);
 
 	if (job_find(c, m->step_id.job_id) && !job_find_run(c, &m->step_id))    /* about its last run */
 		rc = E_ALREADY_DONE;
@@ -216,7 +215,7 @@ void rpc_kill_job(struct core *c, const struct core_event *ev, struct effects *o
 	if (rc == E_OK && job_may_act(c, ev, t.v[0].j))
 		rc = m->sibling && *m->sibling ? E_JOB_NOT_FEDERATED : het_signal_rule(c, &mem, &t);
 	if (rc == E_OK)
-		rc = job_targets_signal(c, ev, &t, m->signal, cron ? m->flags | KILL_CRON : m->flags, out);
+		rc = job_targets_signal(c, ev, &t, m->signal, cron_kill_flags(ev, m->flags), out);
 	if (rc == E_ACCESS_DENIED)
 		effect_log(out, 2,
 			   "Security violation, REQUEST_KILL_JOB RPC for JobId=%s from uid=%u",

@@ -315,7 +315,7 @@ static void signal_record(struct sweep *s, struct job *j)
 	id_of_job(&id, j);
 	if (j->rare->het_job_id && !het_is_part(j))
 		job_targets_whole(s->c, &s->mem, &t);
-	rc = job_targets_signal(s->c, s->ev, &t, s->m->signal, s->m->flags, s->out);
+	rc = job_targets_signal(s->c, s->ev, &t, s->m->signal, cron_kill_flags(s->ev, s->m->flags), s->out);
 	if (rc != E_OK || s->m->flags & KILL_JOBS_VERBOSE)
 		kill_jobs_answer(s, &id, j->id, rc, NULL);
 }

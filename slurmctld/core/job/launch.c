@@ -112,7 +112,7 @@ void alloc_response_fill(struct core *c, struct effects *out, const struct job *
 	if (j->alloc) {
 		m->node_cnt = j->alloc->node_count;
 		m->node_list = effects_job_nodes(c, out, j);
-		m->alias_list = remote_aliases(c, out, j);
+		m->alias_list = remote_aliases_to_come(c, j) ? "TBD" : remote_aliases(c, out, j);
 		m->num_cpu_groups = cpu_groups(out, j, &m->cpus_per_node, &m->cpu_count_reps);
 		m->cpus_per_node_count = m->cpu_count_reps_count = m->num_cpu_groups;
 	}
@@ -281,6 +281,8 @@ static void batch_fill(struct core *c, struct job *j, struct effects *out,
 		       struct batch_job_launch_msg *m)
 {
 	job_texts_tell(j, m, &out->mem);
+	if (wire_version_in(wire_version_nearest(j->start_protocol), UNTIL(23_11)))    /* its srun ends if two variables name the GPUs of a task */
+		m->tres_per_task = NULL;
 	m->resv_name = arena_strdup(&out->mem, resv_name_at(c, j));
 	m->job_id = j->id;
 	m->het_job_id = j->rare->het_job_id;

@@ -467,11 +467,11 @@ static uint32_t share_cpus(const struct requirements *r, const struct offers *of
 	/* --mincpus says which nodes will do; tasks say how much is taken of them */
 	if (r->tasks_set)
 		floor = r->mem_cpus > r->cpt ? r->mem_cpus : r->cpt;
-	/* each node has room for all of --ntasks-per-node, also where -n leaves it fewer */
-	if (!of && !r->overcommit && floor < r->tpn * r->cpt && r->tpn * r->cpt <= cap)
-		floor = r->tpn * r->cpt;
 	if (of && s->cpus && (!r->mem_cpus || floor < of->now[s->node]->least))
 		floor = of->now[s->node]->least < cap ? of->now[s->node]->least : cap;
+	/* each node has room for all of --ntasks-per-node, also where -n leaves it fewer */
+	if ((!of || of->now[s->node]->plain) && !r->overcommit && floor < r->tpn * r->cpt && r->tpn * r->cpt <= cap)
+		floor = r->tpn * r->cpt;
 	if (cpus < floor)
 		cpus = floor;
 	if (of && cpus > cap)

@@ -186,9 +186,11 @@ static void tell_cpus(struct job *j, uint32_t cpt)
 	const char *old = job_str(j, JS_TRES_PER_TASK), *at = old ? strstr(old, "cpu=") : NULL;
 	char text[1200];
 
+	if (old && !at)
+		at = strstr(old, "cpu:");       /* as 23.11 spells it */
 	if (!at || !(j->bitflags & JOB_CPUS_SET))
 		return;
-	snprintf(text, sizeof(text), "%.*scpu=%u%s", (int)(at - old), old, cpt,
+	snprintf(text, sizeof(text), "%.*s%u%s", (int)(at + 4 - old), old, cpt,
 		 at + 4 + strspn(at + 4, "0123456789"));
 	job_str_set(j, JS_TRES_PER_TASK, text);
 }

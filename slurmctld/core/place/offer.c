@@ -357,6 +357,9 @@ struct offer *offer_new(struct core *c, const struct offers *of, const struct re
 	if (r->whole && !whole_has_memory(of, r, v, o))
 		return NULL;
 	o->close = o->close < 255 ? o->close : 255;
+	o->plain = true;
+	for (uint32_t i = 0; i < of->count; i++)
+		o->plain &= !o->gres[i].placed && !of->need[i].job && !of->need[i].task && !of->cpus[i];
 	return o;
 }
 
@@ -481,7 +484,7 @@ static void tasks_there(struct fitting *f)
 	f->least = f->least ? f->least : 1;
 	if (!r->overcommit)
 		f->most = fit < f->least ? 0 : fit < f->most ? fit : f->most;
-	if (r->tasks && r->tasks < f->most)
+	if (r->tasks && r->tasks < f->most && !(f->o->plain && r->tpn && !r->overcommit))
 		f->most = r->tasks;
 	if (f->o->fed)
 		f->most = (uint32_t)least64(f->most, most64(f->o->fed, f->least));

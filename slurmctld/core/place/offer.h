@@ -32,6 +32,7 @@ struct offer {
 	uint32_t least;                 /* CPUs that come with the gres; 0 none */
 	uint32_t close;                 /* GPUs near free cores: nodes with more are taken first */
 	uint32_t gpus;
+	bool plain;                     /* its gres are only counted, and for the node: they have no say in its CPUs */
 	uint16_t fed;                   /* tasks that find their other gres there, such as a QPU each; 0: they ask for none */
 	struct bitset *cores;           /* that it may have ... */
 	uint16_t *sock;                 /* ... but no more than so many of each socket */

@@ -65,6 +65,8 @@ int64_t cron_job_next(const struct core *c, const struct job *j, int64_t from);
 void cron_job_cancelled(struct core *c, struct job *j, struct effects *out);
 /* May it be cancelled by a request that does not say so (--cron)? */
 bool cron_job_kept(const struct core *c, const struct job *j, uint16_t flags);
+/* The flags of an order to cancel as 24.05 has them: older clients say when it is not for jobs of a crontab. */
+uint16_t cron_kill_flags(const struct core_event *ev, uint16_t flags);
 /* The clocks were changed, or will be at another time. */
 void cron_follow_clock(struct core *c, const struct cron_zone *zone);
 /* The user's crontab, or NULL. */

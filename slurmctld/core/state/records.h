@@ -456,6 +456,8 @@ bool remote_node_known(const struct conf *conf, uint32_t state);
 /* The value of SLURM_NODE_ALIASES: "name:[address]:hostname,..." for the job's cloud and dynamic nodes that are up.
  * NULL when there are none, or too many for a variable. */
 const char *remote_aliases(const struct core *c, struct effects *out, const struct job *j);
+/* Such a node of the job has yet to come up.  Clients before 23.11 are then told "TBD", and ask again when it has. */
+bool remote_aliases_to_come(const struct core *c, const struct job *j);
 /* Put that list, of any length, into a credential, with the addresses and ports of all the job's nodes. */
 struct cred;
 void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr);

@@ -72,6 +72,17 @@ const char *remote_aliases(const struct core *c, struct effects *out, const stru
 	return text && strlen(text) <= ALIASES_MAX ? text : NULL;
 }
 
+bool remote_aliases_to_come(const struct core *c, const struct job *j)
+{
+	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
+		const struct node *n = c->node[j->alloc->share[i].node];
+
+		if (!remote_node_known(c->conf, n->state) && n->state & (NODE_POWER_AWAY | NODE_STATE_POWERING_UP))
+			return true;
+	}
+	return false;
+}
+
 void remote_cred_fill(const struct core *c, struct effects *out, const struct job *j, struct cred *cr)
 {
 	struct wire_addr *a;
