@@ -27,6 +27,7 @@ struct source {
 	uint32_t name_count;
 	char **files;           /* one for each device; NULL: the record has none, or other files than that */
 	uint32_t file_count;
+	const struct conf_node *met;    /* the last node whose Gres= has its name */
 	bool flags_given, twice_told, unused_told;
 };
 
@@ -390,11 +391,8 @@ static uint32_t source_flags(const struct source *first, const struct source *s,
 	return s->gres.flags;
 }
 
-static bool source_matches(const struct source *s, const char *node,
-			   const struct conf_gres *want)
+static bool source_has_type(const struct source *s, const struct conf_gres *want)
 {
-	if (!source_is_of(s, node, want->name))
-		return false;
 	return !want->type || (s->gres.type && strcasecmp(s->gres.type, want->type) == 0);
 }
 
@@ -445,10 +443,13 @@ static void item_merge(struct parse *p, struct gres_list *l, const struct conf_n
 {
 	uint64_t left = want->count;
 
-	for (uint32_t i = 0; i < source_count_ && left; i++) {
+	for (uint32_t i = 0; i < source_count_; i++) {
 		struct conf_gres *g;
 
-		if (!source_matches(&sources[i], n->name, want))
+		if (!source_is_of(&sources[i], n->name, want->name))
+			continue;
+		sources[i].met = n;
+		if (!left || !source_has_type(&sources[i], want))
 			continue;
 		g = list_add(l);
 		*g = sources[i].gres;
@@ -512,11 +513,9 @@ static uint32_t name_flags(const struct conf_node *n, const char *name, const st
 /* Files that gres.conf gives to a gres of the node, and Gres= has no room for, are no devices here: ConstrainDevices leaves them open. */
 static void files_unused(struct parse *p, const struct conf_node *n, const struct gres_list *l, struct source *s)
 {
-	bool named = false;
-
-	for (uint32_t i = 0; s->files && !s->unused_told && i < l->count; i++)
-		named |= source_is_of(s, n->name, l->v[i].name);
-	for (uint32_t i = 0; named && !s->unused_told && i < s->file_count; i++)
+	if (!s->files || s->met != n)
+		return;
+	for (uint32_t i = 0; !s->unused_told && i < s->file_count; i++)
 		if (!taken_find(l, s, s->files[i])) {
 			record_problem(p, s->r, false, "Name=%s: %s is beyond Gres=%s of node %s: no job gets it, and none is kept from it",
 				       s->gres.name, s->files[i], n->gres, n->name);

@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Settings that are well formed and do not do what they say: another setting undoes them, or they name nothing.  Slurm ends
- * at most of them.  Here they are warnings, for clusters have been running with them. */
-#include "conf/parse.h"
+ * See in_vain.h. */
+#include "conf/in_vain.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "conf/keys.h"
 #include "conf/names.h"
 #include "conf/spec_cores.h"
-#include "conf/suboptions.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/words.h"
 
-#define WARN_AT(p, o, ...) parse_problem_at(p, (o).file ? (o).file : (p)->c->path, (o).line, false, __VA_ARGS__)
+struct look {
+	const struct conf *c;
+	struct conf_problems *problems;
+};
+
+/* `o` has a file and a line: a key's origin, or a node. */
+#define WARN_AT(p, o, ...) conf_problem_add((p)->problems, false, (o).file ? (o).file : (p)->c->path, (o).line, __VA_ARGS__)
 #define WARN(p, key, ...) WARN_AT(p, (p)->c->origin[CONF_KEY_##key], __VA_ARGS__)
 #define WARN_CGROUP(p, key, ...) WARN_AT(p, (p)->c->cgroup_origin[CONF_CGROUP_KEY_##key], __VA_ARGS__)
 
@@ -25,7 +30,7 @@ static bool has(const char *text, const char *word)
 
 /* ---- confinement -------------------------------------------------------- */
 
-static void cgroup_check(struct parse *p)
+static void cgroup_check(const struct look *p)
 {
 	const struct conf *c = p->c;
 	const struct conf_cgroup *g = &c->cgroup;
@@ -39,7 +44,7 @@ static void cgroup_check(struct parse *p)
 		WARN_CGROUP(p, cgroupplugin, "CgroupPlugin=%s is none of autodetect, cgroup/v1, cgroup/v2 and disabled", g->cgroupplugin);
 }
 
-static void mcs_check(struct parse *p)
+static void mcs_check(const struct look *p)
 {
 	const char *const known = "ondemand,enforced,noselect,select,ondemandselect,privatedata";
 
@@ -54,7 +59,7 @@ static void mcs_check(struct parse *p)
 
 /* ---- jobs --------------------------------------------------------------- */
 
-static void select_check(struct parse *p)
+static void select_check(const struct look *p)
 {
 	const struct conf *c = p->c;
 	bool unit = c->selecttypeparameters & (CONF_SELECT_CPU | CONF_SELECT_CORE | CONF_SELECT_SOCKET);
@@ -66,7 +71,7 @@ static void select_check(struct parse *p)
 		WARN(p, selecttypeparameters, "SelectTypeParameters: its unit has no effect, select/linear gives whole nodes");
 }
 
-static void exit_codes_check(struct parse *p, const char *key, const struct conf_origin *at, const char *list)
+static void exit_codes_check(const struct look *p, const char *key, const struct conf_origin *at, const char *list)
 {
 	for (const char *s = list; s && *s; s += strspn(s, ", ")) {
 		unsigned long first, last;
@@ -78,7 +83,7 @@ static void exit_codes_check(struct parse *p, const char *key, const struct conf
 	}
 }
 
-static void accounts_check(struct parse *p)
+static void accounts_check(const struct look *p)
 {
 	if (!p->c->accountingstoragetype && p->c->accountingstorageenforce)
 		WARN(p, accountingstorageenforce, "AccountingStorageEnforce has no effect without AccountingStorageType");
@@ -86,7 +91,7 @@ static void accounts_check(struct parse *p)
 
 /* ---- nodes -------------------------------------------------------------- */
 
-static void health_check(struct parse *p)
+static void health_check(const struct look *p)
 {
 	uint32_t states = p->c->healthchecknodestate, once = CONF_HEALTH_START_ONLY | CONF_HEALTH_REBOOT_ONLY;
 
@@ -118,7 +123,7 @@ static const char *first_stranger(const struct conf *c, const char *list, struct
 	return NULL;
 }
 
-static void spared_check(struct parse *p)
+static void spared_check(const struct look *p)
 {
 	const struct conf *c = p->c;
 	struct arena mem = { 0 };
@@ -144,18 +149,18 @@ static bool cores_beyond(const char *list, uint32_t cores)
 	return false;
 }
 
-static bool gres_is_far(struct parse *p, const struct conf_node *n)
+static bool gres_is_far(const struct look *p, const struct conf_node *n)
 {
 	for (const struct conf_gres *g = n->gres_list; g < n->gres_list + n->gres_count; g++)
 		if (cores_beyond(g->cores, (uint32_t)n->sockets * n->cores)) {
-			parse_problem_at(p, n->file, n->line, false, "NodeName=%s has %u cores: of Cores=%s of its %s in gres.conf, no others count",
-					 n->name, (uint32_t)n->sockets * n->cores, g->cores, g->name);
+			WARN_AT(p, *n, "NodeName=%s has %u cores: of Cores=%s of its %s in gres.conf, no others count",
+				n->name, (uint32_t)n->sockets * n->cores, g->cores, g->name);
 			return true;
 		}
 	return false;
 }
 
-static bool has_no_whole_socket(struct parse *p, const struct conf_node *n)
+static bool has_no_whole_socket(const struct look *p, const struct conf_node *n)
 {
 	struct bitset *kept = bitset_new((uint32_t)n->sockets * n->cores);
 	bool whole = false;
@@ -165,12 +170,12 @@ static bool has_no_whole_socket(struct parse *p, const struct conf_node *n)
 		whole |= !bitset_count_range(kept, s * n->cores, n->cores);
 	bitset_free(kept);
 	if (!whole)
-		parse_problem_at(p, n->file, n->line, false, "NodeName=%s keeps cores of every socket for the system: under CR_Socket jobs get none", n->name);
+		WARN_AT(p, *n, "NodeName=%s keeps cores of every socket for the system: under CR_Socket jobs get none", n->name);
 	return !whole;
 }
 
 /* One node stands for all that have the same fault. */
-static void nodes_check(struct parse *p)
+static void nodes_check(const struct look *p)
 {
 	const struct conf *c = p->c;
 	bool far = false, cramped = !(c->selecttypeparameters & CONF_SELECT_SOCKET);
@@ -181,9 +186,9 @@ static void nodes_check(struct parse *p)
 	}
 }
 
-void in_vain_check(struct parse *p)
+void conf_in_vain_check(const struct conf *c, struct conf_problems *problems)
 {
-	struct conf *c = p->c;
+	const struct look look = { c, problems }, *p = &look;
 
 	cgroup_check(p);
 	mcs_check(p);

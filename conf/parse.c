@@ -829,8 +829,6 @@ enum err conf_parse_reader(const struct conf_reader *reader, const char *path,
 		nodes_build(&p);
 		gres_build(&p);
 		parts_build(&p);
-		if (!p.failed)
-			in_vain_check(&p);
 		if (reader->topo && !p.failed)
 			reader->topo(&p);
 	}

@@ -112,8 +112,6 @@ void gres_build(struct parse *p);
 const char *gres_autodetect_word(struct parse *p, const char *value);
 /* validate.c: rules between keys, and the members that follow from keys. */
 void conf_validate(struct parse *p);
-/* in_vain.c: warnings of settings without effect, when all else is built. */
-void in_vain_check(struct parse *p);
 
 /* A file beside slurm.conf, whose lines go to p->other; false: there is none. */
 bool parse_side_file(struct parse *p, const char *name);

@@ -682,17 +682,14 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "NODE", "NO", "a job waits, and stock shows the partition which it has looked at last", "PENDING"),
     Known(ANY, "MpiParams=ports=", r"^job \S+ (JOB_GRES|on \w+ (CPUs|Mem))$", r"\(null\)|\d+", "",
           "the job waits for ports: stock shows what it would have of the nodes that it has tried", "UNPLACED"),
-    Known(ANY, r"--reservation=\w+,", "^queue order$", ".+", ".+", "ours shows the priority in the best partition of its reservations, stock in the first"),
     Known(ANY, r"jobid=\S+ Gres=", r"^job \S+ Ages$", "no", "from the first", "it is held because no node has that: stock clears the time at its next start"),
     Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", "None", "it runs: stock still tells why another of its partitions cannot have it", "RUNNING"),
     Known(ANY, r"^in .*--overlap(?!.*(--gres|--gpus|-G))", "^command out$", r".* gpus=\d:1:.*", r".* gpus=\d:[2-4]:.*",
           "the step has the --gpus of its job: stock gives it one on each node but the last, which may be fewer in all"),
     Known(ANY, r"^in .*--gres=gpu:[12]", "^command out$", r"0 on g1 [^\n]* nodes=2:[^\n]* cuda=0.*", r"0 on g1 [^\n]* nodes=2:[^\n]* cuda=2.*",
           "a step takes the GPUs near its job's cores; on stock only in a job of one node", site="gres.conf=(near|links)"),
-    Known(ANY, r"jobid=\S+ NumNodes=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}\S*gres/gpu=[1-4],\S+\|billing=.*", r"(\S+\|){5}\S*gres/gpu=[2-8],\S+\|billing=.*",
-          "stock leaves the sum of the GPUs of all nodes as it was"),
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "^(?!.*UNPLACED)"),
-    Known(ANY, r"scontrol requeue ", r"^job \S+ Priority$", r"\d+", r"\d+", "the same, of its last run", "PENDING", site="PriorityWeightTRES"),
+    Known(ANY, r"scontrol requeue \{j", r"^job \S+ Priority$", r"\d+", r"\d+", "the same, of its last run", "PENDING", site="PriorityWeightTRES"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
@@ -935,6 +932,8 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|)billing=[^|]+(?=\|\|)", "stock's accounts keep what a waiting job asked for before an update; "
          "scontrol's ReqTRES is compared", r"jobid=\S+ (NumNodes|Partition|TresPerTask)="),
+    Idle(r"^sacct \S+ [^.]+$", r"gres/gpu=\d+,mem=[\w.]+(?=,node=\d+\|billing)", "stock's accounts keep the GPUs that a job asked for on its old "
+         "number of nodes, and the memory that goes by them", r"jobid=\S+ NumNodes="),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
     Idle("^command (out|err)$", ":Coordinator='sub'", "stock dumps who coordinates by UsersAreCoords only after a restart of slurmdbd", "(?i)UsersAreCoords"),
     Idle("^command out$", r"((?<=\|cat\|)|(?<=\|true\|))(CANCELLED\|0:53|FAILED\|1:0)", "stock notes the number of an error as a signal", "srun .*/proc/nosuch"),
@@ -1130,7 +1129,7 @@ APART: tuple[Apart, ...] = (
           "no node has so many GPUs: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"(?=.* -n1 ).*--ntasks-per-node=[2-9]", "JobState", "PENDING", "RUNNING",
           "with fewer tasks than a node may have stock waits for ever"),
-    Apart(ANY, "--tres-per-task=gres/(qpu|nvme)", "NodeList", ".+", ".+", "the first nodes have too few units: stock leaves out the first, ours the last of them"),
+    Apart(ANY, "-N2 .*--tres-per-task=gres/(qpu|nvme)", "NodeList", r"a\[2-3\]", r"a\[1,3\]", "the first nodes have too few units: stock leaves out the first, ours the last of them"),
     Apart(ANY, r"(-G ?|--gpus=)(\w+:)?[5-9]", "Reason", WAITS, "BadConstraints", "no node has so many GPUs: stock lets the job wait for ever", updated="NumNodes=1"),
     Apart(ANY, r"-t 0:30", "JobState", "RUNNING", "TIMEOUT", "stock looks at time limits every 30 s"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "TIMEOUT", "the same", r"TimeLimit=(0|-\d+)$"),
@@ -1658,6 +1657,13 @@ def topped_together(typed: list[str], seen: Seen) -> bool:
     return any(records.count(job) > 1 for job in named)
 
 
+def same_but_for(queues: tuple[str, str], submissions: list[str]) -> bool:
+    """Have both queues the same order without the jobs of these lines?"""
+    jobs = {job for line in submissions for job in re.findall(r" -J (j\d+)", line)}
+    stock, ours = ([name for name in queue.split() if re.split("[_+x]", name)[0] not in jobs] for queue in queues)
+    return bool(jobs) and stock == ours
+
+
 def licenses(text: str) -> list[list[str]]:
     """Each license as often as it is asked for, in each of the choices."""
     return [sorted(name for name, count in re.findall(r"([a-z]\w*)[:=]?(\d*)", choice) for _ in range(int(count or 1))) for choice in text.split("|")]
@@ -1690,6 +1696,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
                 return idle.reason
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
+    if key == ("queue", "order") and same_but_for(values, [line for line in typed if re.search(r"--reservation=\w+,", line)]):
+        return "a job for several reservations: ours shows its priority in the best of their partitions, stock in the first"
     if key[1] in ("Licenses", "env SLURM_JOB_LICENSES") and licenses(values[0]) == licenses(values[1]) and \
             any(re.search(r"(?i)^set |restart|reconf|requeue| away|state=down|preempt|^kill |^boot |=license", line) for line in typed):
         return "stock writes the list in its own way when it has read it again"

@@ -209,7 +209,7 @@ static void test_gres(void)
 static void test_gres_once(void)
 {
 	struct test_files files = {
-		.slurm = HEAD "GresTypes=gpu\nNodeName=a CPUs=4 Gres=gpu:3\nNodeName=b Gres=gpu:x:1,gpu:x:1\nNodeName=c Gres=gpu:1\n",
+		.slurm = HEAD "GresTypes=gpu\nNodeName=a Gres=gpu:3\nNodeName=b Gres=gpu:x:1,gpu:x:1\nNodeName=c Gres=gpu:1\n",
 		.gres = "NodeName=a Name=gpu File=/dev/x[0-1] Cores=[0-3]\nNodeName=a Name=gpu File=/dev/x1\n"
 			"NodeName=b Name=gpu Type=x File=/dev/x[0-1]\nNodeName=c Name=gpu File=/dev/x0 Cores=first\n",
 	};

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * Settings that do not do what they say are told, and their good neighbours are not. */
+#include "conf/in_vain.h"
 #include "conf/test/util.h"
 
 #define SITE HEAD "SelectType=select/cons_tres\nGresTypes=gpu\nNodeName=n[1-2] Sockets=2 CoresPerSocket=2 Gres=gpu:2\n" \
@@ -19,6 +20,8 @@ static int warnings(const struct edit *e, const char *words)
 	struct conf *c = NULL;
 	int n = test_parse(&files, &c, &ps) ? -1 : 0;
 
+	if (!n)
+		conf_in_vain_check(c, &ps);
 	for (uint32_t i = 0; n >= 0 && i < ps.count; i++)
 		n += strstr(ps.v[i].text, words) != NULL;
 	conf_problems_fini(&ps);

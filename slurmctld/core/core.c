@@ -689,7 +689,8 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 		}
 		break;
 	case EV_ACCOUNTS:
-		accounts_load(c, ev->accounts, out);
+		if (accounts_load(c, ev->accounts, out))
+			assoc_parts_check(c, out);
 		possible_forget(c);     /* QOS may lift a partition's limits */
 		defaults_follow(c);
 		for (struct resv *r = c->resv_first; r; r = r->next)

@@ -10,6 +10,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "conf/in_vain.h"
 #include "conf/hostlist.h"
 #include "conf/keys.h"
 #include "conf/plugins.h"
@@ -240,6 +241,7 @@ enum err dynamic_conf_load(const char *path, const char *state_dir, struct conf 
 		*out = NULL;
 		return e;
 	}
+	conf_in_vain_check(*out, problems);
 	config_files_check(*out, problems);
 	kept_lines_join(state_dir, out);
 	power_program_check(*out, "SuspendProgram", (*out)->suspendprogram, CONF_NO_SUSPEND_PROGRAM, problems);

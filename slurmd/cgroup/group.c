@@ -35,8 +35,11 @@ uint32_t cgroup_wanted(const struct conf *c)
 	const struct conf_cgroup *g = &c->cgroup;
 	uint32_t want = 0;
 
-	if (g->cgroupplugin && strstr(g->cgroupplugin, "disabled"))
+	if (g->cgroupplugin && strstr(g->cgroupplugin, "disabled")) {
+		if (c->taskplugin && strstr(c->taskplugin, "cgroup"))
+			log_info("cgroup.conf: nothing is constrained with CgroupPlugin=disabled");
 		return 0;
+	}
 	if (c->proctracktype && strstr(c->proctracktype, "cgroup"))
 		want |= 1u << CG_FREEZER;
 	if (c->jobacctgathertype && strstr(c->jobacctgathertype, "cgroup"))

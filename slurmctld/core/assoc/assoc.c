@@ -682,7 +682,7 @@ static void tres_ids_note(struct core *c, const char *all)
 	node_set_str(&c->tres_ids, own);
 }
 
-void accounts_load(struct core *c, const struct accounts_lists *l, struct effects *out)
+bool accounts_load(struct core *c, const struct accounts_lists *l, struct effects *out)
 {
 	struct dbd_user_list u = { .list = l->user, .count = l->users };
 	struct dbd_assoc_list a = { .list = l->assoc, .count = l->assocs };
@@ -701,7 +701,6 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	of_qos = hash[2];
 	accounts_put(c, out, ROW_QOS, &dbd_qos_list_desc, &q, &hash[2]);
 	if (hash[2] != of_qos) {
-		assoc_parts_check(c, out);
 		settings_touch(c);
 		c->node_gen++;          /* the scheduler files jobs by whom they may preempt */
 	}
@@ -714,6 +713,7 @@ void accounts_load(struct core *c, const struct accounts_lists *l, struct effect
 	c->aging_at = c->now;
 	c->wants_sched = true;
 	c->last_conf_update = c->now;   /* licenses may be others, too */
+	return hash[2] != of_qos;
 }
 
 static void sum_put(struct core *c, struct effects *out, uint64_t key, struct usage_sum *s, uint64_t *names)

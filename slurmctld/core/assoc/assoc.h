@@ -140,8 +140,8 @@ struct accounts_lists {
 void assoc_parts_check(const struct core *c, struct effects *out);
 
 /* ---- assoc.c ----------------------------------------------------------- */
-/* Take over what the database has now; copied. */
-void accounts_load(struct core *c, const struct accounts_lists *l, struct effects *out);
+/* Take over what the database has now; copied.  True: the QOS have changed. */
+bool accounts_load(struct core *c, const struct accounts_lists *l, struct effects *out);
 void accounts_free(struct core *c);
 /* Another AccountingStorageTRES: build c->tres, and whatever has its length, anew. */
 void accounts_follow_tres(struct core *c);

@@ -27,7 +27,7 @@ static void names_check(const struct core *c, const struct part *p, const char *
 		const char *name = arena_strndup(&out->mem, at, strcspn(at, ","));
 
 		if (*name && strcasecmp(name, "ALL") != 0 && !exists(c, name))
-			effect_log(out, 2, "PartitionName=%s: %s=%s has no effect, there is no such %s", p->name, key, name,
+			effect_log(out, 2, "PartitionName=%s: %s=%s: there is no such %s", p->name, key, name,
 				   exists == is_qos ? "QOS" : "account");
 	}
 }

@@ -840,5 +840,8 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 		if (kept)               /* nothing of a failed attempt is needed any more */
 			arena_back(&c->placer->mem, before);
 	}
-	return cpus && (choose_largest(&a, cpus, false) || (of && choose_largest(&a, cpus, true))) ? a.taken : NULL;
+	for (enum largest by = MOST_CPUS; cpus && by <= (!of ? MOST_CPUS : of->feeds ? MOST_FED : MOST_GPUS); by++)
+		if (choose_largest(&a, cpus, by))
+			return a.taken;
+	return NULL;
 }

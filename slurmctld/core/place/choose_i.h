@@ -102,8 +102,10 @@ bool choose_cells(struct attempt *a, const struct topo *t);     /* rings and tor
 /* Do the largest nodes have enough together, as many as the job may have?  Else no attempt is worth its time.
  * cpus: what each node had before any was left out. */
 bool largest_enough(const struct attempt *a, const uint32_t *cpus);
+/* What makes a node large: CPUs, GPUs, or the tasks that its other gres are enough for. */
+enum largest { MOST_CPUS, MOST_GPUS, MOST_FED };
 /* A whole attempt with these nodes. */
-bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus);
+bool choose_largest(struct attempt *a, const uint32_t *cpus, enum largest by);
 /* Leaf switches with nodes of the set. */
 uint32_t tree_leaves(const struct topo *t, const struct bitset *set);
 /* The most nodes that the attempt could have on so many leaf switches. */

@@ -59,27 +59,26 @@ static bool holds_job(const struct requirements *r, uint32_t unit, bool one_leaf
 	return t->kind == CONF_TOPO_BLOCK && unit < t->base_count && !r->segment && !r->must_tasks;
 }
 
-/* What an offer has of the gres that may be short in all. */
-static uint64_t devices_of(const struct offer *o)
+static uint64_t amount_of(const struct attempt *a, uint32_t i, enum largest by)
 {
-	return o->fed ? o->fed : o->gpus;
+	return by == MOST_GPUS ? a->of->node[i]->gpus : by == MOST_FED ? a->of->node[i]->fed : 0;
 }
 
 /* The nodes of `from` (NULL: all) that are still to be had, largest first.  Returns their number. */
-static uint32_t by_size(const struct attempt *a, const struct bitset *from, const uint32_t *cpus, bool by_gpus, struct weighed *v)
+static uint32_t by_size(const struct attempt *a, const struct bitset *from, const uint32_t *cpus, enum largest by, struct weighed *v)
 {
 	uint32_t n = 0;
 
 	bitset_foreach(i, from ? from : a->c->placer->looked)
 		if (cpus[i] && !bitset_test(a->taken, i))
-			v[n++] = (struct weighed){ ~((by_gpus ? devices_of(a->of->node[i]) << 32 : 0) | cpus[i]), i };
+			v[n++] = (struct weighed){ ~(amount_of(a, i, by) << 32 | cpus[i]), i };
 	qsort(v, n, sizeof(*v), weighed_cmp);
 	return n;
 }
 
 /* Fill v, as by_size() does, from the first switch or block whose largest nodes are enough together.
  * Returns the number of nodes, or UINT32_MAX when no switch or block has enough. */
-static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, bool by_gpus, struct weighed *v)
+static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, enum largest by, struct weighed *v)
 {
 	const struct topo *t = a->r->topo;
 
@@ -89,7 +88,7 @@ static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, bool b
 
 		if (!holds_job(a->r, unit, a->r->max_switches && a->view != FIT_EMPTY))
 			continue;
-		n = by_size(a, t->unit[unit].nodes, cpus, by_gpus, v);
+		n = by_size(a, t->unit[unit].nodes, cpus, by, v);
 		for (uint32_t k = 0; k < n && (int64_t)sum.nodes < a->nodes_left; k++)
 			tally_add(a, &sum, v[k].node);
 		if (tally_enough(a, &sum))
@@ -98,7 +97,7 @@ static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, bool b
 	return UINT32_MAX;
 }
 
-bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus)
+bool choose_largest(struct attempt *a, const uint32_t *cpus, enum largest by)
 {
 	struct weighed *v;
 	uint32_t n;
@@ -113,7 +112,7 @@ bool choose_largest(struct attempt *a, const uint32_t *cpus, bool by_gpus)
 	if (!attempt_begin(a) || (a->r->topo && a->r->feat_count))
 		return false;
 	v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
-	n = a->r->topo ? in_network(a, cpus, by_gpus, v) : by_size(a, NULL, cpus, by_gpus, v);
+	n = a->r->topo ? in_network(a, cpus, by, v) : by_size(a, NULL, cpus, by, v);
 	if (n == UINT32_MAX)
 		return false;
 	for (uint32_t k = 0; k < n && !attempt_done(a) && a->nodes_left > 0; k++)

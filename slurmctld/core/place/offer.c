@@ -68,6 +68,7 @@ static void offers_add(const struct core *c, struct offers *of, struct requireme
 		g->mem_per = r->gres[gres_bare(c, t)].mem_per;
 	if (g->task && !g->job)
 		g->job = g->task * r->tasks;
+	of->feeds |= g->task && !is_gpu(c, t);
 	of->type[of->count] = t;
 	of->cpus[of->count++] = per;
 	if (per && is_gpu(c, t) && !of->by_user && !of->tasks_per_gpu && g->task * per > r->cpt)

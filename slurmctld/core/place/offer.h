@@ -53,6 +53,7 @@ struct offers {
 	uint32_t *type;                 /* of each its index in core->gres_type ... */
 	struct gres_need *need;         /* ... and how many; of those for each task also their sum */
 	uint32_t *cpus;                 /* CPUs that come with a unit; 0 none */
+	bool feeds;                     /* its tasks ask for other gres than GPUs */
 	bool by_user;                   /* ... because --cpus-per-gpu says so */
 	uint32_t tasks_per_gpu;
 	uint32_t node_cpus, job_cpus;   /* least with all units of a node, and of the job */

@@ -162,7 +162,7 @@ static bool names_cpus(const struct job_step_create_request_msg *m)
 
 /* --cpus-per-gpu, --mem-per-gpu: the same for all types of GPUs.  srun of 22.05 sends its job's --cpus-per-gpu also
  * beside its own -c, and for a step without GPUs. */
-static void per_gpu(struct step_req *q)
+static enum err per_gpu(struct step_req *q)
 {
 	for (uint32_t t = 0; q->gres && t < q->c->gres_type_count; t++) {
 		const struct gres_need *g = &q->gres[t];
@@ -170,10 +170,14 @@ static void per_gpu(struct step_req *q)
 		q->gpu_cpus = g->cpus_per > q->gpu_cpus ? (uint32_t)g->cpus_per : q->gpu_cpus;
 		q->gpu_mem_mb = g->mem_per > q->gpu_mem_mb ? g->mem_per : q->gpu_mem_mb;
 	}
-	if (q->cpus && (!gpus_asked(q) || names_cpus(q->msg)))
+	if (q->cpus && (names_cpus(q->msg) || (!gpus_asked(q) && job_str(q->job, JS_CPUS_PER_TRES))))
 		q->gpu_cpus = 0;
-	if (q->gpu_cpus && q->cpus)
-		q->cpus = (uint32_t)(gpus_asked(q) * q->gpu_cpus);      /* tasks may be more */
+	if (!q->gpu_cpus || !q->cpus)
+		return E_OK;
+	if (!gpus_asked(q))
+		return E_INVALID_GRES;
+	q->cpus = (uint32_t)(gpus_asked(q) * q->gpu_cpus);      /* tasks may be more */
+	return E_OK;
 }
 
 enum err step_gres_parse(struct step_req *q, struct err_text *why)
@@ -202,7 +206,7 @@ enum err step_gres_parse(struct step_req *q, struct err_text *why)
 	if (!e)
 		e = tasks_by_gpu(q);
 	if (!e)
-		per_gpu(q);
+		e = per_gpu(q);
 	if (!e && q->gres)
 		q->gres_given = arena_zalloc(q->mem, (q->c->gres_type_count + 1) *
 					     sizeof(*q->gres_given));

@@ -844,7 +844,7 @@ static void bf_step(struct core *c, struct backfill *b, const struct sched_ops *
 		qos_turns_add(c, &b->qos_turns, j);
 	if (in_order && q->part_all > 1)
 		lists_withhold(c, e, 0, walk_rival(c->sched, e));
-	if (in_order && b->depth_max)   /* bf_max_job_test counts in the order of the queue, and only jobs that could start */
+	if (in_order && b->depth_max)   /* bf_max_job_test counts in the order of the queue, and only jobs for which nodes are sought */
 		b->tested += !job_may_start_in_any(c, j, q->part, q->part_count, false);
 	if (in_order && put_aside(c, b, e)) {
 		q->part_count = q->part_all;

@@ -297,6 +297,8 @@ static bool magnet_draws_only_others(const struct core *c, const struct job *j)
 	return any;
 }
 
+#define SPARED_MOST 100         /* jobs of a queue that leave those behind them one of its partitions, in one pass */
+
 /* After a job that must wait no other of its partition may pass it here
  * (backfill knows when that does no harm), nor take its nodes from elsewhere.
  * A job that waits for nodes it named holds back only those. */
@@ -325,7 +327,7 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 
 		if (q->part_count > 1 && (part_refuses(c, j, p) || (!sched_has_backfill(c) && p->shut_to == j->id) ||
 					  sched_possible(c, j, p, NULL) != E_OK)) {
-			spared = !sched_has_backfill(c);
+			spared |= !sched_has_backfill(c) && p->state_up & PARTITION_SCHED && bitset_overlap(p->nodes, c->placer->open);
 			continue;
 		}
 		if (magnets)
@@ -336,7 +338,10 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 			p->held_by = j->id;
 		p->held_in = c->sched->pass;
 	}
-	q->closed = !magnets && !spared;
+	if (q->spared_in != c->sched->pass)
+		q->spared = 0;
+	q->spared_in = c->sched->pass;
+	q->closed = !magnets && !(spared && ++q->spared <= SPARED_MOST);
 }
 
 /* Does a job of another queue wait ahead of j in the partition that was tried last, or one in each of its reservations? */

@@ -125,6 +125,7 @@ struct part_queue {
 	/* of the pass: */
 	struct sched_key cursor;
 	bool cursor_set, closed;
+	uint32_t spared, spared_in;     /* waiting jobs that have not closed it, and in which pass */
 	uint32_t turn, next_turn;       /* the partition that gives its jobs their place; and after that, or 0 */
 };
 

@@ -755,7 +755,7 @@ static void test_unknown_qos(struct world *w, struct lists *l)
 	lists_init(l);
 	lists_load(w, l);
 	world_edit(w, typo, false);
-	ok(lines_with(w, "p: QOS=hihg has no effect") && lines_with(w, "AllowQos=low") && lines_with(w, "no such QOS") == 2,
+	ok(lines_with(w, "p: QOS=hihg: there is no such QOS") && lines_with(w, "AllowQos=low") && lines_with(w, "no such QOS") == 2,
 	   "a reconfigure names each QOS of a partition that does not exist");
 	ok(lines_with(w, "DenyAccounts=fys") && lines_with(w, "no such account") == 1, "and each account that it would deny");
 	l->q[1].name = "hihg";
