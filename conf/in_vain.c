@@ -9,6 +9,7 @@
 
 #include "conf/keys.h"
 #include "conf/names.h"
+#include "conf/spared.h"
 #include "conf/spec_cores.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/words.h"
@@ -137,6 +138,9 @@ static void spared_check(const struct look *p)
 		if (*name && !conf_part_find(c, name))
 			WARN(p, suspendexcparts, "SuspendExcParts: there is no partition %s", name);
 	}
+	for (const char *s = c->suspendexcstates; s && *s; s += strcspn(s, ","), s += *s == ',')
+		if (*s != ',' && !conf_spared_states(s, strcspn(s, ",")))
+			WARN(p, suspendexcstates, CONF_NO_SPARED_STATE, (int)strcspn(s, ","), s);
 	arena_fini(&mem);
 }
 

@@ -12,6 +12,7 @@
 #include "conf/auth.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/core.h"
+#include "slurmctld/filter/filter.h"
 #include "slurmctld/filter/script.h"
 #include "slurmctld/jobcomp/jobcomp.h"
 #include "slurmctld/site/dynamic.h"
@@ -92,19 +93,6 @@ static enum err keys(const struct conf *conf, struct err_text *why)
 	return a ? E_OK : E_FAIL;
 }
 
-static enum err submit_script(const struct conf *conf, struct err_text *why)
-{
-	struct err_text text = { "" };
-	struct script *s = NULL;
-	enum err e = E_OK;
-
-	if (words_have(conf->jobsubmitplugins, "lua") ||
-	    words_have(conf->jobsubmitplugins, "job_submit/lua"))
-		e = script_open(SCRIPT_JOB_SUBMIT, conf, &s, &text);
-	script_close(s);
-	return e ? err_set(why, e, "JobSubmitPlugins=lua: %s", text.text) : E_OK;
-}
-
 static enum err decisions(const struct conf *conf, struct err_text *why)
 {
 	struct core *c = NULL;
@@ -118,7 +106,7 @@ static enum err decisions(const struct conf *conf, struct err_text *why)
 uint32_t check_print(const char *path, FILE *out)
 {
 	static enum err (*const all[])(const struct conf *, struct err_text *) = {
-		state_dir, keys, submit_script, decisions,
+		state_dir, keys, filter_check, decisions,
 	};
 	struct conf_problems problems = { 0 };
 	struct conf *conf = NULL;

@@ -546,6 +546,7 @@ struct ctld *ctld_new(struct conf *conf, uint32_t index, const struct ctld_optio
 	c->debug_flags = conf->debugflags;
 	c->started = clock_wall_usec() / 1000000;
 	ctld_log_setup(c);
+	log_kept_write();
 	sched_log_set(c, conf->slurmschedloglevel);
 	refuse_unserved(conf);
 	c->files = config_files_read(conf);

@@ -284,6 +284,7 @@ int main(int argc, char **argv)
 	mallopt(M_TRIM_THRESHOLD, 1 << 20);
 	mallopt(M_MMAP_THRESHOLD, 1 << 20);
 	log_init("slurmctld");
+	log_keep();
 	slurmctld_parse(argc, argv, &a);
 	a.opt.conf_path = conf_path(a.conf_file);
 	if (a.opt.conf_path[0] != '/' && getcwd(here, sizeof here))

@@ -459,6 +459,7 @@ int daemon_run(const struct options *o)
 	int code;
 
 	log_init("slurmd");
+	log_keep();
 	log_set_levels((enum log_level)(LVL_INFO + o->verbose), LVL_QUIET);
 	signals_early();
 	limits_set(o);
@@ -468,6 +469,7 @@ int daemon_run(const struct options *o)
 	if (background)
 		background_enter();
 	daemon_log_setup(&d);
+	log_kept_write();
 	if (background)                 /* errors of the start are for the caller */
 		log_set_levels(LVL_ERROR, log_level_file());
 	code = daemon_serve(&d);

@@ -244,6 +244,7 @@ int main(int argc, char **argv)
 
 	process_begin();
 	log_init("slurmdbd");
+	log_keep();
 	/* what a long request took is given back after it, whichever thread had it */
 	mallopt(M_ARENA_MAX, 4);
 	mallopt(M_TRIM_THRESHOLD, 1 << 20);
@@ -280,6 +281,7 @@ int main(int argc, char **argv)
 	log_set_levels(a.foreground ? (enum log_level)set.debug_level : LVL_ERROR,
 		       set.log_file ? (enum log_level)set.debug_level : LVL_QUIET);
 	log_use_syslog(set.syslog_level, set.log_file || a.foreground ? LVL_QUIET : (enum log_level)set.debug_level);
+	log_kept_write();
 	if (a.change_dir)
 		dir_change(&set);
 	if (access(set.file, R_OK))

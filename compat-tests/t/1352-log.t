@@ -106,4 +106,13 @@ def other_conf():
     ok("Node c4 appears" not in slurp(c.path("log", "slurmctld.log")), "but not with DebugFlags=NO_CONF_HASH")
 
 
-main(ends, orders, cluster_changes, of_scheduler, other_conf)
+def of_the_start():
+    """What a daemon says before it knows where its log is."""
+    c.kill("slurmctld")
+    c.write_conf(**{"RequeueExit": "none"} if OURS else {})
+    c.start_ctld()
+    logs(r"^\[[^]]+\] \S+slurm.conf:\d+: RequeueExit: none is no exit code", stock=False)
+    logs("cgroup.conf: nothing is constrained without TaskPlugin=task/cgroup$", "slurmd-c1.log", stock=False)
+
+
+main(ends, orders, cluster_changes, of_scheduler, other_conf, of_the_start)

@@ -108,4 +108,14 @@ ok(wait_for(lambda: os.path.exists(away) and slurp(away).strip() and alive(), 20
 run(["scancel", r.out.strip()], c=c)
 ok(wait_for(lambda: not alive(), 20), "which ends when the job is cancelled")
 ok(wait_for(lambda: not job_groups("c2", c), 10), "no group is left", job_groups("c2", c))
+
+# ---- what cannot be fenced
+if not STOCK:
+    ok("is no device" not in slurp(c.path("log", "slurmd-c1.log")), "slurmd has no doubt about devices")
+    d = new_cluster(start=False, node_lines=NODES, part_lines=PARTS, gres=GRES, conf={"TaskPlugin": "task/cgroup", "GresTypes": "gpu,disk"})
+    os.makedirs(d.path("dev"))
+    for n in ("g0", "g1", "g2", "g3", "d0", "d1"):
+        open(d.path("dev", n), "w").close()
+    d.start(nodes=["c1"])
+    like(slurp(d.path("log", "slurmd-c1.log")), r"/g3 is no device: ConstrainDevices keeps no job from it", "but it names a plain file")
 done()

@@ -62,7 +62,7 @@ def checked():
     if STOCK:
         return skip("slurmctld -t", "stock has none")
 
-    def says(want, name, lua=None, **keys):
+    def says(want, name, lua=None, fails=True, **keys):
         C.write_conf(**keys)
         d = C.path("etc", "ours")
         if lua is not None:
@@ -70,12 +70,18 @@ def checked():
                 f.write(lua)
         p = subprocess.run([f"{TOP}/build/sbin/slurmctld", "-t", "-f", f"{d}/slurm.conf"], stdout=subprocess.PIPE,
                            stderr=subprocess.STDOUT, text=True)
-        ok(p.returncode == (want is not None) and (want is None or want in p.stdout), name, p.stdout)
+        ok(p.returncode == (fails and want is not None) and (want is None or want in p.stdout), name, p.stdout)
         C.write_conf(**dict.fromkeys(keys))
 
     says(None, "a good configuration")
     says("job_submit.lua", "JobSubmitPlugins=lua without a script", JobSubmitPlugins="lua")
     says("job_submit.lua:2", "a script that cannot be read", "x = 1\nif then\n", JobSubmitPlugins="lua")
+    says("no such plugin here", "JobSubmitPlugins=none, with which slurmctld does not start", JobSubmitPlugins="none")
+    os.makedirs(C.path("plugins"))
+    open(C.path("plugins", "job_submit_site.so"), "w").close()
+    says("no such plugin here", "a site's own plugin in C", JobSubmitPlugins="site", PluginDir=C.path("plugins"))
+    for key in ("PrologSlurmctld", "EpilogSlurmctld", "ResumeFailProgram", "MailProg"):
+        says(f"{key} /nowhere/p: No such file", f"a missing {key} is a warning", fails=False, **{key: "/nowhere/p"})
     says("cannot make StateSaveLocation", "a folder that cannot be made", StateSaveLocation="/nowhere/at/all")
     says("TLSType", "TLSType=tls/s2n", TLSType="tls/s2n")
 

@@ -38,6 +38,7 @@ def visit(service, guest):
     own.conf = f"DbdPort={OWN_PORT}\nLogTimeFormat=rfc5424\n"
     own.start()
     like(slurp(other.path("log", "slurmdbd.log")), r"^\[[-\dT:]+[-+]\d\d:\d\d\] ", "LogTimeFormat of slurmdbd.conf")
+    like(slurp(other.path("log", "slurmdbd.log")), "StoragePass belongs to MySQL", "what slurmdbd has said before it opened its log is in there")
     if OURS:            # stock does not notice a refusal by stock
         namesake(home, other)
     other.start_ctld()

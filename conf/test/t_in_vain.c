@@ -50,6 +50,7 @@ static const struct {
 	{ "the other words", { .slurm = "HealthCheckNodeState=START_ONLY,IDLE" }, { .slurm = "HealthCheckNodeState=START_ONLY" } },
 	{ "there is no node", { .slurm = "SuspendExcNodes=n[1-2]:1,m1" }, { .slurm = "SuspendExcNodes=n[1-2]:1,both" } },
 	{ "there is no partition", { .slurm = "SuspendExcParts=p,q" }, { .slurm = "SuspendExcParts=p" } },
+	{ "is no state", { .slurm = "SuspendExcStates=down,reservation" }, { .slurm = "SuspendExcStates=down,maint,drained" } },
 	{ "no others count", { .gres = "Name=gpu File=/dev/x[0-1] Cores=2-7" }, { .gres = "Name=gpu File=/dev/x[0-1] Cores=0,2-3" } },
 	{ "none is kept from it", { .gres = "Name=gpu File=/dev/x[0-3]" }, { .gres = "Name=gpu File=/dev/x[0-1]" } },
 	{ "jobs get none", { .slurm = "SelectTypeParameters=CR_Socket\nNodeName=s Sockets=2 CoresPerSocket=2 CoreSpecCount=2" },

@@ -65,24 +65,52 @@ static bool filter_has(const struct filter *f, enum plugin plugin)
 	return false;
 }
 
-static enum err script_start(struct filter *f, struct ctld *c, const struct conf *conf,
-			     struct err_text *why)
+static enum err script_load(struct filter *f, const struct conf *conf, struct err_text *why)
 {
 	struct err_text own = { "" };
 	enum err e = script_open(SCRIPT_JOB_SUBMIT, conf, &f->script, &own);
 
+	return e ? err_set(why, e, "JobSubmitPlugins=lua: %s", own.text) : E_OK;
+}
+
+static enum err script_start(struct filter *f, struct ctld *c, const struct conf *conf,
+			     struct err_text *why)
+{
+	enum err e = script_load(f, conf, why);
+
 	if (e)
-		return err_set(why, e, "JobSubmitPlugins=lua: %s", own.text);
+		return e;
 	if (!c->lua)
 		c->lua = pool_new(c->home, 1, "ctld-lua");
 	f->thread = c->lua;
 	return E_OK;
 }
 
+static enum err plugins_add(struct filter *f, const struct conf *conf, struct err_text *why)
+{
+	char *list = mem_strdup(conf->jobsubmitplugins), *save = NULL;
+	enum err e = E_OK;
+
+	for (char *name = list ? strtok_r(list, ",", &save) : NULL; name && !e; name = strtok_r(NULL, ",", &save))
+		e = plugin_add(f, name, why);
+	free(list);
+	return e;
+}
+
+enum err filter_check(const struct conf *conf, struct err_text *why)
+{
+	struct filter f = { 0 };
+	enum err e = plugins_add(&f, conf, why);
+
+	if (!e && filter_has(&f, PLUGIN_LUA))
+		e = script_load(&f, conf, why);
+	script_close(f.script);
+	return e;
+}
+
 enum err filter_new(struct ctld *c, const struct conf *conf, struct filter **out,
 		    struct err_text *why)
 {
-	char *list, *name, *save = NULL;
 	struct filter *f = NULL;
 	enum err e = E_OK;
 
@@ -90,10 +118,7 @@ enum err filter_new(struct ctld *c, const struct conf *conf, struct filter **out
 		f = mem_zalloc(sizeof *f);
 		f->refs = 1;
 		f->throttle.per_hour = (uint32_t)conf_sub_number(conf, CONF_SUB(schedulerparameters, jobs_per_user_per_hour));
-		list = mem_strdup(conf->jobsubmitplugins);
-		for (name = strtok_r(list, ",", &save); name && !e; name = strtok_r(NULL, ",", &save))
-			e = plugin_add(f, name, why);
-		free(list);
+		e = plugins_add(f, conf, why);
 	}
 	if (f && !e && filter_has(f, PLUGIN_LUA))
 		e = script_start(f, c, conf, why);

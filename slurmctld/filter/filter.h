@@ -16,6 +16,8 @@ struct job_desc_msg;
 /* Read JobSubmitPlugins of conf and the script: *out is NULL when there is nothing to ask. */
 enum err filter_new(struct ctld *c, const struct conf *conf, struct filter **out,
 		    struct err_text *why);
+/* What filter_new() would say, for slurmctld -t. */
+enum err filter_check(const struct conf *conf, struct err_text *why);
 /* Requests that are with it go on. */
 void filter_free(struct filter *f);
 /* The jobs that r is about; 0: none that concern a filter. */

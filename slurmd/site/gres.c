@@ -235,6 +235,8 @@ bool gres_check(const struct site *s)
 			struct stat st;
 
 			if (stat(names[i], &st) == 0) {
+				if (s->conf->cgroup.constraindevices && !S_ISCHR(st.st_mode) && !S_ISBLK(st.st_mode))
+					log_info("gres/%s: %s is no device: ConstrainDevices keeps no job from it", g->name, names[i]);
 				i++;
 			} else if (errno != ENOENT || waited++ >= DEVICE_WAIT_SEC) {
 				log_error("can't stat gres.conf file %s: %m", names[i]);

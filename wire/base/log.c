@@ -33,6 +33,14 @@ static _Atomic int level_syslog = LVL_QUIET;
 static _Atomic bool stderr_stamped;
 static _Atomic(enum log_time) time_format;
 
+/* Lines between log_keep() and log_kept_write(), each behind a byte with its level. */
+static struct {
+	_Atomic bool on;
+	size_t len;
+	unsigned lost;
+	char text[64 << 10];
+} kept;
+
 static const char *const prefix[] = {
 	[LVL_FATAL] = "fatal: ", [LVL_ERROR] = "error: ", [LVL_INFO] = "",
 	[LVL_VERBOSE] = "", [LVL_DEBUG] = "debug:  ", [LVL_DEBUG2] = "debug2: ",
@@ -240,6 +248,38 @@ void log_aside(int fd, const char *text)
 		errno = 0;      /* a full disk must not stop us */
 }
 
+void log_keep(void)
+{
+	kept.on = true;
+}
+
+static void kept_add(enum log_level level, const char *text, size_t len)
+{
+	pthread_mutex_lock(&file_lock);
+	if (kept.len + len + 2 > sizeof kept.text) {
+		kept.lost++;
+	} else {
+		kept.text[kept.len] = (char)level;
+		memcpy(kept.text + kept.len + 1, text, len);
+		kept.len += len + 2;
+	}
+	pthread_mutex_unlock(&file_lock);
+}
+
+void log_kept_write(void)
+{
+	char more[80];
+
+	if (!atomic_exchange(&kept.on, false) || file_fd < 0)
+		return;
+	for (const char *p = kept.text; p < kept.text + kept.len; p += strlen(p + 1) + 2)
+		if (*p <= level_file)
+			log_aside(file_fd, p + 1);
+	(void)snprintf(more, sizeof more, "%u more lines of the start went to stderr alone", kept.lost);
+	if (kept.lost && level_file >= LVL_ERROR)
+		log_aside(file_fd, more);
+}
+
 static void log_vline(enum log_level level, const char *fmt, va_list ap)
 {
 	char line[8192];
@@ -253,6 +293,8 @@ static void log_vline(enum log_level level, const char *fmt, va_list ap)
 	(void)vsnprintf(line + n, sizeof line - n - 1, fmt, ap);
 	n = line_finish(line, n);
 
+	if (kept.on && ((int)level > level_file || file_fd < 0))
+		kept_add(level, line + head, n - head - 1);
 	if ((int)level <= level_file) {
 		pthread_mutex_lock(&file_lock);
 		if (dir_fd >= 0)

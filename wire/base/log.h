@@ -34,6 +34,10 @@ void log_set_tag(const char *tag);
 void log_set_levels(enum log_level to_stderr, enum log_level to_file);
 /* Open (append) the log file; NULL closes it.  Returns errno or 0. */
 int log_open_file(const char *path);
+/* A daemon learns where its log is only after it has said what is wrong with its configuration.  From log_keep() on, up to
+ * 64 KB of lines that find no file are kept; log_kept_write() adds them to the file that is open by then, once. */
+void log_keep(void);
+void log_kept_write(void);
 /* The descriptor of that file, for a child that closes all others; -1: none. */
 int log_file_fd(void);
 /* Reopen after rotation. */

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "conf/spared.h"
 #include "conf/suboptions.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/place/modes.h"
@@ -125,32 +126,13 @@ static void token_spend(struct power_rate *r, uint32_t *left)
 
 /* ---- what is left alone -------------------------------------------------- */
 
-static const struct { const char *name; uint32_t flag; } exc_states[] = {
-	{ "CLOUD", NODE_STATE_CLOUD }, { "DRAIN", NODE_STATE_DRAIN },
-	{ "DYNAMIC_FUTURE", NODE_STATE_DYNAMIC_FUTURE },
-	{ "DYNAMIC_NORM", NODE_STATE_DYNAMIC_NORM }, { "EXTERNAL", NODE_STATE_EXTERNAL },
-	{ "FAIL", NODE_STATE_FAIL }, { "INVALID_REG", NODE_STATE_INVALID_REG }, { "MAINTENANCE", NODE_STATE_MAINT },
-	{ "NOT_RESPONDING", NODE_STATE_NO_RESPOND }, { "PLANNED", NODE_STATE_PLANNED },
-	{ "RESERVED", NODE_STATE_RES },
-};
-
-/* "maint" and "drained" will do. */
-static bool state_is(const char *p, size_t len, const char *name)
-{
-	return len && strncasecmp(p, name, len < strlen(name) ? len : strlen(name)) == 0;
-}
-
 static bool state_excluded(const struct core *c, const struct node *n)
 {
-	for (const char *p = c->power.exc[EXC_STATES]; p && *p; p += strcspn(p, ","), p += *p == ',') {
-		size_t len = strcspn(p, ",");
+	uint32_t state = (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN ? n->state : n->state & ~NODE_STATE_BASE;
 
-		if (state_is(p, len, "DOWN") && (n->state & NODE_STATE_BASE) == NODE_STATE_DOWN)
+	for (const char *p = c->power.exc[EXC_STATES]; p && *p; p += strcspn(p, ","), p += *p == ',')
+		if (state & conf_spared_states(p, strcspn(p, ",")))
 			return true;
-		for (size_t i = 0; i < sizeof(exc_states) / sizeof(*exc_states); i++)
-			if (n->state & exc_states[i].flag && state_is(p, len, exc_states[i].name))
-				return true;
-	}
 	return false;
 }
 
@@ -719,6 +701,9 @@ void rpc_suspend_exc(struct core *c, const struct core_event *ev, struct effects
 		else
 			list_change(out, where, text, m->mode, !parts);
 	}
+	for (const char *p = nodes || parts ? "" : text; *p; p += strcspn(p, ","), p += *p == ',')
+		if (*p != ',' && !conf_spared_states(p, strcspn(p, ",")))
+			effect_log(out, 2, CONF_NO_SPARED_STATE, (int)strcspn(p, ","), p);
 	effect_log(out, 3, "Setting %s to '%s'", nodes ? "SuspendExcNodes" :
 		   parts ? "SuspendExcParts" : "SuspendExcStates", *where ? *where : "(null)");
 	c->last_conf_update = c->now;

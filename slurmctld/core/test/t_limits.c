@@ -763,6 +763,11 @@ static void test_unknown_qos(struct world *w, struct lists *l)
 	ok(lines_with(w, "DenyQos=high") && !lines_with(w, "QOS=hihg"), "and so does a change in the accounts");
 	world_restart(w);
 	ok(lines_with(w, "DenyQos=high"), "and a start");
+	l->q[1].flags |= QOS_RELATIVE;
+	lists_load(w, l);
+	ok(!lines_with(w, "is relative"), "a relative QOS may be that of one partition");
+	world_edit(w, mem_printf("%sPartitionName=p Nodes=c1 QOS=hihg\nPartitionName=q Nodes=c1 QOS=hihg\n", conf_text), false);
+	ok(lines_with(w, "QOS=hihg is relative to partition") == 1, "and the log says that a second one has the first one's shares");
 	world_end(w);
 }
 
