@@ -464,8 +464,12 @@ int daemon_run(const struct options *o)
 	signals_early();
 	limits_set(o);
 	hw_read(&d.hw);
-	if (site_first(&d))
+	if (site_first(&d)) {
+		if (d.site)             /* that is where an administrator looks for the reason */
+			daemon_log_setup(&d);
+		log_kept_write();
 		return 1;
+	}
 	if (background)
 		background_enter();
 	daemon_log_setup(&d);

@@ -113,9 +113,15 @@ ok(wait_for(lambda: not job_groups("c2", c), 10), "no group is left", job_groups
 if not STOCK:
     ok("is no device" not in slurp(c.path("log", "slurmd-c1.log")), "slurmd has no doubt about devices")
     d = new_cluster(start=False, node_lines=NODES, part_lines=PARTS, gres=GRES, conf={"TaskPlugin": "task/cgroup", "GresTypes": "gpu,disk"})
+    open(d.path("dev"), "w").close()
+    d.start(nodes=["c1"], wait=0)
+    ok(wait_for(lambda: "error: can't stat gres.conf file" in slurp(d.path("log", "slurmd-c1.log")), 20), "its log says why it does not start")
+    d.kill("c1")
+    os.unlink(d.path("dev"))
     os.makedirs(d.path("dev"))
     for n in ("g0", "g1", "g2", "g3", "d0", "d1"):
         open(d.path("dev", n), "w").close()
-    d.start(nodes=["c1"])
-    like(slurp(d.path("log", "slurmd-c1.log")), r"/g3 is no device: ConstrainDevices keeps no job from it", "but it names a plain file")
+    d.start_node("c1")
+    d.wait_idle(nodes=["c1"])
+    like(slurp(d.path("log", "slurmd-c1.log")), r"/g3 is no device: ConstrainDevices keeps no job from it", "slurmd names a plain file")
 done()
