@@ -109,6 +109,18 @@ def adopted():
         session.communicate(timeout=30)
         ok(measured(), "also when she has left", r)
         run(f"scancel {j}", c=C)
+        wait_end(j, c=C)
+        os.unlink(leave)
+        C.write_conf(JobAcctGatherParams="OverMemoryKill", JobAcctGatherFrequency="1")
+        run("scontrol reconfigure", c=C)
+        j = re.search(r"allocation (\d+)", run("salloc --no-shell -p normal -w c1 --mem=30", c=C, user="alice").err)[1]
+        session = popen(login, c=C, rel="22.05")
+        ok(wait_for(lambda: "JobState=CANCELLED" in run(f"scontrol show job {j}", c=C).out, 40, .3),
+           "OverMemoryKill ends a job that has nothing but a login that is too large")
+        open(leave, "w").close()
+        session.communicate(timeout=30)
+        C.write_conf(JobAcctGatherParams=None, JobAcctGatherFrequency=None)
+        run("scontrol reconfigure", c=C)
     finally:
         os.unlink(SERVICE)
 

@@ -47,7 +47,7 @@ static void on_overuse_due(evutil_socket_t fd, short what, void *arg)
 		for (const struct step *s = first; s; s = s->next)
 			if (s->job_id == first->job_id)
 				ask_add(a, s);
-		if (a->count < 2) {
+		if (a->count < 2 && first->step_id != STEP_EXTERN) {    /* a step alone looks after itself, but not after logins */
 			ask_free(a);
 			continue;
 		}

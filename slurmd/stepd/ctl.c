@@ -23,6 +23,7 @@
 #include "slurmd/stepd/step.h"
 #include "wire/base/log.h"
 #include "wire/proto/step.h"
+#include "wire/states.h"
 
 #define REQUEST_TIMEOUT_MS 2000
 
@@ -282,8 +283,7 @@ static enum err do_complete(struct step *s, const struct stepd_request *q,
 	if (bitset_test(s->children, m->range_first - first))
 		return E_OK;    /* repeated */
 	bitset_set_range(s->children, m->range_first - first, m->range_last - first);
-	if (m->step_rc > s->worst_status)
-		s->worst_status = m->step_rc;
+	s->worst_status = status_worst(s->worst_status, m->step_rc);
 	acct_from_wire(&a, &m->jobacct);
 	if (!s->acct_children) {
 		s->acct_children = mem_alloc(sizeof *s->acct_children);

@@ -66,7 +66,7 @@ static struct life {
 	bool bad_exit_told;
 	enum phase phase;
 	struct event *sigchld, *exits, *phase_timer, *kill_timer, *stop_timer, *stuck_timer,
-		*sample;
+		*sample, *memory;
 	bool phase_over;                /* its time limit passed */
 	bool killed;            /* SIGKILL was ordered */
 	bool terminating;               /* extern: asked to end */
@@ -526,9 +526,7 @@ static void memory_check(struct step *s)
 {
 	uint64_t limit = s->mem_mb << 20, used = acct_memory_now(s);
 
-	if (!limit || !conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, OverMemoryKill)))
-		return;
-	if (used <= limit || s->over_memory)
+	if (!limit || used <= limit || s->over_memory)
 		return;
 	log_error("StepId=%s exceeded memory limit (%llu > %llu), being killed", s->name,
 		  (unsigned long long)used, (unsigned long long)limit);
@@ -541,6 +539,14 @@ static void on_sample(evutil_socket_t fd, short what, void *arg)
 	(void)fd, (void)what;
 	gpu_use_ask();
 	timer_set(life.sample, acct_sample_next(arg, life.sample_ms));
+}
+
+/* No more often than JobAcctGatherFrequency says, however often use is measured: a site's jobs may count on that. */
+static void on_memory_due(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd, (void)what;
+	timer_set(life.memory, life.sample_ms);
+	acct_sample(arg);
 	memory_check(arg);
 }
 
@@ -694,7 +700,7 @@ static uint32_t final_code(const struct step *s)
 		rc = s->setup_rc;
 	if (s->out_of_memory)
 		return SIG_OOM;
-	return s->worst_status > rc ? s->worst_status : rc;
+	return status_worst(s->worst_status, rc);
 }
 
 /* Tell the controller.  Early where nobody else has to be waited for: the next
@@ -723,6 +729,7 @@ void life_check(struct step *s)
 		manage_over();
 		s->state = STATE_ENDING;
 		event_del(life.sample);
+		event_del(life.memory);
 		event_del(life.exits);
 		life_enter(PHASE_KILL);
 	}
@@ -905,6 +912,7 @@ void life_start(struct step *s)
 	life.stop_timer = evtimer_new(s->base, on_stop_timer, s);
 	life.stuck_timer = evtimer_new(s->base, on_stuck_timer, s);
 	life.sample = evtimer_new(s->base, on_sample, s);
+	life.memory = evtimer_new(s->base, on_memory_due, s);
 	s->start_time = time(NULL);
 	life.unconfined = !cgroup_open(s);
 	profile_open(s);
@@ -924,6 +932,8 @@ void life_start(struct step *s)
 	if (sec > 0 && s->kind != KIND_EXTERN) {
 		gpu_use_start(s);
 		on_sample(-1, 0, s);
+		if (conf_sub_set(s->conf, CONF_SUB(jobacctgatherparams, OverMemoryKill)))
+			timer_set(life.memory, life.sample_ms);
 	}
 	profile_begin();
 	life_check(s);

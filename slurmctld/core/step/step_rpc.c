@@ -528,7 +528,7 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 
 static bool step_rpc_worse(uint32_t a, uint32_t b)
 {
-	return b == NO_VAL || a > b;
+	return b == NO_VAL || status_worst(a, b) != b;
 }
 
 /* srun tells the controller of a launch that has failed, also when a step manager holds the step's CPUs. */

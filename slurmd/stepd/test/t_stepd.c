@@ -10,6 +10,7 @@
 /* The makefile knows one source a test. */
 #include "slurmd/stepd/track/acct.h"
 #include "slurmd/stepd/test/drive.c"
+#include "wire/states.h"
 
 #ifdef __SANITIZE_ADDRESS__
 #define RSS_MAX 60000
@@ -407,7 +408,8 @@ static void test_attach(void)
 	wire_out_fini(&o);
 }
 
-static void test_tree(void)
+/* Two branches end with these statuses, and the first is that of the step. */
+static void test_tree(uint32_t worst, uint32_t other)
 {
 	static struct launch_node_tasks nodes[9];
 	struct stepd_request q;
@@ -430,7 +432,6 @@ static void test_tree(void)
 	wire_init(&step_complete_msg_desc, &c);
 	wire_init(&stepd_request_desc, &q);
 	c.step_id = m.step_id;
-	c.step_rc = 9;
 	acct_init(&a);
 	acct_add_task(&a, &use);
 	acct_to_wire(&a, &c.jobacct, false, &d.mem);
@@ -438,6 +439,7 @@ static void test_tree(void)
 	for (uint32_t rank = 1; rank < 9; rank += 4) {
 		struct wire_out o = {0};
 
+		c.step_rc = rank == 1 ? worst : other;
 		c.range_first = rank;
 		c.range_last = rank + 3;
 		wire_body_pack(&o, REQUEST_STEP_COMPLETE, &c, d.version);
@@ -446,7 +448,7 @@ static void test_tree(void)
 		wire_out_fini(&o);
 	}
 	ok(drive_run(&d, 5), "ends when all are there");
-	ok(d.completes == 1 && d.first == 0 && d.last == 8 && d.step_rc == 9 &&
+	ok(d.completes == 1 && d.first == 0 && d.last == 8 && d.step_rc == worst &&
 	   d.acct.user_cpu_sec == 10, "one message for all");
 }
 
@@ -547,7 +549,8 @@ int main(int argc, char **argv)
 	test_batch();
 	test_pty();
 	test_attach();
-	test_tree();
+	test_tree(9, 9);
+	test_tree(SIG_OOM, 1 << 8);
 	test_scripts();
 	test_login();
 	test_memory();

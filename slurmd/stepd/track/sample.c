@@ -60,7 +60,8 @@ struct use {
 	uint64_t busiest;               /* ticks of the process that has used most, */
 	uint32_t processor;             /* and where that ran last */
 	bool grouped;                   /* its control group has told its memory */
-	bool torn;                      /* one ended meanwhile: pages of it may count twice */
+	uint64_t largest;               /* share of one process that is still there */
+	uint64_t gone;                  /* memory of those that ended meanwhile, which others may have told as theirs alone */
 };
 
 static void use_add(struct use *u, const struct proc *p)
@@ -88,15 +89,12 @@ static void use_add(struct use *u, const struct proc *p)
 	}
 }
 
-static void use_add_shared(struct use *u, const struct proc *p)
+static uint64_t share_of(const struct proc *p)
 {
 	char text[2048];
 
 	/* A container's root may not read that file, and kernels before 4.14 have none. */
-	if (!file_read(p->pid, "smaps_rollup", text, sizeof text))
-		u->pss += p->st.rss;
-	else
-		u->pss += file_number(text, "\nPss:") << 10;
+	return file_read(p->pid, "smaps_rollup", text, sizeof text) ? file_number(text, "\nPss:") << 10 : p->st.rss;
 }
 
 /* A process gives its memory back before it is a zombie, and has no size from then on. */
@@ -154,6 +152,22 @@ void acct_sample_groups(struct step *s)
 		(void)group_keep(s, &s->tasks[i]);
 }
 
+static void use_add_share(struct use *u, const struct proc *p, uint64_t share)
+{
+	if (is_over(p->pid)) {
+		u->gone += p->st.rss;
+		return;
+	}
+	u->pss += share;
+	u->largest = sample_more(u->largest, share);
+}
+
+/* What the task's processes have at least: OverMemoryKill goes by it. */
+static uint64_t use_divided(const struct use *u)
+{
+	return sample_more(u->largest, u->pss > u->gone ? u->pss - u->gone : 0);
+}
+
 static bool use_is_divided(const struct step *s, const struct use *u)
 {
 	return GATHERS(s, UsePss) || (u->processes > 1 && !u->grouped && !GATHERS(s, NoShared));
@@ -174,11 +188,9 @@ static void use_keep(const struct step *s, struct task *t, const struct use *u)
 {
 	uint64_t hz = (uint64_t)sysconf(_SC_CLK_TCK), peak = acct_peak(s, u->peak);
 
-	if (!u->torn && !u->grouped) {
-		t->rss = use_is_divided(s, u) ? u->pss : GATHERS(s, NoShared) ? u->own : u->rss;
+	if (!u->grouped) {
+		t->rss = use_is_divided(s, u) ? use_divided(u) : GATHERS(s, NoShared) ? u->own : u->rss;
 		t->max_rss = sample_more(t->max_rss, t->rss);
-	} else if (u->torn && peak > t->rss) {  /* a process ended meanwhile: at least the largest one */
-		t->rss = peak;
 	}
 	t->max_rss = sample_more(t->max_rss, peak);
 	if (s->kind != KIND_EXTERN)
@@ -233,10 +245,12 @@ void acct_sample(struct step *s)
 	struct pid_list mine;
 	struct proc *v;
 	uint32_t n = proc_snapshot(&v), *owner;
+	uint64_t *share;
 
 	acct_moved_sample();
 	proc_list_of(v, n, &mine);
 	owner = mem_zalloc((mine.n + 1) * sizeof *owner);
+	share = mem_zalloc((mine.n + 1) * sizeof *share);
 	for (uint32_t i = 0; i < mine.n; i++) {
 		const struct proc *p = proc_find(v, n, mine.v[i]);
 		bool counts = p && p->st.vsize && !is_guest(p, proc_find(v, n, p->st.ppid));
@@ -252,15 +266,16 @@ void acct_sample(struct step *s)
 	}
 	for (uint32_t i = 0; i < mine.n; i++)
 		if (owner[i] < count && use_is_divided(s, &use[owner[i]]))
-			use_add_shared(&use[owner[i]], proc_find(v, n, mine.v[i]));
+			share[i] = share_of(proc_find(v, n, mine.v[i]));
 	for (uint32_t i = 0; i < mine.n; i++)
-		if (owner[i] < count && use[owner[i]].pss && is_over(mine.v[i]))
-			use[owner[i]].torn = true;
+		if (owner[i] < count && use_is_divided(s, &use[owner[i]]))
+			use_add_share(&use[owner[i]], proc_find(v, n, mine.v[i]), share[i]);
 	for (uint32_t i = count; i-- > 0;)
 		if (tasks[i].pid && use[i].processes)
 			use_keep(s, &tasks[i], &use[i]);
 		else if (logins)
 			acct_login_ended(s, i);
+	free(share);
 	free(owner);
 	free(mine.v);
 	free(v);
