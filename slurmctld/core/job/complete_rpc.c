@@ -135,7 +135,7 @@ void rpc_complete_batch(struct core *c, const struct core_event *ev, struct effe
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 		return;
 	}
-	if (!m->step_id.sluid || m->step_id.sluid == j->sluid)
+	if (!m->step_id.sluid || m->step_id.sluid == j->sluid || (j->alloc && m->step_id.sluid == j->alloc->requeued.sluid))
 		record_own_step_end(c, j, STEP_BATCH, m->job_rc, &m->jobacct);
 	if (job_is_finished(j)) {
 		if (job_find_run(c, &m->step_id))

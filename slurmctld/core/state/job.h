@@ -66,6 +66,13 @@ struct late_signal {
 
 /* Resources held: from the moment a job is started until its last node has
  * cleaned up. */
+/* What the accounts know a run of a job by. */
+struct run_keys {
+	uint64_t sluid, db_index;       /* sluid 0: there is no such run */
+	int64_t submit_time, resize_time, start_time;
+	uint8_t own_steps;              /* OWN_*: those that have not told their end */
+};
+
 struct job_alloc {
 	uint32_t node_count;
 	struct job_share *share;        /* by node number at its start; they keep that order when the numbers change */
@@ -88,6 +95,7 @@ struct job_alloc {
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t closed_to;             /* of a suspended job that shares no cores: the kept_key of a request that may not have them */
+	struct run_keys requeued;       /* of a job that waits again, for what its nodes have yet to tell.  Not saved */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
 	bool gone_whole;                /* ... from its nodes, not only from its cores */
 	bool whole_node;

@@ -391,13 +391,30 @@ uint32_t record_state_back(const struct job *j)
 	return j->run->exit_code == 1 && job_str(j, JS_FAILED_NODE) ? JOB_NODE_FAIL : JOB_REQUEUE;
 }
 
+static bool is_requeued(const struct job *j)
+{
+	return j->alloc && j->alloc->requeued.sluid;
+}
+
+/* Of the run that the job's steps belong to. */
+static struct run_keys run_keys_of(const struct job *j)
+{
+	return is_requeued(j) ? j->alloc->requeued :
+		(struct run_keys){ j->sluid, record_index(j), j->submit_time, j->run->resize_time, j->start_time, j->run->own_steps };
+}
+
+/* Steps are closed at once, for a crash forgets this run.  They are told once more when their nodes say what they have used. */
 void record_back(struct core *c, struct job *j)
 {
+	const struct run_keys run = run_keys_of(j);
+
 	if (!c->records)
 		return;
 	for (struct step *s = j->steps; s; s = s->next)
 		record_step_end(c, j, s);
 	record_own_steps_over(c, j);
+	if (j->alloc)
+		j->alloc->requeued = run;
 	if (!job_is_finished(j))
 		record_job_end(c, j, record_state_back(j), j->run->end_time);
 	j->record_hash = 0;             /* the service does not know the next life yet */
@@ -544,29 +561,31 @@ static void energy_charge(struct core *c, struct job *j, const struct dbd_step_c
 static void step_end_put(struct core *c, struct job *j, struct dbd_step_complete *m,
 			 const struct jobacctinfo *usage)
 {
+	const struct run_keys run = run_keys_of(j);
 	/* one that began before the job's size changed is the earlier record's */
-	bool earlier = m->start_time && m->start_time < j->run->resize_time;
+	bool earlier = m->start_time && m->start_time < run.resize_time;
 
 	m->assoc_id = j->assoc_id;
-	m->db_index = earlier ? j->sluid : record_index(j);
+	m->db_index = earlier ? run.sluid : run.db_index;
 	/* the last pause of a job that ends suspended counts as none */
 	m->end_time = j->run->suspend_time > m->start_time && j->run->end_time == j->run->suspend_time ? j->run->end_time : c->now;
 	if (usage)
 		m->jobacct = *usage;
 	/* the accounts keep the mean of what nodes have summed */
 	m->jobacct.act_cpufreq = m->jobacct.act_cpufreq == UINT32_MAX || !m->total_tasks ? 0 : m->jobacct.act_cpufreq / m->total_tasks;
-	m->job_submit_time = earlier ? j->submit_time : record_submit(j);
+	m->job_submit_time = earlier || !run.resize_time ? run.submit_time : run.resize_time;
 	m->step_id.job_id = j->id;
-	m->step_id.sluid = j->sluid;
+	m->step_id.sluid = run.sluid;
 	record_put(c, DBD_STEP_COMPLETE, m);
-	energy_charge(c, j, m);
+	if (!is_requeued(j))
+		energy_charge(c, j, m);
 }
 
 void record_step_end(struct core *c, struct job *j, struct step *s)
 {
 	struct dbd_step_complete m;
 
-	if (!c->records || !s->recorded || s->id == STEP_PENDING)
+	if (!c->records || !(s->recorded || (is_requeued(j) && s->exit_code != NO_VAL)) || s->id == STEP_PENDING)
 		return;
 	s->recorded = false;
 	wire_init(&dbd_step_complete_desc, &m);
@@ -641,15 +660,17 @@ void record_own_step_end(struct core *c, struct job *j, uint32_t step_id, uint32
 {
 	struct dbd_step_complete m;
 
-	if (!c->records || !(j->run->own_steps & own_bit(step_id)))
+	if (!c->records || !(run_keys_of(j).own_steps & own_bit(step_id)))
 		return;
+	if (is_requeued(j))
+		j->alloc->requeued.own_steps &= (uint8_t)~own_bit(step_id);
 	job_run(j)->own_steps &= (uint8_t)~own_bit(step_id);
 	job_dirty(c, j);
 	wire_init(&dbd_step_complete_desc, &m);
 	m.exit_code = status;
 	m.req_uid = UINT32_MAX;
 	m.state = JOB_RUNNING;          /* the service judges by the status */
-	m.start_time = j->start_time;
+	m.start_time = run_keys_of(j).start_time;
 	m.step_id.step_id = step_id;
 	m.total_tasks = step_id == STEP_BATCH ? 1 : j->run->total_nodes;
 	step_end_put(c, j, &m, usage);
@@ -671,7 +692,7 @@ void record_extern_end(struct core *c, struct job *j, const struct step_complete
 {
 	struct job_alloc *a = j->alloc;
 
-	if (!a || !(j->run->own_steps & OWN_EXTERN))
+	if (!a || !(run_keys_of(j).own_steps & OWN_EXTERN))
 		return;
 	if (!a->extern_done)
 		a->extern_done = bitset_new(c->node_count);
@@ -683,7 +704,7 @@ void record_extern_end(struct core *c, struct job *j, const struct step_complete
 	if (m->step_rc != NO_VAL && m->step_rc > a->extern_status)
 		a->extern_status = m->step_rc;
 	/* of a job that has become smaller also nodes that have left are among them: it is over when it is clean */
-	if (!j->run->resize_time && bitset_count(a->extern_done) >= j->run->total_nodes)
+	if (!run_keys_of(j).resize_time && bitset_count(a->extern_done) >= j->run->total_nodes)
 		extern_over(c, j);
 }
 
