@@ -92,6 +92,10 @@ void notes_read(const struct core *c, struct job *j, const struct job_record *m,
 	if (j->bitflags & MOST_NODES_BY_TASKS)
 		j->max_nodes = 0;
 	j->bitflags &= ~MOST_NODES_BY_TASKS;
+	if (wire_version_in(release, UNTIL(25_05)))     /* up to 23.02 that bit says that the job has changed its size */
+		j->bitflags &= ~EXTERNAL_JOB;
+	if (wire_version_in(release, UNTIL(24_11)))
+		job_rare(j)->oom_kill_step = NO_VAL16;
 	/* Before 24.11 the accounts hear of jobs every few seconds. */
 	j->updated = !j->run->db_index || j->state & STATE_UNTOLD;
 	j->state &= ~(uint32_t)(STATE_UNTOLD | JOB_SIGNALING);
