@@ -464,6 +464,19 @@ static void queue_time_begins(struct core *c, struct job *j)
 	}
 }
 
+/* A node that takes a job is over what an earlier order said of it: ReturnToService=1 would go by that reason. */
+static void reasons_forget(struct core *c, const struct job *j)
+{
+	const uint32_t ordered = NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_REBOOT_REQUESTED | NODE_STATE_POWER_DOWN;
+
+	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
+		struct node *n = c->node[j->alloc->share[i].node];
+
+		if (n->reason && !(n->state & ordered))
+			node_reason(c, n, NULL, NO_VAL, 0);
+	}
+}
+
 void job_start(struct core *c, struct job *head, const struct placement *p, bool backfill,
 	       struct effects *out)
 {
@@ -490,6 +503,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	j->alloc->shares = job_shares(j);       /* for the record that job_move() writes */
 	job_move(c, j, JOB_RUNNING);
 	alloc_charge(c, j);
+	reasons_forget(c, j);
 	manager_choose(c, j, out);
 	ports_give(c, j, p);
 	head = array_head(c, j);

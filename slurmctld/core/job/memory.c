@@ -18,9 +18,13 @@ bool job_memory_follow(struct core *c, struct job *j)
 		return false;
 	raised = mem_limit_undo(j);
 	other = !(j->bitflags & JOB_MEM_SET) && j->pn_min_memory != mem_usual(c, j, single);
-	if (other) {
+	if (other)
 		j->pn_min_memory = mem_usual(c, j, single);
+	if (other || job_asks_for_gpu(j)) {    /* DefMemPerGPU counts for its limits */
+		uint64_t before = name_key(job_str(j, JS_TRES_REQ));
+
 		job_note_tres(c, j);
+		other |= before != name_key(job_str(j, JS_TRES_REQ));
 	}
 	if (single && (raised || other))
 		mem_limit_apply(c, j->part, j);

@@ -71,7 +71,7 @@ static void limits_begin(struct core *c, struct job *j)
 	struct job *leader = het_leader(c, j);
 
 	for (struct job *k = leader ? leader : j; k; k = k->ties->het_next)
-		if (job_is_running(k) && k->time_limit_min != INFINITE && (k == j || !k->run->preempt_time)) {
+		if (job_is_running(k) && k->time_limit_min != INFINITE && !k->run->preempt_time) {
 			job_run(k)->end_time = c->now + (int64_t)k->time_limit_min * 60;
 			job_dirty(c, k);
 		}

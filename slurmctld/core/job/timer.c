@@ -50,9 +50,9 @@ static int64_t running_due(const struct core *c, const struct job *j)
 {
 	int64_t t;
 
-	/* Its time has not begun. */
+	/* Its time has not begun, but its GraceTime may have. */
 	if (j->state & JOB_CONFIGURING)
-		return NEVER;
+		return j->run->preempt_time ? j->run->end_time : NEVER;
 	t = timer_sooner(job_limit_end(c, j), job_memory_due(j));
 	/* The end of a GraceTime is no time limit: neither --signal nor mail warns of it. */
 	t = timer_sooner(t, j->run->preempt_time ? j->run->end_time : mail_time_due(j));

@@ -19,7 +19,6 @@ struct claimed {
 struct license_claim {
 	struct license_claim *next;
 	uint32_t job_id, count;
-	struct sched_key key;           /* its place in the queue, when it was last tried */
 	struct claimed *v;
 	int64_t nodes_at;               /* when backfill has last found nodes for it; INT64_MAX: never */
 	int64_t at;
@@ -197,12 +196,20 @@ static void claim_reckon(const struct core *c, struct license_claim *k, const st
 	free(v);
 }
 
+/* By the claimant's place of now: an update or its age may have moved it since it was last tried. */
+static bool comes_before(const struct core *c, const struct sched_key *key, const struct job *first)
+{
+	struct sched_key its = sched_job_key(c, first);
+
+	return sched_key_compare(key, &its) < 0;
+}
+
 bool license_claims_forbid(const struct core *c, const struct job *j, const struct sched_key *key, int64_t limit_sec)
 {
 	for (struct license_claim *k = takes_part(c, j) ? c->sched->claims : NULL; k; k = k->next) {
 		const struct job *first = is_named(c, k, j) ? claimant(c, k) : NULL;
 
-		if (!first || first == leader_of(c, j) || sched_key_compare(key, &k->key) < 0)
+		if (!first || first == leader_of(c, j) || comes_before(c, key, first))
 			continue;
 		if (k->turn != c->license_turn || k->when != c->now)
 			claim_reckon(c, k, first);
@@ -275,9 +282,7 @@ void license_claims_note(struct core *c, const struct job *j, const struct sched
 	for (k = *at; k; k = k->next) {
 		const struct job *first = is_named(c, k, j) ? claimant(c, k) : NULL;
 
-		if (first == j)
-			k->key = *key;
-		if (first && sched_key_compare(key, &k->key) >= 0)
+		if (first == j || (first && !comes_before(c, key, first)))
 			return;
 	}
 	while ((k = *at)) {
@@ -290,6 +295,5 @@ void license_claims_note(struct core *c, const struct job *j, const struct sched
 	}
 	*at = k = mem_zalloc(sizeof(*k));
 	k->job_id = j->id;
-	k->key = *key;
 	claim_fill(c, k, j);
 }

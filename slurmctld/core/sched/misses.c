@@ -6,6 +6,7 @@
 #include "slurmctld/core/sched/misses.h"
 
 #include "conf/topo.h"
+#include "slurmctld/core/sched/gate.h"
 
 void misses_clear(struct misses *m)
 {
@@ -79,6 +80,9 @@ void misses_add(const struct core *c, struct misses *m, struct sched_group *g,
 
 	if (!kind || queue_is_withheld(g->queue))
 		return;
+	for (uint32_t i = 0; i < g->queue->part_count; i++)     /* MinNodes may let a larger job in */
+		if (part_refuses(c, j, g->queue->part[i]) == WAIT_PART_NODE_LIMIT)
+			return;
 	if (k->kind != kind || k->round != m->round)
 		*k = (struct miss_kind){.kind = kind, .round = m->round};
 	for (uint32_t i = 0; i < k->count; i++)

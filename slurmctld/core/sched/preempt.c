@@ -50,6 +50,7 @@ struct trial {
 	bool licenses;                  /* it waits for some that others have */
 	bool shared_or_stopped;         /* some job shares its cores, or has given them up */
 	bool preferred;                 /* only the nodes of --prefer count */
+	struct bitset *coming;          /* the usable nodes less those that hang in an Epilog; NULL: none does */
 	struct claim *claim;
 	uint32_t claims;
 	struct candidate *v;
@@ -224,7 +225,7 @@ static bool request_fits(struct trial *t, struct requirements r, struct placemen
 	if (t->preferred && r.prefers)
 		request_prefer(&r);
 	c->placer->load = t->plan ? t->p->load : t->p->base;
-	c->placer->coming = c->placer->usable;
+	c->placer->coming = t->coming ? t->coming : c->placer->usable;
 	c->placer->trial = c->placer->trials;
 	if (exact)
 		trial_lift(c, false);
@@ -254,6 +255,32 @@ static bool component_fits(struct core *c, struct job *j, struct placement *out,
 	return false;
 }
 
+#define HUNG_SEC 120            /* beyond KillWait, for the Epilog */
+
+/* Nobody waits for the room of a job that has been completing for longer than that: it may never come. */
+static bool hangs(struct core *c, const struct job *j)
+{
+	int64_t due = (job_is_pending(j) ? j->submit_time : j->run->end_time) + c->conf->killwait + HUNG_SEC;
+
+	if (!job_is_completing(j))
+		return false;
+	if (due > c->now && due < c->sched->preempt_at)
+		c->sched->preempt_at = due;
+	return due <= c->now;
+}
+
+static void close_hung_nodes(struct trial *t, const struct job *j)
+{
+	struct core *c = t->c;
+
+	if (!t->coming) {
+		t->coming = arena_alloc(&c->sched->preempt_mem, bitset_sizeof(c->node_count));
+		bitset_init(t->coming, c->node_count);
+		bitset_copy(t->coming, c->placer->usable);
+	}
+	bitset_and_not(t->coming, j->alloc->completing);
+}
+
 /* Those who were stopped keep their licenses. */
 static bool licenses_suffice(struct trial *t)
 {
@@ -263,7 +290,7 @@ static bool licenses_suffice(struct trial *t)
 	uint32_t n = 0;
 
 	for (const struct holder *e = c->placer->holders; e; e = e->next)
-		if (preempt_is_going(e->job))
+		if (preempt_is_going(e->job) && !hangs(c, e->job))
 			gone[n++] = e->job;
 	for (uint32_t i = 0; i < t->all; i++)
 		for (const struct job *k = t->v[i].job; k && t->v[i].gone &&
@@ -499,6 +526,11 @@ static void trial_loads(struct trial *t)
 		c->placer->trial_owners |= job_owns(e->job);
 		if (!preempt_is_going(e->job) || !e->job->alloc)
 			continue;
+		if (hangs(c, e->job)) {
+			if (c->conf->epilog.count && e->job->alloc->completing)
+				close_hung_nodes(t, e->job);
+			continue;
+		}
 		profile_weigh(c, t->p, e->job, true, false);
 		e->job->alloc->gone_in = c->placer->trials;
 		e->job->alloc->gone_whole = true;

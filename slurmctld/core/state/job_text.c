@@ -145,7 +145,7 @@ bool job_text_names_gpu(const char *text)
 	return false;
 }
 
-static bool asks_for_gpu(const struct job *j)
+bool job_asks_for_gpu(const struct job *j)
 {
 	static const enum job_string all[] = {
 		JS_TRES_PER_JOB, JS_TRES_PER_NODE, JS_TRES_PER_SOCKET, JS_TRES_PER_TASK,
@@ -164,7 +164,7 @@ const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, cha
 
 	if (job_text_names_gpu(text))   /* 0 is as if it had said nothing */
 		return text;
-	if (!j->part || j->bitflags & JOB_PER_GPU_KEPT || !asks_for_gpu(j) || (!mem && j->bitflags & JOB_CPUS_SET))
+	if (!j->part || j->bitflags & JOB_PER_GPU_KEPT || !job_asks_for_gpu(j) || (!mem && j->bitflags & JOB_CPUS_SET))
 		return NULL;
 	v = words_value(j->part->job_defaults, mem ? "DefMemPerGPU" : "DefCpuPerGPU");
 	if (v)
@@ -185,7 +185,7 @@ void job_per_gpu_keep(const struct core *c, struct job *j)
 {
 	char buf[40];
 
-	if (!asks_for_gpu(j))
+	if (!job_asks_for_gpu(j))
 		return;
 	for (size_t i = 0; i < 2; i++)
 		if (job_per_gpu(c, j, per_gpu[i].text == JS_MEM_PER_TRES, buf) == buf) {

@@ -130,6 +130,7 @@ void account_str_set(struct job *j, enum job_string which, const char *name);
 void feature_str_set(struct job *j, enum job_string which, const char *expr);
 /* Does a text of gres name a GPU?  "gres/gpu:a100:2" does; "gres/gpu:0" and "gres/gpuspare:2" do not. */
 bool job_text_names_gpu(const char *text);
+bool job_asks_for_gpu(const struct job *j);
 /* CPUs or memory that come with each of the job's GPUs: "gres/gpu:2" where the user says so,
  * "gpu:2", in buf, where the partition does; NULL: neither, or it asks for no GPU. */
 const char *job_per_gpu(const struct core *c, const struct job *j, bool mem, char buf[40]);

@@ -143,20 +143,33 @@ static enum err goods_allowed(struct core *c, const struct job *j, struct change
 	return rc == E_OK ? update_licenses_allowed(c, j, k) : rc;
 }
 
-/* Would the limits of its account, QOS and partitions take the job with all that is asked for?  As in Slurm, the
- * time limit counts only if the update names one.  Otherwise the job moves, and waits until its time is shortened. */
+/* As in Slurm, the time limit counts only if the update names one.  Otherwise the job moves, and waits until its time is shortened. */
+static void time_aside(struct job *copy)
+{
+	copy->bitflags |= JOB_LIFT_TIME;        /* MaxWall and GrpWall */
+	copy->time_limit_min = 1;               /* MaxTRESMins and its like */
+}
+
+static bool within_limits(struct core *c, const struct job *j, const struct change *k)
+{
+	struct job copy = *j;
+
+	if (k->d->time_limit == NO_VAL)
+		time_aside(&copy);
+	return assoc_job_limits(c, &copy, NULL) == E_OK;
+}
+
+/* Would the limits of its account, QOS and partitions take the job with all that is asked for? */
 static enum err limits_allow(struct core *c, const struct job *j, const struct change *k)
 {
 	struct job then;
 	enum err rc = trial_begin(c, j, k, &then);
 
 	job_note_tres(c, &then);
-	if (k->d->time_limit != NO_VAL) {
+	if (k->d->time_limit != NO_VAL)
 		assoc_time_follow(c, &then);
-	} else {
-		then.bitflags |= JOB_LIFT_TIME;         /* MaxWall and GrpWall */
-		then.time_limit_min = 1;                /* MaxTRESMins and its like */
-	}
+	else
+		time_aside(&then);
 	if (rc == E_OK)
 		rc = assoc_job_limits(c, &then, NULL);
 	trial_end(&then);
@@ -527,7 +540,7 @@ static enum err change_belonging(struct core *c, struct job *j, struct change *k
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
 		was[i] = mem_strdup(job_str(j, texts[i]));
 	/* an operator may move a job to where it has to wait, and so may the owner of one that is beyond a limit already */
-	limited = !k->admin && assoc_job_limits(c, j, NULL) == E_OK;
+	limited = !k->admin && within_limits(c, j, k);
 	rc = change_reservation(j, k, &reserved);
 	if (rc == E_OK)
 		rc = change_part(c, j, k);
@@ -765,6 +778,7 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		t.v[i].j = j;
 		t.v[i].task = NO_VAL;
 		each[i] = update_one(c, &with_plain, j, out);
+		assoc_job_follow(c, j);         /* the next record meets this one in its new account, QOS and partition */
 	}
 	if (refused)
 		effect_log(out, 2, "Security violation, JOB_UPDATE RPC from uid %u", ev->caller.uid);

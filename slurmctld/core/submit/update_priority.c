@@ -53,6 +53,7 @@ static void others_follow(struct core *c, struct job *j, const struct change *k)
 			update_release(c, l);
 		else
 			update_hold(c, l, k);
+		depend_wake_name_soon(c, l);
 		job_dirty(c, l);
 		if (l->listed)
 			sched_job_changed(c, l);
