@@ -203,10 +203,41 @@ static void mail_of_long_array(void)
 	world_end(&w);
 }
 
+static void grace(bool prolog_ends)
+{
+	struct job_desc_msg *d;
+	struct world w;
+	uint64_t run;
+	uint32_t low;
+
+	begin(&w, "PrologSlurmctld=/p\nPreemptType=preempt/partition_prio\nPreemptMode=CANCEL\n"
+		  "PartitionName=low Nodes=c1 GraceTime=100\nPartitionName=high Nodes=c1 PriorityTier=2\n");
+	d = desc(&w, true);
+	d->partition = "low";
+	d->min_cpus = d->num_tasks = 4;
+	d->time_limit = 60;
+	low = submit(&w, d);
+	sched(&w);
+	run = ran(&w, RUN_PROLOG) ? ran(&w, RUN_PROLOG)->run : 0;
+	d = desc(&w, true);
+	d->partition = "high";
+	submit(&w, d);
+	sched(&w);
+	tick(&w, 99);
+	if (prolog_ends)
+		program_ends(&w, RUN_PROLOG, run, low, 0);
+	ok(state_of(&w, low) == (prolog_ends ? JOB_RUNNING : JOB_RUNNING | JOB_CONFIGURING), "a job that is preempted in its prolog has its GraceTime");
+	tick(&w, 1);
+	ok((state_of(&w, low) & JOB_STATE_BASE) == JOB_PREEMPTED, "and no more, though the prolog %s", prolog_ends ? "has ended" : "runs on");
+	world_end(&w);
+}
+
 int main(void)
 {
 	life();
 	failures();
+	grace(false);
+	grace(true);
 	mail();
 	mail_of_long_array();
 	return tap_done();

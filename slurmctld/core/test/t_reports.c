@@ -122,6 +122,34 @@ static unsigned sruns_woken(int64_t waited)
 	return 10 - left;
 }
 
+/* The status of a step whose nodes have told these two, in this order. */
+static uint32_t status_after(uint32_t first, uint32_t second)
+{
+	struct job_step_create_request_msg *m;
+	struct step_complete_msg end;
+	struct job_desc_msg *d;
+	uint32_t status;
+
+	begin("");
+	d = desc(&W, true);
+	d->min_nodes = d->min_cpus = 3;
+	wire_init(&step_complete_msg_desc, &end);
+	end.step_id.job_id = submit(&W, d);
+	sched(&W);
+	m = step_desc(&W, end.step_id.job_id);
+	m->min_nodes = m->max_nodes = m->cpu_count = m->num_tasks = 3;
+	rpc_as(&W, W.uid, REQUEST_JOB_STEP_CREATE, m);
+	end.step_id.step_id = 0;
+	for (uint32_t rank = 0; rank < 2; rank++) {
+		end.range_first = end.range_last = rank;
+		end.step_rc = rank ? second : first;
+		rpc_as(&W, 0, REQUEST_STEP_COMPLETE, &end);
+	}
+	status = job_find(W.c, end.step_id.job_id)->steps->exit_code;
+	world_end(&W);
+	return status;
+}
+
 static void another_answers(void)
 {
 	begin("");
@@ -243,6 +271,8 @@ int main(void)
 	clock_is_set();
 	of_the_last_run();
 	script_rebooted();
+	ok(status_after(1 << 8, SIG_OOM) == SIG_OOM && status_after(SIG_OOM, 1 << 8) == SIG_OOM, "an OOM kill on any node is the status of a step");
+	ok(status_after(2 << 8, 1 << 8) == 2 << 8, "and else the highest");
 	another_answers();
 	ok(sruns_woken(5) == 3, "step_retry_count: so many more sruns ask again than CPUs became free");
 	ok(sruns_woken(25) == 10, "step_retry_time: and all that have waited longer");
