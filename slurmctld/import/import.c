@@ -73,6 +73,7 @@ static enum err jobs_read(struct import *im, struct saved_file *f, struct err_te
 	wire_unpack(&f->in, &saved_jobs_desc, &head, f->release);
 	while (saved_next(f, &job_record_desc, r, &e, why))
 		(void)import_job(im, r);
+	import_scripts_held(im->core);
 	if (head.next_job_id > im->core->next_job_id)
 		im->core->next_job_id = head.next_job_id;
 	free(r);

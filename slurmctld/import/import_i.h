@@ -31,6 +31,10 @@ void import_refuse(struct import *im, const char *fmt, ...) __attribute__((forma
 
 /* ---- job.c: one record; false: it was refused --------------------------------- */
 bool import_job(struct import *im, const struct job_record *m);
+/* under_way.c: do for a job what Slurm does only when its nodes are ready, or clean. */
+void import_under_way(struct core *c, struct job *j);
+/* When all jobs are there: the script of a heterogeneous job has not gone out while one of its components is not ready. */
+void import_scripts_held(struct core *c);
 /* An address, or a name that this host knows; else *out stays as it is.  Without its port. */
 void import_address(const char *host, struct wire_addr *out);
 

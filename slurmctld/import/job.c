@@ -488,7 +488,8 @@ bool import_job(struct import *im, const struct job_record *m)
 	identity_take(c->conf, j, m);
 	if (!j->sluid)
 		j->sluid = job_next_sluid(c);
-	job_run(j)->launched = job_is_running(j) && !(j->state & JOB_CONFIGURING) && j->reason != WAIT_PROLOG;
+	job_run(j)->launched = job_is_running(j) && !(j->state & JOB_CONFIGURING) &&
+		!(j->reason == WAIT_PROLOG && c->conf->prologflags & PROLOG_FLAG_DEFER_BATCH);
 	j->time_last_active = c->now;
 	import_address(job_str(j, JS_RESP_HOST), &j->peer);
 	delays_drop(j, JS_DEPENDENCY);
@@ -517,6 +518,7 @@ bool import_job(struct import *im, const struct job_record *m)
 	}
 	if (j->array_job_id && m->task_id_size != NO_VAL && m->max_exit_code)
 		past_array_failed(c, j);
+	import_under_way(c, j);
 	job_count(im, j);
 	job_add(c, j);
 	return true;

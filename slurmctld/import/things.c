@@ -251,7 +251,8 @@ static void resv_take(struct import *im, const struct saved_resv *s)
 		node_set_str(all[i].to, all[i].v);
 	r->id = s->id;
 	r->flags = s->flags & ~RESV_HAS_GRES;
-	r->start = s->start_time;
+	/* before 25.05 start_time is that of the last change, as the accounts have it */
+	r->start = s->start_time_first && !(s->flags & RESV_TIME_FLOAT) ? s->start_time_first : s->start_time;
 	r->end = s->end_time;
 	r->duration_min = s->duration;
 	r->max_start_delay = s->max_start_delay;

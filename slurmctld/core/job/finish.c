@@ -402,7 +402,7 @@ static uint32_t state_when_clean(struct core *c, struct job *j)
 
 	j->bitflags &= ~JOB_NODE_FAULT;
 	if (!own_fault)
-		return j->state & ~JOB_COMPLETING;
+		return j->state & ~(JOB_COMPLETING | JOB_EXIT_UNJUDGED);
 	j->priority = 0;
 	j->eligible_time = j->accrue_time = job_rare(j)->begin_time = 0;
 	job_reason(c, j, WAIT_HELD_USER, "job requeued in held state");
@@ -411,6 +411,8 @@ static uint32_t state_when_clean(struct core *c, struct job *j)
 
 static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 {
+	bool unjudged = j->state & JOB_EXIT_UNJUDGED && job_is_finished(j) && !het_is_part(j);
+
 	if (j->keeps_turn)
 		array_task_ended(c, j);
 	steps_remove_all(c, j);
@@ -430,6 +432,8 @@ static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 		c->expedited_at = c->now + 1;
 	if (j->bitflags & CRON_JOB && job_is_finished(j))
 		job_requeue(c, j, 0, 0, out);
+	else if (unjudged && WIFEXITED((int)j->run->exit_code))
+		job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)j->run->exit_code), out);
 	if (job_is_pending(j))
 		depend_refresh(c, j, out);
 	depend_wake(c, j, out);

@@ -276,6 +276,16 @@ static bool was_wiped(const struct core *c, const struct node *n, const struct j
 	return false;
 }
 
+#define STOCK_PROLOG_SEC 600    /* where no PrologTimeout says how long one may take */
+
+/* From when on a node has to know of a job's script.  A stock slurmd tells of none while the Prolog runs. */
+static int64_t script_due(const struct core *c, const struct node *n, const struct job *j)
+{
+	int64_t prolog_sec = c->conf->prologtimeout < NO_VAL16 ? c->conf->prologtimeout : STOCK_PROLOG_SEC;
+
+	return j->start_time + c->conf->batchstarttimeout + (c->conf->prolog.count && !node_is_ours(n) ? prolog_sec : 0);
+}
+
 /* One of our jobs that the node does not mention. */
 static void check_missing(struct core *c, struct node *n, struct job *j, const registration *m, bool anew,
 			  struct effects *out)
@@ -324,8 +334,8 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 				job_launch_batch(c, j, out);
 			return;
 		}
-		if (j->start_time + c->conf->batchstarttimeout > c->now) {
-			node_ask_later(c, n, j->start_time + c->conf->batchstarttimeout);
+		if (script_due(c, n, j) > c->now) {
+			node_ask_later(c, n, script_due(c, n, j));
 			return;
 		}
 		effect_log(out, 2, "Batch JobId=%u missing from batch node %s", j->id, n->name);

@@ -66,6 +66,9 @@ struct late_signal {
 
 /* Resources held: from the moment a job is started until its last node has
  * cleaned up. */
+/* In the state of a job that was completing at an import: RequeueExit has yet to look at its exit code. */
+#define JOB_EXIT_UNJUDGED JOB_REQUEUE
+
 /* What the accounts know a run of a job by. */
 struct run_keys {
 	uint64_t sluid, db_index;       /* sluid 0: there is no such run */
