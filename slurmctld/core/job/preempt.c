@@ -70,6 +70,8 @@ bool job_preempt(struct core *c, struct job *j, const struct job *by, uint16_t m
 		return true;
 	}
 	for (struct job *k = j; k; k = k->ties->het_next) {
+		if (job_is_finished(k))
+			continue;
 		job_run(k)->preempt_time = c->now;
 		if (c->now + grace < k->run->end_time || !job_is_running(k))   /* a suspended job's end is out of date */
 			job_run(k)->end_time = c->now + grace;

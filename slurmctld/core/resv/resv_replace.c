@@ -34,17 +34,25 @@ static bool some_go(const struct core *c, const struct resv *r, struct bitset *k
 	return go && p;
 }
 
+/* The nodes that it has, and those that would have to go again.  To be freed. */
+static struct bitset *no_replacements(const struct change *k)
+{
+	struct bitset *set = bitset_dup(k->old->nodes);
+
+	for (uint32_t i = 0; i < k->c->node_count; i++)
+		if (!may_stay(k->r, k->c->node[i]))
+			bitset_set(set, i);
+	return set;
+}
+
 /* As many new nodes as there are, the rest stays as it was. */
-static enum err other_nodes(struct change *k, const struct bitset *keep)
+static enum err other_nodes(struct change *k, const struct bitset *keep, const struct bitset *unfit)
 {
 	struct resv *r = k->r;
 	uint32_t want = bitset_count(k->old->nodes) - bitset_count(keep), got, left;
 
 	bitset_clear_all(r->nodes);
-	resv_pick_more(k, keep, k->old->nodes, want);
-	bitset_foreach(i, r->nodes)
-		if (!may_stay(r, k->c->node[i]))
-			bitset_clear(r->nodes, i);
+	resv_pick_more(k, keep, unfit, want);
 	got = bitset_count(r->nodes);
 	if (!got)
 		return E_NODES_BUSY;
@@ -61,7 +69,7 @@ static enum err other_nodes(struct change *k, const struct bitset *keep)
 }
 
 /* So many cores, and the same gres, of another node. */
-static enum err other_cores(struct change *k)
+static enum err other_cores(struct change *k, const struct bitset *unfit)
 {
 	char *gres = resv_gres_text(k->c, resv_gres_of(k->old, bitset_next(k->old->nodes, 0)));
 	uint32_t cpus;
@@ -70,9 +78,9 @@ static enum err other_cores(struct change *k)
 	resv_count_cores(k->c, k->old, &k->core_cnt, &cpus);
 	k->node_cnt = 1;
 	k->gres = *gres ? gres : NULL;
-	rc = k->core_cnt ? resv_pick_cores(k, NULL, k->old->nodes) : E_NODES_BUSY;
+	rc = k->core_cnt ? resv_pick_cores(k, NULL, unfit) : E_NODES_BUSY;
 	free(gres);
-	return rc == E_OK && !may_stay(k->r, k->c->node[bitset_next(k->r->nodes, 0)]) ? E_NODES_BUSY : rc;
+	return rc;
 }
 
 static bool resv_replace_replace(struct core *c, struct resv *r, struct effects *out)
@@ -80,7 +88,7 @@ static bool resv_replace_replace(struct core *c, struct resv *r, struct effects 
 	struct err_text why = { "" };
 	struct change k = { .c = c, .old = r, .node_cnt = NO_VAL, .core_cnt = NO_VAL,
 			    .why = &why, .out = out };
-	struct bitset *keep;
+	struct bitset *keep, *unfit;
 	enum err rc;
 
 	if (!is_replaced(r, c))
@@ -93,7 +101,9 @@ static bool resv_replace_replace(struct core *c, struct resv *r, struct effects 
 	k.r = resv_copy(r);
 	if (r->flags & RESV_REPLACE)    /* it is after idle nodes */
 		k.r->flags &= ~RESV_IGN_JOBS;
-	rc = r->core_text ? other_cores(&k) : other_nodes(&k, keep);
+	unfit = no_replacements(&k);
+	rc = r->core_text ? other_cores(&k, unfit) : other_nodes(&k, keep, unfit);
+	bitset_free(unfit);
 	k.r->flags = r->flags;
 	bitset_free(keep);
 	if (rc != E_OK) {

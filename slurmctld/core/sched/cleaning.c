@@ -5,8 +5,22 @@
  * With CompleteWait no node takes a job meanwhile; with reduce_completing_frag none of that job's partition.  And a
  * job with --requeue=expedite keeps its own until its Epilogs have said whether it runs again. */
 #include "conf/suboptions.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/depend_table.h"
+
+#define HUNG_SEC 120            /* beyond KillWait, for the Epilog */
+
+/* A job that waits again was submitted anew when its run ended. */
+static int64_t cleaning_since(const struct job *j)
+{
+	return job_is_pending(j) ? j->submit_time : j->run->end_time;
+}
+
+int64_t cleaning_hangs_at(const struct core *c, const struct job *j)
+{
+	return job_is_completing(j) ? cleaning_since(j) + c->conf->killwait + HUNG_SEC : INT64_MAX;
+}
 
 #define TOGETHER_SEC 2          /* so long at most the first clean node of a job waits for the others */
 
@@ -116,7 +130,7 @@ void cleaning_keep_nodes(struct core *c)
 			continue;
 		if (j->state & JOB_EXPEDITING)
 			bitset_or(s->paused, j->alloc->nodes);
-		until = (job_is_pending(j) ? j->time_last_active : j->run->end_time) + c->conf->completewait;
+		until = cleaning_since(j) + c->conf->completewait;
 		if (until <= c->now)
 			continue;
 		keep_until(c->sched, until);

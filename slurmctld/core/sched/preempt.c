@@ -255,15 +255,11 @@ static bool component_fits(struct core *c, struct job *j, struct placement *out,
 	return false;
 }
 
-#define HUNG_SEC 120            /* beyond KillWait, for the Epilog */
-
-/* Nobody waits for the room of a job that has been completing for longer than that: it may never come. */
+/* Whoever waits for the room of a completing job is looked at again when that counts as hung. */
 static bool hangs(struct core *c, const struct job *j)
 {
-	int64_t due = (job_is_pending(j) ? j->submit_time : j->run->end_time) + c->conf->killwait + HUNG_SEC;
+	int64_t due = cleaning_hangs_at(c, j);
 
-	if (!job_is_completing(j))
-		return false;
 	if (due > c->now && due < c->sched->preempt_at)
 		c->sched->preempt_at = due;
 	return due <= c->now;

@@ -38,6 +38,8 @@ bool preempt_by_qos(const struct core *c);
 uint16_t preempt_mode_of(const struct core *c, const struct job *j);
 /* Is the running job on its way out, by itself or since it was told? */
 bool preempt_is_going(const struct job *j);
+/* cleaning.c: from when on nobody counts on the room of a completing job, for it may never come.  INT64_MAX: it is not completing. */
+int64_t cleaning_hangs_at(const struct core *c, const struct job *j);
 /* Has the job anything that preempting it would take?  A suspended one has its memory and devices. */
 bool preempt_would_free(const struct core *c, const struct job *j);
 /* Does k run on nodes that the other's reservation has lent (--signal=R)?  It gives way, whatever its standing. */

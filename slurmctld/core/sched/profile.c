@@ -260,7 +260,7 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 	} else if (job_base(j) == JOB_SUSPENDED) {
 		end = FAR;
 	} else if (job_is_completing(j)) {
-		end = c->now + 1;
+		end = cleaning_hangs_at(c, j) <= c->now ? FAR : c->now + 1;
 	} else if (leaves && leaves < end) {
 		keeps_memory = preempt_mode_of(c, j) == PREEMPT_MODE_SUSPEND;
 		if (keeps_memory)

@@ -255,6 +255,7 @@ struct job *array_split(struct core *c, struct job *head, uint32_t task)
 		job_task_link(c, head);
 		array_free(head->array);
 		head->array = NULL;
+		head->record_hash = 0;          /* the accounts have the record with its mask, and it may end in this event */
 		job_dirty(c, head);
 		return head;
 	}

@@ -704,8 +704,6 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 	if (j->listed)
 		sched_job_changed(c, j);
 	c->wants_sched = true;
-	if (job_str(j, JS_DEPENDENCY))          /* also after an error: what came before it has been done */
-		depend_refresh(c, j, out);
 	return rc;
 }
 
@@ -735,6 +733,8 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 	struct core_event with_plain = *ev;
 	struct arena mem = { 0 };
 	struct job_targets t;
+	struct job **changed;
+	uint32_t changes = 0;
 	const char *why = NULL;
 	bool refused = false;
 	enum err rc = job_targets_of(c, d->job_id_str, &d->step_id, &mem, &t), *each;
@@ -747,6 +747,7 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		return;
 	}
 	each = arena_alloc(&mem, t.count * sizeof(*each) + 1);
+	changed = arena_alloc(&mem, t.count * sizeof(*changed) + 1);
 	if (d->array_inx && (!t.array || strchr(d->job_id_str ? d->job_id_str : "", '_')))
 		why = "Update of ArrayTaskThrottle is only allowed on ArrayJobId";
 	for (uint32_t i = 0; why && i < t.count; i++)
@@ -779,7 +780,12 @@ void rpc_update_job(struct core *c, const struct core_event *ev, struct effects 
 		t.v[i].task = NO_VAL;
 		each[i] = update_one(c, &with_plain, j, out);
 		assoc_job_follow(c, j);         /* the next record meets this one in its new account, QOS and partition */
+		changed[changes++] = j;
 	}
+	/* Only when all have their new names, for singleton.  Also after an error: what came before it has been done. */
+	for (uint32_t i = 0; i < changes; i++)
+		if (job_str(changed[i], JS_DEPENDENCY) && !job_is_finished(changed[i]))
+			depend_refresh(c, changed[i], out);
 	if (refused)
 		effect_log(out, 2, "Security violation, JOB_UPDATE RPC from uid %u", ev->caller.uid);
 	job_targets_reply(c, ev, &t, each, why, out);
