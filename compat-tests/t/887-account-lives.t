@@ -81,17 +81,29 @@ def resized_twice():
     told(j, ["J|RESIZING", "J|RESIZING", "J|COMPLETED", "J|CANCELLED by 0"], options="-D -X", why="each life keeps its record")
 
 
-def requeued():
+def requeued(paused=False):
     busy = "perl -e '1 while (times)[0] < .3; open F, q(>), shift; sleep 100' "
-    ready = [c.path("shared", name) for name in ("script-was-busy", "task-was-busy")]
+    ready = [c.path("shared", f"{name}-{paused}") for name in ("script-was-busy", "task-was-busy")]
     j = submit("", f"srun {busy}{ready[1]} &\nexec {busy}{ready[0]}\n")
     wait_for(lambda: all(map(os.path.exists, ready)), 60)
+    time.sleep(1.1)
+    if paused:
+        check(f"scontrol suspend {j}", c=c)
+        time.sleep(3.1)
     check(f"scontrol requeuehold {j}", c=c, out=None, err=None)
     for step in ("batch", "0"):
         ask = f"sacct -nPD -j {j}.{step} -o totalcpu"
         ok(wait_for(lambda: re.match(r"00:(00\.[3-9]|0[1-9]\.)", run(ask, c=c).out), 30, .3),
            f"step {step} of a run that was requeued keeps the time that it has used", run(ask, c=c))
+    if paused:
+        ends = run(f"sacct -nPD -j {j} -o end", c=c).out.split()[:3]
+        ok(len(ends) == 3 and len(set(ends)) == 1, "and ends with that run, where its last pause began", ends)
     check(f"scancel {j}", c=c)
+
+
+def requeued_in_a_pause():
+    if OURS:
+        requeued(paused=True)
 
 
 def resized_in_a_pause():
@@ -147,4 +159,4 @@ def asked():
         check("sacctmgr ping", c=c, out=rx(" is UP"))
 
 
-main(start, resized, resized_twice, requeued, resized_in_a_pause, cancelled, remembered, asked)
+main(start, resized, resized_twice, requeued, requeued_in_a_pause, resized_in_a_pause, cancelled, remembered, asked)

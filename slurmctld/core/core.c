@@ -167,8 +167,10 @@ static void job_settle(struct core *c, struct job *j)
 {
 	struct job *head;
 
+	if (j->state & JOB_REQUEUE_DUE && job_is_pending(j))
+		job_requeue_imported(c, j);
 	if (!j->alloc && job_is_completing(j)) {        /* its nodes are gone: none will report */
-		j->state &= ~(uint32_t)JOB_COMPLETING;
+		j->state &= ~(uint32_t)(JOB_COMPLETING | JOB_REQUEUE_DUE);
 		job_dirty(c, j);
 	}
 	job_drop_gone_parts(c, j);
@@ -575,7 +577,7 @@ static void possible_forget(struct core *c)
 static void defaults_follow(struct core *c)
 {
 	for (struct job *j = c->job_first; j; j = j->next) {
-		bool memory = c->parts_changed && job_memory_follow(c, j);
+		bool memory = c->parts_changed && job_part_defaults_follow(c, j);
 
 		if (c->parts_changed && !job_is_pending(j))     /* OverTimeLimit, MinJobAge */
 			timer_set(c, j);

@@ -314,6 +314,11 @@ static bool number_listed(const char *list, uint32_t n)
 	return false;
 }
 
+bool job_exit_is_listed(const struct core *c, uint32_t code)
+{
+	return number_listed(c->conf->requeueexit, code) || number_listed(c->conf->requeueexithold, code);
+}
+
 bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct effects *out)
 {
 	const struct job *rest = j->array_job_id ? job_find(c, j->array_job_id) : NULL;
@@ -402,7 +407,7 @@ static uint32_t state_when_clean(struct core *c, struct job *j)
 
 	j->bitflags &= ~JOB_NODE_FAULT;
 	if (!own_fault)
-		return j->state & ~(JOB_COMPLETING | JOB_EXIT_UNJUDGED);
+		return j->state & ~(JOB_COMPLETING | JOB_REQUEUE_DUE);
 	j->priority = 0;
 	j->eligible_time = j->accrue_time = job_rare(j)->begin_time = 0;
 	job_reason(c, j, WAIT_HELD_USER, "job requeued in held state");
@@ -411,7 +416,7 @@ static uint32_t state_when_clean(struct core *c, struct job *j)
 
 static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 {
-	bool unjudged = j->state & JOB_EXIT_UNJUDGED && job_is_finished(j) && !het_is_part(j);
+	bool due = j->state & JOB_REQUEUE_DUE && job_is_finished(j) && !het_is_part(j);
 
 	if (j->keeps_turn)
 		array_task_ended(c, j);
@@ -432,7 +437,7 @@ static void job_cleaned(struct core *c, struct job *j, struct effects *out)
 		c->expedited_at = c->now + 1;
 	if (j->bitflags & CRON_JOB && job_is_finished(j))
 		job_requeue(c, j, 0, 0, out);
-	else if (unjudged && WIFEXITED((int)j->run->exit_code))
+	else if (due)
 		job_requeue_by_exit(c, j, (uint32_t)WEXITSTATUS((int)j->run->exit_code), out);
 	if (job_is_pending(j))
 		depend_refresh(c, j, out);
@@ -597,6 +602,23 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	depend_refresh(c, j, out);
 	if (keep & JOB_SPECIAL_EXIT)    /* afternotok does not wait for its nodes */
 		depend_wake(c, j, out);
+}
+
+void job_requeue_imported(struct core *c, struct job *j)
+{
+	int64_t submit_time = record_new_time(c, j);
+
+	record_back(c, j);
+	j->state &= ~JOB_REQUEUE_DUE;
+	j->submit_time = submit_time;
+	j->sluid = job_next_sluid(c);
+	j->start_time = job_run(j)->end_time = job_run(j)->preempt_time = 0;
+	job_run(j)->next_step_id = 0;
+	job_rare(j)->begin_time = begin_again(c, j, job_requeue_delay(c));
+	j->eligible_time = j->accrue_time = j->rare->begin_time;
+	if (j->priority)
+		job_reason(c, j, WAIT_TIME, NULL);
+	job_dirty(c, j);
 }
 
 void job_launch_again(struct core *c, struct job *j, int64_t delay_sec, struct effects *out)

@@ -233,6 +233,10 @@ bool job_retry_timeout(struct core *c, struct job *j, struct effects *out);
 /* Seconds until a requeued job may start: node daemons refuse its old
  * credentials by their time and must not take the new ones for these. */
 int64_t job_requeue_delay(const struct core *c);
+/* Does RequeueExit or RequeueExitHold name this code? */
+bool job_exit_is_listed(const struct core *c, uint32_t code);
+/* At a start: a waiting job with JOB_REQUEUE_DUE gets the number and the times of its next run. */
+void job_requeue_imported(struct core *c, struct job *j);
 /* Latest moment the job may run, by all its limits; NEVER. */
 int64_t job_limit_end(const struct core *c, const struct job *j);
 /* For a node that may have missed the end of a completing job: the whole order, with all that its Epilog is told.
@@ -401,6 +405,8 @@ int64_t gang_due(const struct core *c);
 
 /* Derive a waiting job's default memory, and the CPUs that MaxMemPerCPU adds, anew.  True: the job has changed. */
 bool job_memory_follow(struct core *c, struct job *j);
+/* job_memory_follow() when partitions have changed: DefMemPerGPU counts for the limits of a job with GPUs, too. */
+bool job_part_defaults_follow(struct core *c, struct job *j);
 
 /* ---- tres_lists.c --------------------------------------------------------------- */
 

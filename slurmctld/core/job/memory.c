@@ -6,7 +6,7 @@
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/place/place.h"
 
-bool job_memory_follow(struct core *c, struct job *j)
+static bool memory_follow(struct core *c, struct job *j, bool of_gpus)
 {
 	uint64_t mem = j->pn_min_memory;
 	uint32_t cpus = j->min_cpus;
@@ -20,7 +20,7 @@ bool job_memory_follow(struct core *c, struct job *j)
 	other = !(j->bitflags & JOB_MEM_SET) && j->pn_min_memory != mem_usual(c, j, single);
 	if (other)
 		j->pn_min_memory = mem_usual(c, j, single);
-	if (other || job_asks_for_gpu(j)) {    /* DefMemPerGPU counts for its limits */
+	if (other || of_gpus) {
 		uint64_t before = name_key(job_str(j, JS_TRES_REQ));
 
 		job_note_tres(c, j);
@@ -32,4 +32,14 @@ bool job_memory_follow(struct core *c, struct job *j)
 		job_parts_settle(c, j);
 	return other || mem != j->pn_min_memory || cpus != j->min_cpus || of_node != j->pn_min_cpus ||
 	       of_task != j->cpus_per_task;
+}
+
+bool job_memory_follow(struct core *c, struct job *j)
+{
+	return memory_follow(c, j, false);
+}
+
+bool job_part_defaults_follow(struct core *c, struct job *j)
+{
+	return memory_follow(c, j, job_asks_for_gpu(j));
 }

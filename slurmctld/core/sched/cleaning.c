@@ -19,7 +19,10 @@ static int64_t cleaning_since(const struct job *j)
 
 int64_t cleaning_hangs_at(const struct core *c, const struct job *j)
 {
-	return job_is_completing(j) ? cleaning_since(j) + c->conf->killwait + HUNG_SEC : INT64_MAX;
+	if (!job_is_completing(j))
+		return INT64_MAX;
+	/* the end of a job that was suspended is long before its cleaning */
+	return (j->alloc && j->alloc->completing_since ? j->alloc->completing_since : cleaning_since(j)) + c->conf->killwait + HUNG_SEC;
 }
 
 #define TOGETHER_SEC 2          /* so long at most the first clean node of a job waits for the others */

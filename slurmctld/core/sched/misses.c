@@ -6,7 +6,6 @@
 #include "slurmctld/core/sched/misses.h"
 
 #include "conf/topo.h"
-#include "slurmctld/core/sched/gate.h"
 
 void misses_clear(struct misses *m)
 {
@@ -65,7 +64,7 @@ bool misses_cover(const struct core *c, const struct misses *m, struct sched_gro
 	if (!kind || k->kind != kind || k->round != m->round)
 		return false;
 	for (uint32_t i = 0; i < k->count; i++)
-		if (at_least(&s, &k->size[i]))
+		if (at_least(&s, &k->size[i]) && s.nodes < k->size[i].other_part)
 			return true;
 	return false;
 }
@@ -80,9 +79,10 @@ void misses_add(const struct core *c, struct misses *m, struct sched_group *g,
 
 	if (!kind || queue_is_withheld(g->queue))
 		return;
-	for (uint32_t i = 0; i < g->queue->part_count; i++)     /* MinNodes may let a larger job in */
-		if (part_refuses(c, j, g->queue->part[i]) == WAIT_PART_NODE_LIMIT)
-			return;
+	s.other_part = UINT32_MAX;
+	for (uint32_t i = 0; i < g->queue->part_count; i++)
+		if (g->queue->part[i]->min_nodes > s.nodes && g->queue->part[i]->min_nodes < s.other_part)
+			s.other_part = g->queue->part[i]->min_nodes;
 	if (k->kind != kind || k->round != m->round)
 		*k = (struct miss_kind){.kind = kind, .round = m->round};
 	for (uint32_t i = 0; i < k->count; i++)

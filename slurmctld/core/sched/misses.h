@@ -12,6 +12,7 @@
 
 struct miss_size {
 	uint32_t nodes, cpus, tasks, minutes;
+	uint32_t other_part;    /* from so many nodes on the MinNodes of a further partition is met */
 };
 struct misses {
 	struct miss_kind {

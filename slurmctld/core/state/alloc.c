@@ -374,6 +374,7 @@ void alloc_complete(struct core *c, struct job *j)
 	assert(a->counted);
 	alloc_share_cores(c, a, false);
 	a->counted = false;
+	a->completing_since = c->now;
 	bitset_free(a->completing);
 	a->completing = bitset_dup(a->nodes);
 	bitset_free(a->prolog);

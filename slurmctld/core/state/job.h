@@ -66,13 +66,14 @@ struct late_signal {
 
 /* Resources held: from the moment a job is started until its last node has
  * cleaned up. */
-/* In the state of a job that was completing at an import: RequeueExit has yet to look at its exit code. */
-#define JOB_EXIT_UNJUDGED JOB_REQUEUE
+/* In the state of a job that was completing at an import, and that Slurm would have requeued when clean.  Nobody is told of it. */
+#define JOB_REQUEUE_DUE JOB_REQUEUE
 
 /* What the accounts know a run of a job by. */
 struct run_keys {
 	uint64_t sluid, db_index;       /* sluid 0: there is no such run */
 	int64_t submit_time, resize_time, start_time;
+	int64_t paused_end;             /* its end, if it was suspended then; else 0 */
 	uint8_t own_steps;              /* OWN_*: those that have not told their end */
 };
 
@@ -98,6 +99,7 @@ struct job_alloc {
 	uint32_t total_cpus;
 	uint32_t open_to;               /* of a suspended sharer: the sharer_key of the request that may have its cores */
 	uint32_t closed_to;             /* of a suspended job that shares no cores: the kept_key of a request that may not have them */
+	int64_t completing_since;       /* 0: since before the last start.  Not saved */
 	struct run_keys requeued;       /* of a job that waits again, for what its nodes have yet to tell.  Not saved */
 	uint32_t gone_in;               /* the trial of preemption that takes it for gone */
 	bool gone_whole;                /* ... from its nodes, not only from its cores */
@@ -287,7 +289,7 @@ static inline uint32_t job_tasks(const struct job *j) { return j->array ? j->arr
 /* The state that clients are told: they would print CONFIGURING for a job that is suspended while its nodes get ready. */
 static inline uint32_t job_state_shown(const struct job *j)
 {
-	return job_base(j) == JOB_SUSPENDED ? j->state & ~(uint32_t)JOB_CONFIGURING : j->state;
+	return j->state & ~(uint32_t)(JOB_REQUEUE_DUE | (job_base(j) == JOB_SUSPENDED ? JOB_CONFIGURING : 0));
 }
 
 struct job *job_find(const struct core *c, uint32_t id);

@@ -400,7 +400,8 @@ static bool is_requeued(const struct job *j)
 static struct run_keys run_keys_of(const struct job *j)
 {
 	return is_requeued(j) ? j->alloc->requeued :
-		(struct run_keys){ j->sluid, record_index(j), j->submit_time, j->run->resize_time, j->start_time, j->run->own_steps };
+		(struct run_keys){ j->sluid, record_index(j), j->submit_time, j->run->resize_time, j->start_time,
+				   j->run->end_time == j->run->suspend_time ? j->run->end_time : 0, j->run->own_steps };
 }
 
 /* Steps are closed at once, for a crash forgets this run.  They are told once more when their nodes say what they have used. */
@@ -568,7 +569,7 @@ static void step_end_put(struct core *c, struct job *j, struct dbd_step_complete
 	m->assoc_id = j->assoc_id;
 	m->db_index = earlier ? run.sluid : run.db_index;
 	/* the last pause of a job that ends suspended counts as none */
-	m->end_time = j->run->suspend_time > m->start_time && j->run->end_time == j->run->suspend_time ? j->run->end_time : c->now;
+	m->end_time = run.paused_end > m->start_time ? run.paused_end : c->now;
 	if (usage)
 		m->jobacct = *usage;
 	/* the accounts keep the mean of what nodes have summed */

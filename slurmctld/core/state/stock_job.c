@@ -210,7 +210,7 @@ void job_to_record(const struct core *c, const struct job *j, struct job_record 
 	d->mc.ntasks_per_core = job_tasks_per_core(c, j);
 	m->has_details = true;
 	step_id_fill(j, NO_VAL, &m->step_id);
-	m->job_state = j->state;
+	m->job_state = j->state & ~JOB_REQUEUE_DUE;
 	m->batch_flag = j->batch;
 	m->het_job_offset = j->rare->het_job_id ? j->rare->het_job_offset : 0;
 	m->bit_flags = j->bitflags & ~JOB_NOTES;
