@@ -35,6 +35,21 @@ static void begins(struct vcluster *v, struct vopen is)
 	*o = is;
 }
 
+/* A step of a run that was requeued is closed at once, and may be told one more time, with its usage. */
+static bool is_told_again(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t step_id)
+{
+	const struct job *j = job_find(v->w.c, job_id);
+
+	if (!j || !j->run->restart_cnt || index == j->sluid || (index != wish_at(v, job_id)->ended_as && !wish_at(v, job_id)->resized))
+		return false;
+	for (uint32_t i = 0; i < v->agains; i++)
+		if (v->again[i].index == index && v->again[i].step_id == step_id)
+			return false;
+	v->again = mem_realloc(v->again, ++v->agains * sizeof(*v->again));
+	v->again[v->agains - 1] = (struct vopen){ .index = index, .step_id = step_id };
+	return true;
+}
+
 static void ends(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t step_id)
 {
 	uint32_t before = v->opens;
@@ -46,7 +61,7 @@ static void ends(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t s
 			v->open[i] = v->open[--v->opens];
 	if (step_id == NO_VAL)
 		wish_at(v, job_id)->ended_as = index;
-	if (v->opens == before && (step_id == NO_VAL || !v->reconfigs))         /* told_forget_steps() */
+	if (v->opens == before && (step_id == NO_VAL || !(v->reconfigs || is_told_again(v, index, job_id, step_id))))  /* told_forget_steps() */
 		vcluster_fault(v, "job %u, step %d ends in the accounts, where it is not open", job_id, (int)step_id);
 }
 

@@ -515,6 +515,7 @@ void vcluster_end(struct vcluster *v)
 		wire_out_fini(&v->gres[i]);
 	free(v->wish);
 	free(v->open);
+	free(v->again);
 }
 
 static void time_passes(struct vcluster *v, int64_t seconds)

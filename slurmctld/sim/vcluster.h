@@ -107,6 +107,8 @@ struct vcluster {
 	struct vview jobs, nodes;
 	struct vopen *open;     /* told.c */
 	uint32_t opens;
+	struct vopen *again;    /* steps whose end was told a second time */
+	uint32_t agains;
 	struct wire_out gres[VNODES];   /* what each says of its devices */
 };
 

@@ -711,8 +711,10 @@ void record_extern_end(struct core *c, struct job *j, const struct step_complete
 
 void record_own_steps_over(struct core *c, struct job *j)
 {
-	record_own_step_end(c, j, STEP_BATCH, job_base(j) == JOB_COMPLETE ? 0 : 15, NULL);
-	extern_over(c, j);
+	if (!is_requeued(j))    /* else they are closed, and only what nodes have said is news */
+		record_own_step_end(c, j, STEP_BATCH, job_base(j) == JOB_COMPLETE ? 0 : 15, NULL);
+	if (!is_requeued(j) || j->alloc->extern_done)
+		extern_over(c, j);
 }
 
 /* ---- nodes ------------------------------------------------------------- */
