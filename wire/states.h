@@ -244,7 +244,7 @@ enum node_base_state {
 
 /* signals with a meaning of their own in kill requests */
 #define SIG_OOM            253
-/* Of the wait statuses of two parts of a step: an OOM kill, or else the higher one. */
+/* The wait status that stands for two parts of a step: an OOM kill, or else the higher one. */
 static inline uint32_t status_worst(uint32_t a, uint32_t b)
 {
 	return a == SIG_OOM || b == SIG_OOM ? SIG_OOM : a > b ? a : b;

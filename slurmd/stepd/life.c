@@ -541,7 +541,7 @@ static void on_sample(evutil_socket_t fd, short what, void *arg)
 	timer_set(life.sample, acct_sample_next(arg, life.sample_ms));
 }
 
-/* No more often than JobAcctGatherFrequency says, however often use is measured: a site's jobs may count on that. */
+/* The limit is checked once in JobAcctGatherFrequency, however often use is measured: a site's jobs may count on that. */
 static void on_memory_due(evutil_socket_t fd, short what, void *arg)
 {
 	(void)fd, (void)what;

@@ -50,7 +50,7 @@ static int64_t running_due(const struct core *c, const struct job *j)
 {
 	int64_t t;
 
-	/* Its time has not begun, but its GraceTime may have. */
+	/* The job's time has not begun, but its GraceTime may have. */
 	if (j->state & JOB_CONFIGURING)
 		return j->run->preempt_time ? j->run->end_time : NEVER;
 	t = timer_sooner(job_limit_end(c, j), job_memory_due(j));

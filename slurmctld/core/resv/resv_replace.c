@@ -34,7 +34,7 @@ static bool some_go(const struct core *c, const struct resv *r, struct bitset *k
 	return go && p;
 }
 
-/* The nodes that it has, and those that would have to go again.  To be freed. */
+/* The reservation's nodes, and those that would have to go again.  To be freed. */
 static struct bitset *no_replacements(const struct change *k)
 {
 	struct bitset *set = bitset_dup(k->old->nodes);

@@ -196,7 +196,7 @@ static void claim_reckon(const struct core *c, struct license_claim *k, const st
 	free(v);
 }
 
-/* By the claimant's place of now: an update or its age may have moved it since it was last tried. */
+/* The claimant's place is taken anew: an update or its age may have moved that job since it was last tried. */
 static bool comes_before(const struct core *c, const struct sched_key *key, const struct job *first)
 {
 	struct sched_key its = sched_job_key(c, first);

@@ -64,8 +64,6 @@ struct late_signal {
 	uint16_t signal, flags;
 };
 
-/* Resources held: from the moment a job is started until its last node has
- * cleaned up. */
 /* In the state of a job that was completing at an import, and that Slurm would have requeued when clean.  Nobody is told of it. */
 #define JOB_REQUEUE_DUE JOB_REQUEUE
 
@@ -77,6 +75,8 @@ struct run_keys {
 	uint8_t own_steps;              /* OWN_*: those that have not told their end */
 };
 
+/* Resources held: from the moment a job is started until its last node has
+ * cleaned up. */
 struct job_alloc {
 	uint32_t node_count;
 	struct job_share *share;        /* by node number at its start; they keep that order when the numbers change */

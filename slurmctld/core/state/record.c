@@ -396,7 +396,7 @@ static bool is_requeued(const struct job *j)
 	return j->alloc && j->alloc->requeued.sluid;
 }
 
-/* Of the run that the job's steps belong to. */
+/* The keys of the run that the job's steps belong to. */
 static struct run_keys run_keys_of(const struct job *j)
 {
 	return is_requeued(j) ? j->alloc->requeued :
