@@ -244,11 +244,6 @@ enum node_base_state {
 
 /* signals with a meaning of their own in kill requests */
 #define SIG_OOM            253
-/* The wait status that stands for two parts of a step: an OOM kill, or else the higher one. */
-static inline uint32_t status_worst(uint32_t a, uint32_t b)
-{
-	return a == SIG_OOM || b == SIG_OOM ? SIG_OOM : a > b ? a : b;
-}
 #define SIG_TERM_KILL      991
 #define SIG_REQUEUED       993
 #define SIG_PREEMPTED      994
@@ -257,5 +252,11 @@ static inline uint32_t status_worst(uint32_t a, uint32_t b)
 #define SIG_ABORT          997
 #define SIG_NODE_FAIL      998
 #define SIG_FAILURE        999
+
+/* The wait status that stands for two parts of a step: an OOM kill, or else the higher one. */
+static inline uint32_t status_worst(uint32_t a, uint32_t b)
+{
+	return a == SIG_OOM || b == SIG_OOM ? SIG_OOM : a > b ? a : b;
+}
 
 #endif
