@@ -136,6 +136,27 @@ def full():
         subprocess.run(["umount", "-l", spool], check=False)
 
 
+def never_ran():
+    """No room for the script of a job that may not be requeued; then none for the directory of MPI."""
+    c = new_cluster(start=False)
+    spool = spool_of_its_own(c, "64k,nr_inodes=50")
+    try:
+        c.start(nodes=["c1", "c2"])
+        j = sbatch("-p normal -w c1 -o /dev/null --no-requeue", "#!/bin/sh\n" + "# room\n" * 20000, c=c, user="alice")
+        after = sbatch(f"-p normal -w c2 -o /dev/null -d afterok:{j}", wrap="true", c=c, user="alice")
+        like(wait_end(j, 40, c), "FAILED|CANCELLED", "a job that has never run has not completed")
+        ok(wait_for(lambda: job(after, c).get("Reason") == "DependencyNeverSatisfied", 20), "and afterok does not follow it", job(after, c))
+        run("scontrol update nodename=c1 state=resume", c=c)
+        wait_nodes({"c1": "idle"}, 30, c)
+        for i in range(os.statvfs(spool).f_ffree - 1):      # the last is for the step's socket
+            open(f"{spool}/filler{i}", "w").close()
+        ok(run("srun -p normal -w c1 --mpi=pmi2 -n2 true", c=c, user="alice", timeout=60).rc, "an MPI step fails without its directory")
+        same(wait_nodes({"c1": "drained"}, 20, c), True, "and the node is drained")
+    finally:
+        c.stop()
+        subprocess.run(["umount", "-l", spool], check=False)
+
+
 def read_only():
     """A disk with errors is mounted read-only: nothing runs there, and nothing is lost."""
     c = new_cluster(conf={"AuthInfo": "socket={dir}/munge/sock,cred_expire=6"}, start=False)
@@ -282,4 +303,4 @@ def stranger():
     same(wait_nodes({"c1": "idle"}, 30, c), True, "the node serves on", node_states(c))
 
 
-main(plain, alloc, registering, script_is_late, nohold, full, read_only, output, login_shell, login_leftovers, second_runs, stranger)
+main(plain, alloc, registering, script_is_late, nohold, full, never_ran, read_only, output, login_shell, login_leftovers, second_runs, stranger)

@@ -360,7 +360,7 @@ static void script_failed(struct daemon *d, uint32_t job_id, uint64_t sluid, uin
 	m->step_id.job_id = job_id;
 	m->step_id.sluid = sluid;
 	m->step_id.step_id = STEP_BATCH;
-	m->job_rc = UINT32_MAX;
+	m->job_rc = 1 << 8;     /* a job that is not requeued fails */
 	m->slurm_rc = code;
 	m->node_name = arena_strdup(&c->mem, d->site->name);
 	c->body = m;

@@ -100,7 +100,8 @@ static void batch_done(struct core *c, struct job *j, const struct complete_batc
 			}
 		}
 	}
-	script_ended(c, j, m->job_rc, out);
+	/* A script that could not be started has no status with stock's slurmd, and with older ones of ours. */
+	script_ended(c, j, slurm_rc && m->job_rc == INFINITE ? 1 << 8 : m->job_rc, out);
 }
 
 /* The job ended before its script did. */

@@ -15,7 +15,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "slurmd/site/spool.h"
 #include "slurmd/stepd/mpi/server.h"
+#include "slurmd/stepd/report/report.h"
 #include "slurmd/stepd/track/proc.h"
 #include "wire/base/log.h"
 #include "wire/proto/mpi.h"
@@ -74,7 +76,11 @@ static enum err directory_make(struct step *s, struct server *v)
 		v->dir = mem_printf("%s/%s", s->start.spool_dir, name);
 	free(name);
 	if (user_directory_make(s, v->dir) != E_OK) {
+		const char *fault = spool_fault((uint32_t)errno);
+
 		log_error("mpi/%s: %s: %s", v->type, v->dir, strerror(errno));
+		if (fault)
+			report_drain(s, fault);
 		return E_D_SETUP_ENVIRONMENT_ERROR;
 	}
 	return E_OK;
