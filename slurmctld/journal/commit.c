@@ -19,6 +19,7 @@
 #define KEEP_FREE 32            /* commits kept for reuse */
 #define ARENA_KEEP 65536        /* larger arenas are given back */
 #define TICK_MAX_SEC 60
+#define STALL_USEC 2000000      /* a transaction that takes longer may take very long */
 /* Rows of jobs over thousands of nodes are long.  While each of those nodes reports, they would be
  * made and written again without a pause: after a long batch the next one waits a little, so that
  * rows are no more than so many bytes in a microsecond. */
@@ -169,14 +170,20 @@ static void commit_gather(struct commit_queue *s, struct commit *o)
 	s->gathering.last = &o->next;
 }
 
+static bool is_stalled(const struct commit_queue *s)
+{
+	return s->in_flight && clock_mono_usec() - s->handed_usec > STALL_USEC;
+}
+
 static void set_tick(struct commit_queue *s)
 {
+	int64_t least = is_stalled(s) ? 100000 : 1000;  /* the scheduler stays due meanwhile */
 	int64_t now = clock_wall_usec(), at = core_next_time(s->ctld->core), wait;
 
 	if (at > now / 1000000 + TICK_MAX_SEC)
 		at = now / 1000000 + TICK_MAX_SEC;
 	wait = at * 1000000 - now;
-	watch_wait(&s->tick, 0, wait < 1000 ? 1000 : wait);
+	watch_wait(&s->tick, 0, wait < least ? least : wait);
 }
 
 /* When does the offset change within a year and a bit?  0: it does not. */
@@ -273,6 +280,9 @@ static void sched_when_free(struct commit_queue *s)
 {
 	int64_t wait;
 
+	/* A job that started now would use up its time limit and its credential waiting for the disk. */
+	if (is_stalled(s))
+		return;
 	for (int round = 0; round < 4; round++) {
 		bool fresh = core_wants_sched(s->ctld->core);
 

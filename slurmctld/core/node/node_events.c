@@ -574,7 +574,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 	if (silent) {
 		effect_log(out, 2, "batch launch of JobId=%u failed: node %s does not respond",
 			   j->id, n->name);
-		if (het_may_requeue(c, j) && code == E_D_CREDENTIAL_EXPIRED) {
+		if ((het_may_requeue(c, j) || !j->run->launched) && code == E_D_CREDENTIAL_EXPIRED) {
 			/* The node has another clock, which no ping shows: others may meet it again. */
 			job_launch_again(c, j, job_requeue_delay(c), out);
 		} else if (het_may_requeue(c, j) ||

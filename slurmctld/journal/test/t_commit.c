@@ -68,6 +68,15 @@ static void jobs_make(void)
 	}
 }
 
+/* The journal's answer waits in the mailbox while the loop stands still. */
+static void stall(void)
+{
+	sleep(3);
+	ctld.core->wants_sched = true;
+	commit_flush(&ctld);
+	ok(ctld.core->wants_sched, "nothing is scheduled while the journal is stalled");
+}
+
 static enum err state_open(const char *dir, bool fresh, struct err_text *why)
 {
 	enum err e = core_new(ctld.conf, 1000, 1, &ctld.core, why);
@@ -96,7 +105,9 @@ int main(void)
 	ctld.active = true;
 	jobs_make();
 	ok(!count && !commit_idle(&ctld), "nothing is carried out before the disk has it");
+	stall();
 	loop_run(ctld.loop);
+	ok(!ctld.core->wants_sched, "the scheduler goes on when the journal does");
 	ok(count == JOBS && !wrong, "all %u are carried out in the order of events", JOBS);
 	journal_close(ctld.journal);
 	core_free(ctld.core);
