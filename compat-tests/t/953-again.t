@@ -119,6 +119,24 @@ def time_up():
         same(runs(j, 3), ["TIMEOUT", "TIMEOUT", "COMPLETED"], "sacct has three runs")
 
 
+def done_meanwhile():
+    """Two scripts end while slurmctld is away, and then their time is up."""
+    waits = "echo run >> runs.$SLURM_JOB_ID; until [ -e away ]; do sleep .1; done; "
+    good = sbatch("-p normal --mem=50 -o none -t5", script=f"#SLUICE retry=time:2\n{waits}exit 0\n", c=c)
+    bad = sbatch("-p normal --mem=50 -o none -t5", wrap=f"{waits}exit 3", c=c)
+    for j in good, bad:
+        slurp(shared(f"runs.{j}", c), 30)
+    time.sleep(1)       # they have started in an earlier second than the next slurmctld
+    run(f"scontrol update jobid={good},{bad} endtime=now+4", c=c)
+    c.kill("slurmctld")
+    open(shared("away", c), "w").close()
+    time.sleep(5)
+    c.start_ctld()
+    same(wait_end(bad, 40, c), "FAILED", "a script that has failed in time while slurmctld was away has not timed out")
+    wait_end(good, 40, c)
+    same(job(good, c)["Restarts"], "0", "and one that has succeeded does not run again")
+
+
 def mistakes():
     good = "write #SLUICE retry=oom:2, retry=time:5 or mem=auto"
     for line, what in (("retry=oom", "retry=oom: "), ("retry=oom:2,tme:3", "retry=oom:2,tme:3: "), ("retry=oom:0", "retry=oom:0: "),
@@ -159,4 +177,4 @@ def forbidden():
 if STOCK:
     skip("lines #SLUICE", "stock takes them for comments")
     done()
-main(start, mistakes, arrays, memory, by_gpus, time_up, forbidden)
+main(start, mistakes, arrays, memory, by_gpus, time_up, done_meanwhile, forbidden)

@@ -21,6 +21,8 @@
 #define LINGER_SEC 2
 /* The warning of --signal comes no sooner than this after a job's start. */
 #define WARN_LEAST_SEC 2
+/* So long after our start a script that ended while we were away may take to say so. */
+#define REPORT_SEC 15
 /* How exactly delays of dependencies are kept. */
 #define DEPEND_DELAY_SEC 15
 
@@ -58,6 +60,8 @@ static int64_t running_due(const struct core *c, const struct job *j)
 	t = timer_sooner(t, j->run->preempt_time ? j->run->end_time : mail_time_due(j));
 	if (j->rare->warn_time && !j->run->warned && j->run->end_time && !j->run->preempt_time)
 		t = timer_sooner(t, warn_due(j));
+	if (j->batch && !j->run->preempt_time && j->start_time < c->start_time && t < c->start_time + REPORT_SEC)
+		t = c->start_time + REPORT_SEC;
 	for (const struct step *s = j->steps; s; s = s->next)
 		t = timer_sooner(t, s->kill_time);
 	return timer_sooner(t, j->run->kill_time);
