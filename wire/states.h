@@ -59,6 +59,7 @@ enum job_reason {
 #define BACKFILL_TEST      BIT64(3)
 #define GRES_ENFORCE_BIND  BIT64(4)
 #define TEST_NOW_ONLY      BIT64(5)
+#define GRACE_PREEMPT      BIT64(7)     /* in stock's state, from 24.05 on */
 #define SPREAD_JOB         BIT64(8)
 #define SPREAD_SEGMENTS    BIT64(43)
 #define CONSOLIDATE_SEGMENTS BIT64(44)

@@ -311,7 +311,8 @@ static void steps_fill(struct export *x, const struct job *j, struct arena *mem,
 	for (const struct step *s = j->steps; s; s = s->next)
 		n++;
 	m->steps = arena_zalloc(mem, n * sizeof *m->steps);
-	if (!j->alloc || job_is_pending(j) || job_is_finished(j))
+	/* Stock makes the steps of a job that is CONFIGURING when it launches the job. */
+	if (!j->alloc || job_is_pending(j) || job_is_finished(j) || j->state & JOB_CONFIGURING)
 		return;
 	if (j->batch && !het_is_part(j))
 		own_step(x->core, j, STEP_BATCH, mem, &m->steps[m->steps_count++]);

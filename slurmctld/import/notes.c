@@ -157,6 +157,9 @@ void notes_write(const struct job *j, struct job_record *m, enum wire_version re
 		d->whole_node = d->whole_node == WHOLE_MCS ? WHOLE_MCS_NUMBER : WHOLE_REQUIRED;
 	if (!has_started(j))
 		return;
+	d->prolog_running = job_is_running(j) && j->run->prolog_ctld;   /* stock then runs PrologSlurmctld again */
+	if (j->run->preempt_time && !job_is_finished(j) && wire_version_in(release, SINCE(24_05)))
+		m->bit_flags |= GRACE_PREEMPT;  /* or a script that ends in its GraceTime would count as completed */
 	if (j->bitflags & JOB_PREFER_MET)
 		d->features_use = FEATURES_PREFERRED;
 	if (j->alloc && j->alloc->shares)

@@ -15,7 +15,7 @@
 #define WARN_SENT 0x8000u               /* in warn_flags */
 /* What stock notes among a job's flags for itself */
 #define OWN_NOTES (HAS_STATE_DIR | BACKFILL_TEST | BF_WHOLE_NODE_TEST | JOB_KILL_HURRY | \
-		   TRES_STR_CALC | JOB_WAS_RUNNING | BACKFILL_SCHED)
+		   TRES_STR_CALC | JOB_WAS_RUNNING | BACKFILL_SCHED | GRACE_PREEMPT)
 
 /* ---- sharing: one number of a request, two of the record ---------------- */
 
