@@ -285,7 +285,8 @@ static void request_nodes(struct core *c, struct requirements *r)
 	r->one_node = r->max_nodes == 1 || (!job_max && r->tasks_set && r->tasks == 1);
 	/* a range asks for its upper end, and takes less */
 	r->want_nodes = job_max && !(j->bitflags & USE_MIN_NODES) ? r->max_nodes : r->min_nodes;
-	if (r->tasks_set && r->want_nodes > r->tasks)
+	/* With --ntasks-per-node srun makes up a number of tasks, for the lower end. */
+	if (r->tasks_set && r->want_nodes > r->tasks && r->tasks != r->tpn * j->min_nodes)
 		r->want_nodes = r->tasks;
 	if (r->want_nodes < r->min_nodes)
 		r->want_nodes = r->min_nodes;
