@@ -56,6 +56,33 @@ def by_itself(c, clock):
     ok(150 <= int(job(j, c)["MinMemoryNode"][:-1]) <= 200, "what it uses, and the margin", job(j, c))
 
 
+def left_behind():
+    """A step fills a file in memory that the script keeps open, and ends."""
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain", "TaskPlugin": "task/cgroup", "ProctrackType": "proctrack/cgroup"})
+    clock = Clock(c.path("clock"))
+    c.start(nodes=[], wait=0, clients=[REL])
+    with_clock(c, clock, ["slurmctld"])
+    with open(shared("staged.py", c), "w") as f:
+        f.write("import os, time\nfd = os.memfd_create('x')\n"
+                "os.system(f'srun -N1 -n1 sh -c \"head -c 150M /dev/zero > /proc/{os.getpid()}/fd/{fd}\"; echo > staged')\ntime.sleep(100)\n")
+    j = running(c, "--mem-update=10@10", "python3 staged.py")
+    slurp(shared("staged", c), 30)
+    clock.set(601)
+    wait_for(lambda: run("sbatch --test-only --wrap true", c=c) and job(j, c)["MinMemoryNode"] != "800M", 30)
+    ok(165 <= int(job(j, c)["MinMemoryNode"][:-1]) <= 250, "--mem-update counts files in memory that an ended step has left", job(j, c))
+    cancel_all(c)
+
+
+def with_clock(c, clock, daemons):
+    """The daemons start anew, with that clock."""
+    for name in daemons:
+        c.kill(name)
+    c.start_ctld(env=clock.env)
+    for node in ("c1", "c2"):
+        c.start_node(node, env=clock.env)
+    c.wait_idle(60, nodes=["c1", "c2"])
+
+
 def everything():
     if VER < (26, 5):
         return skip("less memory", "it came with 26.05")
@@ -64,13 +91,10 @@ def everything():
     by_hand(c)
     if DAEMONS == "ours":
         clock = Clock(c.path("clock"))
-        for name in ("slurmctld", "c1", "c2"):
-            c.kill(name)
-        c.start_ctld(env=clock.env)
-        for node in ("c1", "c2"):
-            c.start_node(node, env=clock.env)
-        c.wait_idle(60, nodes=["c1", "c2"])
+        with_clock(c, clock, ["slurmctld", "c1", "c2"])
         by_itself(c, clock)
+        if may_group("memory"):
+            left_behind()
 
 
 main(everything)

@@ -4,8 +4,10 @@
  *
  * Keeps: credentials from before a lower limit start nothing any more; the
  * controller hears of the outcome however often it must be told. */
+#include <stdlib.h>
 #include <string.h>
 
+#include "slurmd/cgroup/used.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/job/steps.h"
@@ -49,12 +51,29 @@ static bool is_extern(const struct ask *a, uint32_t k)
 	return a->ids[k][1] == STEP_EXTERN;
 }
 
+/* What the job's control group holds, with files in memory that ended steps have left; 0 without one. */
+static uint64_t job_group_bytes(const struct cgroups *g, uint32_t job_id)
+{
+	struct cgroup_step name = { .uid = cgroup_job_owner(g, job_id), .job_id = job_id, .step = "extern" };
+	uint64_t bytes = 0;
+	char *step, *job;
+
+	if (!(g->have & (1u << CG_MEMORY | 1u << CG_MEMORY_USE)))
+		return 0;
+	step = cgroup_path(g, CG_MEMORY, &name);
+	job = cgroup_of_job(g, step);
+	(void)cgroup_used_memory(g, job, &bytes);
+	free(step);
+	free(job);
+	return bytes;
+}
+
 static void usage_done(struct ask *a)
 {
 	const struct job_mem_usage_msg *m;
 	struct job_mem_usage_resp_msg r;
 	struct req *q = a->arg;
-	uint64_t bytes = 0;
+	uint64_t bytes = 0, all;
 	bool there = false;
 
 	m = q->body;
@@ -64,6 +83,8 @@ static void usage_done(struct ask *a)
 		there |= is_extern(a, k);
 		bytes += rss_of_reply(&a->replies[k], &a->mem);
 	}
+	all = job_group_bytes(&q->site->cgroup.groups, m->step_id.job_id);
+	bytes = all > bytes ? all : bytes;
 	if (!there) {
 		req_answer_rc(q, E_INVALID_JOB_ID);
 	} else {
