@@ -371,12 +371,29 @@ static void addressees_list(int sig, struct pid_list *l)
 	free(v);
 }
 
+/* A process that writes its core file ends by itself; SIGKILL would cut the file short. */
+static bool dumps_core(pid_t pid)
+{
+	char path[64], line[128];
+	bool dumps = false;
+	FILE *f;
+
+	(void)snprintf(path, sizeof path, "/proc/%d/status", (int)pid);
+	f = fopen(path, "re");
+	while (f && !dumps && fgets(line, sizeof line, f))
+		dumps = !strcmp(line, "CoreDumping:\t1\n");
+	if (f)
+		fclose(f);
+	return dumps;
+}
+
 int proc_signal(int sig, bool children)
 {
 	struct groups g = {0};
 	struct pid_list l;
 	uint32_t oldest;
 	int rc = ESRCH;
+	bool singly = cgroup_tracks() && !children;
 
 	if (!proc_any())
 		return ESRCH;
@@ -385,6 +402,8 @@ int proc_signal(int sig, bool children)
 	if (cgroup_tracks() && (sig == SIGCONT || sig == SIGKILL))
 		(void)cgroup_freeze(false);     /* they could not take it */
 	addressees_list(sig, &l);
+	for (uint32_t i = 0; i < l.n && sig == SIGKILL && !singly; i++)
+		singly = dumps_core(l.v[i]);
 	g.l = &l;
 	oldest = oldest_of(&l);
 	for (uint32_t i = 0; i < l.n; i++) {
@@ -392,9 +411,9 @@ int proc_signal(int sig, bool children)
 		 * no shell waits for: the script would go on behind the command that was killed. */
 		pid_t pid = l.v[(oldest + (sig == SIGKILL ? i : l.n - 1 - i)) % l.n];
 
-		if (!reaches(pid, sig, children))
+		if (!reaches(pid, sig, children) || (sig == SIGKILL && singly && dumps_core(pid)))
 			continue;
-		if ((cgroup_tracks() && !children ? kill(pid, sig) : signal_with_group(&g, pid, sig)) == 0)
+		if ((singly ? kill(pid, sig) : signal_with_group(&g, pid, sig)) == 0)
 			rc = rc == ESRCH ? 0 : rc;
 		else if (errno != ESRCH)
 			rc = errno;
