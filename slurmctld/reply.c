@@ -3,6 +3,7 @@
  * Answers of the core: which form of a return code, signatures, scripts. */
 #include "slurmctld/reply.h"
 
+#include <signal.h>
 #include <stdlib.h>
 
 #include "slurmctld/filter/filter.h"
@@ -11,8 +12,10 @@
 #include "auth/signing.h"
 #include "slurmctld/net/rpc.h"
 #include "wire/base/log.h"
+#include "wire/proto/alloc.h"
 #include "wire/proto/job.h"
 #include "wire/proto/misc.h"
+#include "wire/proto/step.h"
 
 /* RC or RC with a text: which one a release expects for a request. */
 static const struct {
@@ -116,6 +119,42 @@ static void sign_reply(struct ctld *c, const struct effect *e, struct commit *o)
 	pool_submit(c->workers, &k->work);
 }
 
+/* Does the answer give nodes or a step that only its reader can use and end?  A step of srun --async has no credential. */
+static bool is_grant(const struct effect *e)
+{
+	return e->type == RESPONSE_RESOURCE_ALLOCATION || (e->type == RESPONSE_JOB_STEP_CREATE && e->sign_cred);
+}
+
+/* A client that has given up never learns of its allocation or step, so that is ended in the client's name. */
+static void grant_take_back(struct ctld *c, const struct effect *e, const struct request *r)
+{
+	struct core_event ev = { .kind = EV_RPC, .caller = r->caller };
+	struct complete_job_allocation_msg job;
+	struct step_complete_msg step;
+
+	if (e->type == RESPONSE_RESOURCE_ALLOCATION) {
+		wire_init(&complete_job_allocation_msg_desc, &job);
+		job.step_id = ((const struct resource_allocation_response_msg *)e->body)->step_id;
+		job.job_rc = SIGTERM;
+		ev.type = REQUEST_COMPLETE_JOB_ALLOCATION;
+		ev.body = &job;
+		log_info("JobId=%u is taken back: its srun or salloc has not waited for the answer", job.step_id.job_id);
+	} else {
+		const struct job_step_create_response_msg *made = e->body;
+
+		wire_init(&step_complete_msg_desc, &step);
+		step.step_id = made->step_id;
+		step.range_first = 0;
+		step.range_last = made->step_layout.node_cnt - 1;
+		step.step_rc = SIGKILL;
+		ev.type = REQUEST_STEP_COMPLETE;
+		ev.body = &step;
+		log_info("StepId=%u.%u is taken back: its srun has not waited for the answer", step.step_id.job_id, step.step_id.step_id);
+	}
+	conn_close(c, e->conn);
+	commit_run(c, &ev, NULL);
+}
+
 void reply_send(struct ctld *c, const struct effect *e, struct commit *o)
 {
 	if (o->req && e->conn == o->req->conn) {
@@ -125,6 +164,11 @@ void reply_send(struct ctld *c, const struct effect *e, struct commit *o)
 			return;
 		}
 		rpc_count(c, o->req);
+		/* A follower that has numbered the request may ask for this very answer again. */
+		if (is_grant(e) && !o->req->asked.id && conn_hung_up(c, e->conn)) {
+			grant_take_back(c, e, o->req);
+			return;
+		}
 	}
 	if (e->type == RESPONSE_SLURM_RC || e->type == RESPONSE_SLURM_RC_MSG)
 		reply_rc(c, e, o);

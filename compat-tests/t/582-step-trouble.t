@@ -2,15 +2,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """Steps beside trouble: an srun that stands still, a warning signal, a controller that is away, very many that wait."""
 # own
+import glob
 import os
+import resource
 import signal
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
-from sltest import (OURS, VER, job, main, new_cluster, ok, popen, run, same, sbatch, shared, site_program, slurp, wait_end,  # noqa: E402
-                    wait_for, wait_nodes, wait_state)
+from sltest import (OURS, VER, job, main, new_cluster, ok, popen, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
+                    wait_end, wait_for, wait_nodes, wait_state)
 
 MANAGED = {"SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain"}
 
@@ -32,6 +34,44 @@ def stopped_srun():
     run(f"scancel {j}", c=c)
     same(wait_nodes({"c1": "idle"}, 25, c), True, "the ends of tasks that a stopped srun does not hear do not keep the node")
     p.kill()
+
+
+def given_up():
+    """slurmctld stands still for longer than srun and salloc wait for their answers."""
+    c = begin(MessageTimeout="2")
+    j = sbatch("-p normal -w c1 -n1 --mem=100 -o out", c=c,
+               wrap="srun sh -c 'echo >began; until [ -e end ]; do sleep .1; done' & until [ -e began ]; do sleep .1; done; "
+                    "srun true & echo $! >srun; wait")
+    second = int(slurp(shared("srun", c), 20))
+    time.sleep(2)       # the second srun waits for the first one's CPU, and says nothing of that
+    os.kill(second, signal.SIGSTOP)
+    open(shared("end", c), "w").close()
+    wait_for(lambda: f"{j}.0" not in run("squeue -hs -t R -o %i", c=c).out)
+    os.kill(c.pid("slurmctld"), signal.SIGSTOP)
+    try:
+        os.kill(second, signal.SIGCONT)
+        run("timeout -s KILL 4 salloc -p normal -w c1 --mem=100 -J lost true", c=c)
+        time.sleep(2)
+    finally:
+        os.kill(c.pid("slurmctld"), signal.SIGCONT)
+    ok(wait_for(lambda: run("squeue -h -t all -n lost -o %T", c=c).out == "FAILED\n"), "an allocation that nobody has heard of is ended")
+    r = run(f"srun --jobid={j} --immediate=10 printenv SLURM_STEP_ID", c=c)
+    same(r.out, "2\n", "such a step was made, and does not keep the CPU from the next one", r)
+    run(f"scancel {j}", c=c)
+
+
+def whole_core():
+    """A step is killed while its task writes a core file."""
+    if slurp("/proc/sys/kernel/core_pattern").strip() != "core" or resource.getrlimit(resource.RLIMIT_CORE)[1] != resource.RLIM_INFINITY:
+        return skip("core files", "this machine writes none into the working directory")
+    c, size = begin(), 400 << 20
+    task = site_program("task", f"ulimit -c unlimited; echo $SLURM_JOB_ID >began; exec perl -e '$b = 1; $b x= {size}; kill ABRT => $$'", c)
+    p = popen(f"srun -p normal -w c1 --mem=900 {task}", c=c)
+    j = slurp(shared("began", c), 20).strip()
+    files = wait_for(lambda: glob.glob(shared("core*", c)), 30, .01)
+    run(f"scancel -s KILL {j}.0", c=c)
+    p.wait(60)
+    ok(os.path.getsize(files[0]) > size, "SIGKILL does not cut a core file short", os.path.getsize(files[0]))
 
 
 def many_wait():
@@ -75,4 +115,4 @@ def boot_is_free():
     same(run(f"sacct -XnP -j {j} -o start", c=c).out.strip(), job(j, c)["StartTime"], "the time in which its node boots is not a job's")
 
 
-main(many_wait, *(stopped_srun, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
+main(many_wait, whole_core, *(stopped_srun, given_up, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -521,6 +522,13 @@ bool conn_version(struct ctld *c, uint64_t conn, enum wire_version *v)
 	if (k)
 		*v = k->version;
 	return k;
+}
+
+bool conn_hung_up(struct ctld *c, uint64_t conn)
+{
+	const struct conn *k = conn_find(c, conn);
+
+	return !k || poll(&(struct pollfd){ .fd = k->fd, .events = POLLRDHUP }, 1, 0) > 0;
 }
 
 void conn_speak(struct ctld *c, uint64_t conn, enum wire_version v)

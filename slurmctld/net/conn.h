@@ -51,6 +51,8 @@ int conn_take_socket(struct ctld *c, uint64_t conn);
 void conn_speak(struct ctld *c, uint64_t conn, enum wire_version v);
 /* The release the peer spoke; false when the connection is gone. */
 bool conn_version(struct ctld *c, uint64_t conn, enum wire_version *v);
+/* The peer has closed its end: nobody will read an answer. */
+bool conn_hung_up(struct ctld *c, uint64_t conn);
 /* What a worker learnt about the sender, for the answer. */
 void conn_identify(struct ctld *c, const struct request *r);
 /* Answer and close.  Packs at once; body is not kept. */
