@@ -80,7 +80,7 @@ struct daemon {
 	time_t started, boot_time, last_ctld_msg, foreign_seen;
 	int extra_verbose;              /* set by REQUEST_SET_DEBUG_LEVEL, or -1 */
 	struct pidfile pid;
-	uint32_t preps;                 /* prologs and epilogs that run */
+	uint32_t preps;                 /* prologs, epilogs and orders to reboot or switch off that run */
 	bool was_busy;                  /* with them or with launches, when our end last looked */
 	int64_t leave_by;               /* until when the end waits for them, by clock_mono_usec() */
 	int64_t answer_by;              /* and for the last clients; 0 until the port begins to close */

@@ -29,6 +29,12 @@ def asked(options=""):
     step = popen(f"srun --jobid={jid} sh -c 'echo here; sleep 100'", c=c)
     ok(wait_for(lambda: "RUNNING" in run(f"scontrol show step {jid}.0", c=c).out), "a step runs")
     name = sluid(jid)
+    if OURS:                    # the next slurmd has to learn the SLUID from the steps
+        wait_for(lambda: "here" in run(f"timeout 2 sattach {name}.0", c=c).out)
+        for node in ("c1", "c3"):
+            c.kill(node)
+            c.start_node(node)
+        wait_for(lambda: run(f"sstat -nP -j {jid}.0 -o JobID", c=c).out)
     check(f"squeue -h -j {name} -o %i", c=c, out=jid + "\n")
     check(f"scontrol --json show step {jid}.0", c=c, out=rx(name))
     check(f"sstat -nP -j {name}.0 -o SLUID", c=c, out=name + "\n")

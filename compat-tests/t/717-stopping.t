@@ -3,7 +3,7 @@
 """Daemons as services: started by root and told to end, what they finish first, and what systemd hears."""
 # own
 # once
-# takes 60
+# takes 100
 import os
 import signal
 import socket
@@ -197,5 +197,55 @@ def launch_in_a_restart():
     same(slurp(shared("out", c), 8), "0\n", f"job {j} is not requeued for a slurmd that is away for a moment")
 
 
-main(last_requests, ended_while_it_starts, launch_in_a_restart, token_directory, prologs, in_a_hurry,
+def within_kill_wait():
+    c = new_cluster(nodes=["c1"], conf={"KillWait": "20"})
+    j = sbatch("-p normal -w c1 -o none", wrap="trap 'echo saving >>saves; sleep 5 && echo saved >>saves; exit' TERM; echo >began; sleep 100 & wait", c=c)
+    slurp(shared("began", c), 20)
+    run(f"scancel {j}", c=c)
+    slurp(shared("saves", c), 20)
+    time.sleep(.5)
+    c.kill("c1", wait=40)
+    c.start_node("c1")
+    wait_nodes({"c1": "idle"}, 40, c)
+    same(slurp(shared("saves", c)), "saving\nsaved\n", "a job gets one SIGTERM, also when slurmd is restarted within KillWait")
+
+
+def reboot_program():
+    c = with_program("RebootProgram", SLOW)
+    run("scontrol reboot c1", c=c, user="root")
+    slurp(shared("began", c), 60)
+    c.kill("c1", wait=40)
+    same(slurp(shared("ended", c), 6), "done\n", "a RebootProgram runs to its end when slurmd is told to end")
+
+
+def busy_node():
+    if not OURS:
+        return
+    c = with_program("Prolog", "sleep 2.$((SLURM_JOB_ID % 4 * 2))")
+    j = sbatch("-p normal -w c1 -a 1-200 --mem=10 -o none --no-requeue", wrap="true", c=c)
+    wait_for(lambda: run("squeue -h -t CD", c=c).out, 20)
+    ok(c.kill("c1", wait=15), "slurmd ends soon on a node where one Prolog follows the other")
+    c.start_node("c1")
+    run(f"scancel -t PD {j}", c=c)
+    same(wait_nodes({"c1": "idle"}, 40, c), True, "the next one completes the jobs")
+    same(run("squeue -h -t NF", c=c).out, "", "and none is lost")
+
+
+def late_launch():
+    if not OURS:
+        return
+    c = new_cluster(start=False, conf={"BatchStartTimeout": "2", "HealthCheckInterval": "600"})
+    c.write_conf(PrologSlurmctld=site_program("prolog", "until [ -e go ]; do sleep .1; done", c),
+                 HealthCheckProgram=site_program("health", "echo >go; sleep 2", c))
+    c.start(nodes=["c1"], clients=[REL])
+    os.unlink(shared("go", c))
+    j = sbatch("-p normal -w c1 -o none --no-requeue", wrap="sleep 4", c=c)
+    time.sleep(4)
+    c.kill("c1")
+    c.start_node("c1")
+    same(wait_end(j, 40, c), "COMPLETED", "a script that overtakes its node's registration is not missed, however long PrologSlurmctld took")
+
+
+main(within_kill_wait, reboot_program, busy_node, late_launch,
+     last_requests, ended_while_it_starts, launch_in_a_restart, token_directory, prologs, in_a_hurry,
      primary_off, mail, records, resume_file, back_to_standby, early_signals)

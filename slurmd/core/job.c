@@ -467,6 +467,10 @@ static void end_check(struct run *r)
 
 	if (b->end != END_STEPS || b->running || b->starting)
 		return;
+	if (r->p->leaving && !b->end_quiet) {   /* a node that became free would get further jobs */
+		end_timer(r);
+		return;
+	}
 	if (!r->p->has_epilog) {
 		end_done(r, 0);
 		return;
@@ -493,7 +497,7 @@ static bool end_trivial(const struct run *r)
 	const struct njob *b = r->b;
 
 	return !b->running && !b->starting && b->prolog != PRO_RUNNING &&
-	       !r->p->has_epilog;
+	       !r->p->has_epilog && !r->p->leaving;
 }
 
 /* A job is ended before it began: another of its number is still on its way out. */

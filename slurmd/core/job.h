@@ -31,6 +31,7 @@ struct node_job_policy {
 	uint32_t step_wait_sec;                 /* of a step, which then has the prolog run; 0: it fails like a script */
 	uint32_t unkillable_sec;
 	uint32_t forget_sec;                    /* ended jobs are remembered */
+	bool leaving;                   /* slurmd is about to end: the next one completes the jobs that end */
 };
 
 enum node_job_event_type {

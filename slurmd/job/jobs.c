@@ -74,6 +74,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 		.step_wait_sec = d->site->ns.conf ? 0 : (c->messagetimeout + 1u) / 2,   /* the extern step makes namespaces */
 		.unkillable_sec = c->unkillablesteptimeout,
 		.forget_sec = 120,
+		.leaving = d->stopping && d->site->conf->prolog.count + d->site->conf->epilog.count > 0,
 	};
 }
 

@@ -237,13 +237,16 @@ static bool silent_is(const char *path, struct stepd_reply *r, bool *stock)
 	return peer.pid > 1 && peer.uid == geteuid();
 }
 
-static uint32_t rank_in(const struct wire_mem *body, struct arena *mem)
+static void info_take(struct step *s, const struct wire_mem *body, struct arena *mem)
 {
 	struct wire_in in = { .p = body->p, .end = body->p + body->len, .mem = mem };
 	struct stepd_place place;
+	struct stepd_run run;
 
 	wire_unpack(&in, &stepd_place_desc, &place, WIRE_VERSION_KEPT);
-	return in.failed ? NO_VAL : place.node_rank;
+	s->node_rank = in.failed ? NO_VAL : place.node_rank;
+	wire_unpack(&in, &stepd_run_desc, &run, WIRE_VERSION_KEPT);
+	s->sluid = in.failed ? 0 : run.sluid;
 }
 
 static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uint32_t step_id,
@@ -276,7 +279,7 @@ static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uin
 		return;
 	s->stock = stock;
 	if (!e && !stock && r.body.len)
-		s->node_rank = rank_in(&r.body, mem);
+		info_take(s, &r.body, mem);
 	log_info("found running step %s%s", name,
 		 stock ? " of a slurmd of Slurm's own: adopted" : "");
 	jobs_event(d, &ev);

@@ -28,6 +28,7 @@ static struct power_run *power_run_new(struct daemon *d, const char *action, con
 {
 	struct power_run *p = mem_zalloc(sizeof(*p));
 
+	d->preps++;
 	p->d = d;
 	p->action = arena_strdup(&p->mem, action);
 	p->argv = program ? conf_power_argv(program, argument, NULL, &p->mem) : NULL;
@@ -36,6 +37,7 @@ static struct power_run *power_run_new(struct daemon *d, const char *action, con
 
 static void power_run_free(struct power_run *p)
 {
+	p->d->preps--;
 	arena_fini(&p->mem);
 	free(p);
 }

@@ -61,6 +61,7 @@ static const void *request_body(const struct stepd_request *q, const struct wire
 static void do_info(struct step *s, struct stepd_reply *r, struct wire_out *o)
 {
 	wire_pack(o, &stepd_place_desc, &(struct stepd_place){ .node_rank = s->node_id }, WIRE_VERSION_KEPT);
+	wire_pack(o, &stepd_run_desc, &(struct stepd_run){ .sluid = s->id.sluid }, WIRE_VERSION_KEPT);
 	r->body = (struct wire_mem){ o->base, (uint32_t)o->len };
 	r->uid = s->uid;
 	r->job_id = s->id.job_id;
@@ -127,6 +128,14 @@ static enum err do_signal(struct step *s, const struct stepd_request *q)
 	return rc == 0 || rc == ESRCH ? E_OK : (enum err)rc;
 }
 
+/* A slurmd that was restarted orders the job's end again.  A second SIGTERM would break off what tasks do about the first. */
+static void terminate_once(struct step *s, const struct stepd_request *q)
+{
+	if (!s->job_ends || !(q->flags & KILL_FULL_JOB))
+		life_terminate(s, stepd_grace_sec(s->conf->killwait));
+	s->job_ends |= (q->flags & KILL_FULL_JOB) != 0;
+}
+
 static void do_terminate(struct step *s, const struct stepd_request *q)
 {
 	if (q->flags & KILL_FULL_JOB && s->reporter)
@@ -135,7 +144,7 @@ static void do_terminate(struct step *s, const struct stepd_request *q)
 	if (q->signal == SIGKILL)
 		life_kill(s);
 	else
-		life_terminate(s, stepd_grace_sec(s->conf->killwait));
+		terminate_once(s, q);
 }
 
 /* The job gives memory back.  The kernel refuses a limit below what it cannot take away, as files in /dev/shm. */
@@ -163,7 +172,7 @@ static void do_timelimit(struct step *s, const struct stepd_request *q)
 		life_say_cancelled(s, words[q->signal]);
 	if (!said && s->cancel_said && q->text && q->flags & KILL_FULL_JOB)
 		log_error("*** REASON: %s ***", q->text);
-	life_terminate(s, stepd_grace_sec(s->conf->killwait));
+	terminate_once(s, q);
 }
 
 static void do_weigh(struct step *s, struct stepd_reply *r, struct wire_out *o)

@@ -591,6 +591,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 	if (!code || code == E_DUPLICATE_JOB_ID || code == E_D_STEP_EXISTS) {
 		if (!j->run->launched) {
 			job_run(j)->launched = true;
+			j->time_last_active = c->now;
 			job_dirty(c, j);
 		}
 		if (code && j->run->restart_cnt)        /* what is there may be the last run's, on its way out */

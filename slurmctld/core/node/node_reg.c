@@ -282,8 +282,10 @@ static bool was_wiped(const struct core *c, const struct node *n, const struct j
 static int64_t script_due(const struct core *c, const struct node *n, const struct job *j)
 {
 	int64_t prolog_sec = c->conf->prologtimeout < NO_VAL16 ? c->conf->prologtimeout : STOCK_PROLOG_SEC;
+	/* A script may be launched long after its job's start, and a registration may have been written just before that. */
+	int64_t since = j->time_last_active > j->start_time ? j->time_last_active : j->start_time;
 
-	return j->start_time + c->conf->batchstarttimeout + (c->conf->prolog.count && !node_is_ours(n) ? prolog_sec : 0);
+	return since + c->conf->batchstarttimeout + (c->conf->prolog.count && !node_is_ours(n) ? prolog_sec : 0);
 }
 
 /* One of our jobs that the node does not mention. */

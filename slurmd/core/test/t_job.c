@@ -51,7 +51,7 @@ static void fresh(bool prolog, bool epilog, bool alloc, bool contain)
 {
 	node_jobs_free(jobs);
 	jobs = node_jobs_new();
-	policy = (struct node_job_policy){ prolog, epilog, alloc, contain, 30, 20, 0, 60, 120 };
+	policy = (struct node_job_policy){ prolog, epilog, alloc, contain, 30, 20, 0, 60, 120, false };
 }
 
 #define EV(t, ...) feed((struct node_job_event){ .type = t, __VA_ARGS__ })
