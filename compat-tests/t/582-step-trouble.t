@@ -5,6 +5,7 @@
 import glob
 import os
 import resource
+import shutil
 import signal
 import sys
 import time
@@ -34,6 +35,39 @@ def stopped_srun():
     run(f"scancel {j}", c=c)
     same(wait_nodes({"c1": "idle"}, 25, c), True, "the ends of tasks that a stopped srun does not hear do not keep the node")
     p.kill()
+
+
+def stopped_while_it_waits():
+    c = begin(MessageTimeout="2")
+    c.start_node("c2")
+    wait_nodes({"c2": "idle"}, 30, c)
+    for name, cmd in (("alone", "srun -p normal --mem=100"), ("parts", "salloc -p normal --mem=100 : -p normal --mem=100")):
+        first = sbatch("-p normal -w c1,c2 --mem=1000 -o none", wrap="sleep 200", c=c)
+        wait_state(first, "RUNNING", c=c)
+        p = popen(f"{cmd} true".replace(" ", f" -J {name} ", 1), c=c)
+        while "queued and waiting" not in (p.stderr.readline() or "queued and waiting"):
+            pass
+        p.send_signal(signal.SIGSTOP)
+        run(f"scancel {first}", c=c)
+        ok(wait_for(lambda: run("squeue -h", c=c).out == "", 20), f"a client that is stopped when its turn comes does not keep the node: {name}")
+        p.kill()
+        run("scancel -u root", c=c)
+
+
+def killed_sbcast():
+    c = begin()
+    program, copy = shared("program", c), shared("copy", c)
+    shutil.copy("/bin/true", program)
+    os.truncate(program, 20 << 20)
+    j = sbatch("-p normal -w c1 -o none", wrap="sleep 200", c=c)
+    wait_state(j, "RUNNING", c=c)
+    p = popen(f"sbcast -j {j} --size=4k {program} {copy}", c=c)
+    wait_for(lambda: os.path.exists(copy))
+    p.kill()
+    run(f"scancel {j}", c=c)
+    wait_end(j, c=c)
+    r = run(f"srun -p normal -w c1 --bcast={copy} {program}", c=c)
+    same(r.rc, 0, "the next job runs a program whose sbcast was killed half way", r)
 
 
 def given_up():
@@ -115,4 +149,5 @@ def boot_is_free():
     same(run(f"sacct -XnP -j {j} -o start", c=c).out.strip(), job(j, c)["StartTime"], "the time in which its node boots is not a job's")
 
 
-main(many_wait, whole_core, *(stopped_srun, given_up, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
+main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
+     *(stopped_srun, given_up, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))

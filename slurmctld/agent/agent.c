@@ -445,13 +445,20 @@ static bool ends_in_silence(uint16_t type)
 	       type == REQUEST_RECONFIGURE_WITH_CONFIG || type == REQUEST_REBOOT_NODES;
 }
 
+/* The kernel also takes a message for a client that is stopped, or that dies before it has read it. */
+static bool is_unanswered(enum err e)
+{
+	return e == E_COMMUNICATIONS_CONNECTION_ERROR || e == E_COMMUNICATIONS_SEND_ERROR ||
+	       e == E_COMMUNICATIONS_RECEIVE_ERROR || e == E_COMMUNICATIONS_READ_TIMEOUT;
+}
+
 static void client_pinged(struct send *s, enum err e)
 {
 	struct core_event ev = { .kind = EV_CLIENT_PINGED, .job_id = s->e->job_id, .step_id = s->e->step_id, .result = e };
 
 	if (s->no_socket)
 		return;
-	if (s->e->tell_failure && e == E_COMMUNICATIONS_CONNECTION_ERROR) {
+	if (s->e->tell_failure && is_unanswered(e)) {
 		ev.kind = EV_CLIENT_MISSED;
 		ev.sent_type = s->e->type;
 	}

@@ -59,6 +59,8 @@ void manage_complete(struct req *q, uint32_t job_id);
 /* node_rpc_bcast.c */
 void node_rpc_bcast_check(struct req *q);
 void node_rpc_bcast(struct req *q);
+/* Close the files that sbcast has left unfinished for the job. */
+void bcast_job_ended(struct daemon *d, uint32_t job_id);
 void node_rpc_forward_data(struct req *q);
 /* rpc_mpi.c: hand the request's connection to the MPI server called name, as the
  * sender; 0 or errno. */

@@ -5,7 +5,7 @@
  *
  * Keeps: all that is done to a file is done as the user who sends it, in a
  * thread of his: opening, writing, its mode and times.  A file is opened once;
- * later blocks go to that descriptor.  A transfer that stalls is closed. */
+ * later blocks go to that descriptor.  A transfer that stalls, or whose job ends, is closed. */
 #include <dirent.h>
 #include <errno.h>
 #include <event2/event.h>
@@ -51,6 +51,7 @@ struct file {
 	char *name;
 	int fd;
 	bool busy;
+	bool job_ended;                 /* while a block was being written */
 	time_t used;
 };
 
@@ -186,6 +187,22 @@ static void stalled_close(struct daemon *d)
 				  f->uid);
 			file_free(d, f);
 		}
+	}
+}
+
+/* A program that is still open for writing cannot be run, not even after the next job has sent it anew. */
+void bcast_job_ended(struct daemon *d, uint32_t job_id)
+{
+	struct file *next;
+
+	for (struct file *f = d->bcast ? d->bcast->files : NULL; f; f = next) {
+		next = f->next;
+		if (f->job_id != job_id)
+			continue;
+		if (f->busy)
+			f->job_ended = true;
+		else
+			file_free(d, f);
 	}
 }
 
@@ -365,7 +382,7 @@ static void block_done(struct work *w)
 
 	b->file->busy = false;
 	b->file->used = time(NULL);
-	if (b->code || m->flags & BCAST_LAST_BLOCK)
+	if (b->code || m->flags & BCAST_LAST_BLOCK || b->file->job_ended)
 		file_free(q->d, b->file);
 	req_answer_rc(q, b->code);
 	req_flush(q);

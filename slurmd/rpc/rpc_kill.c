@@ -32,6 +32,7 @@ static void job_end(struct req *q, enum node_job_how how)
 	ended_add(q->d, ev.job_id, (time_t)m->time);
 	prepared_forget(q->d, ev.job_id);
 	early_forget(ev.job_id);
+	bcast_job_ended(q->d, ev.job_id);
 	req_ref(q);
 	jobs_event(q->d, &ev);
 }

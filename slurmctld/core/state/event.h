@@ -18,7 +18,7 @@ enum event_kind {
 	EV_SCHED,       /* run the scheduler (the shell sends it when core_wants_sched()) */
 	EV_SCHED_SLICE, /* continue a long backfill pass */
 	EV_NODE_RESULT, /* an effect of kind EFF_NODES ended for one node */
-	EV_CLIENT_MISSED,       /* nobody listens where an EFF_CLIENT with tell_failure went: job_id, sent_type */
+	EV_CLIENT_MISSED,       /* nobody answers where an EFF_CLIENT with tell_failure went: job_id, sent_type */
 	EV_CLIENT_PINGED,       /* result: what has come of an EFF_CLIENT_PING */
 	EV_RECONFIG,    /* new configuration loaded */
 	EV_GROUPS,      /* AllowGroups resolved: uids per partition */
