@@ -265,7 +265,9 @@ class Pair:
         apart = {k: v for k, v in apart.items() if not known.delays_a_first(seen, self.ours, found, k)}
         apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or
                           referee.starts_job(self.halves[0], seen, self.ours, found, k)}
-        apart |= {k: v for k, v in self.as_newest.items() if k[0].startswith("job ") and k[1] in PLACE}
+        # The newest release's choice of nodes is no excuse when the older srun cannot run on them.
+        apart |= {k: v for k, v in self.as_newest.items()
+                  if k[0].startswith("job ") and k[1] in PLACE and found.get((k[0], "JobState")) != ("COMPLETED", "FAILED")}
         self.before = seen
         if not apart and referee.lost_count(*self.halves[:2], found):
             self.changed = True

@@ -450,6 +450,8 @@ static void choose_spread(struct attempt *a)
 		if (a->cand[i].cpus && !bitset_test(a->taken, i))
 			v[n++] = (struct weighed){ r->must && bitset_test(r->must, i) ? 0 : attempt_weight(a, i) + 1, i };
 	qsort(v, n, sizeof(*v), weighed_cmp);
+	if (r->tpn && nodes < r->want_nodes)    /* the tasks were counted for the lower end of a range */
+		nodes = r->want_nodes;
 	if (nodes < r->min_nodes)
 		nodes = r->min_nodes;
 	if (nodes > r->max_nodes)

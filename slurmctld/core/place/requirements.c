@@ -16,6 +16,7 @@
 #include "slurmctld/core/state/resv.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/words.h"
+#include "wire/frame.h"
 
 /* ---- equal requests ---------------------------------------------------- */
 static uint64_t requirements_mix(uint64_t h, uint64_t v)
@@ -261,6 +262,17 @@ void request_prefer(struct requirements *r)
 }
 
 /* ---- numbers ----------------------------------------------------------- */
+/* With --ntasks-per-node srun makes up a number of tasks, for the lower end of a range of nodes, and counts again when it
+ * has its nodes.  The srun of 22.05 does not count again: on more nodes than tasks its step would fail. */
+static bool tasks_follow_nodes(const struct requirements *r)
+{
+	const struct job *j = r->job;
+
+	/* The partition's MinNodes may have raised the lower end since. */
+	return r->tpn && r->tasks % r->tpn == 0 && r->tasks / r->tpn <= j->min_nodes &&
+		wire_version_in(wire_version_nearest(j->start_protocol), SINCE(23_02));
+}
+
 static void request_nodes(struct core *c, struct requirements *r)
 {
 	const struct job *j = r->job;
@@ -285,8 +297,7 @@ static void request_nodes(struct core *c, struct requirements *r)
 	r->one_node = r->max_nodes == 1 || (!job_max && r->tasks_set && r->tasks == 1);
 	/* a range asks for its upper end, and takes less */
 	r->want_nodes = job_max && !(j->bitflags & USE_MIN_NODES) ? r->max_nodes : r->min_nodes;
-	/* With --ntasks-per-node srun makes up a number of tasks, for the lower end. */
-	if (r->tasks_set && r->want_nodes > r->tasks && r->tasks != r->tpn * j->min_nodes)
+	if (r->tasks_set && r->want_nodes > r->tasks && !tasks_follow_nodes(r))
 		r->want_nodes = r->tasks;
 	if (r->want_nodes < r->min_nodes)
 		r->want_nodes = r->min_nodes;
