@@ -124,9 +124,9 @@ static void conf_take(struct ctld *c, struct conf *conf, bool quiet)
 		c->debug_flags = conf->debugflags;
 		sched_log_set(c, conf->slurmschedloglevel);
 		log_file_open(c);
+		labels_setup(conf);
 	}
 	conf_runtime_probe(conf, &c->runtime);
-	labels_setup(conf);
 	if (c->core)
 		c->core->mcs_lacks_groups = !labels_have_groups();
 	agent_forget_names(c->agent);

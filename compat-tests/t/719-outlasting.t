@@ -3,10 +3,11 @@
 """What must outlast a restart of either daemon, and times without munged or a directory service."""
 # own
 # once
-# takes 150
+# takes 190
 # limit 400
 import os
 import signal
+import subprocess
 import sys
 import time
 
@@ -139,6 +140,83 @@ def no_slurm_user():
     same(slurp(shared("out", c), 20), "ran\n", f"job {j} starts while SlurmUser cannot be looked up")
 
 
+# For LD_PRELOAD: while the file "down" exists, a question for a user or group of the tests fails.
+DIRECTORY = """
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <grp.h>
+#include <pwd.h>
+#include <unistd.h>
+#define ASK(f, K, T, id) int f(K k, struct T *e, char *b, size_t n, struct T **r) { \\
+    int rc = ((__typeof__(f) *)dlsym(RTLD_NEXT, #f))(k, e, b, n, r); \\
+    return !rc && *r && e->id / 10000 == 2 && !access(DOWN, F_OK) ? (*r = 0, EIO) : rc; }
+ASK(getpwuid_r, uid_t, passwd, pw_uid)
+ASK(getgrnam_r, const char *, group, gr_gid)
+"""
+
+
+def with_directory(**conf):
+    c = new_cluster(start=False, conf=conf)
+    subprocess.run(["cc", "-shared", "-fPIC", f'-DDOWN="{c.path("down")}"', "-o", c.path("down.so"), "-xc", "-"],
+                   input=DIRECTORY, text=True, check=True)
+    c.net_up()
+    c.start_munge()
+    c.start_ctld(env={"LD_PRELOAD": c.path("down.so")})
+    c.start(nodes=["c1", "c2"], clients=[REL])
+    return c
+
+
+def groups_outlast_directory():
+    c = with_directory(MCSPlugin="mcs/group", MCSParameters="enforced,select:quantum", MaxNodeCount="20", GroupUpdateTime="0")
+    run("scontrol update partition=normal allowgroups=quantum", c=c)
+    run("scontrol create reservation reservationname=r starttime=now duration=60 nodes=c2 groups=quantum", c=c)
+    j = sbatch("-H -p normal -o none", wrap="true", c=c, user="alice")
+    open(c.path("down"), "w").close()
+    check("scontrol create nodename=d1 cpus=1 state=future", "a node comes while the directory service is away", out="", c=c)
+    time.sleep(2)
+    os.unlink(c.path("down"))
+    run(f"scontrol release {j}", c=c)
+    same(wait_end(j, 15, c), "COMPLETED", "a partition keeps the members of its group")
+    same(run("sbatch -H -p normal --reservation=r --wrap true", c=c, user="alice").rc, 0, "and so does a reservation")
+    same(job(sbatch("-H -p normal", wrap="true", c=c, user="alice"), c).get("MCS_label"), "quantum", "jobs still get their labels")
+
+
+def other_groups_without_directory():
+    c = with_directory(EnforcePartLimits="ALL")
+    for group, rc in ("quantum", 0), ("bob", 1):
+        c.meta["part_lines"] = f"PartitionName=normal Default=YES Nodes=c[1-2] AllowGroups={group}\n"
+        c.write_conf()
+        run("scontrol reconfigure", c=c)
+        time.sleep(2)
+        same(run("sbatch -H --wrap true", c=c, user="alice").rc, rc, f"alice and AllowGroups={group}: members of former groups are not kept")
+        open(c.path("down"), "w").close()
+
+
+def label_without_directory():
+    c = with_directory(MCSPlugin="mcs/user", MCSParameters="enforced,select")
+    sbatch("-H -p normal", wrap="true", c=c, user="alice")
+    open(c.path("down"), "w").close()
+    same([job(sbatch("-H -p normal", wrap="true", c=c, user=user), c).get("MCS_label") for user in ("alice", "bob")],
+         ["alice", "20002"], "the job of a user who cannot be looked up has a label")
+
+
+def node_without_munged():
+    c = begin(SchedulerParameters="batch_sched_delay=0,sched_interval=1,requeue_delay=2")
+    sock, own = c.path("munge", "sock"), c.path("munge", "c2")
+    os.symlink(sock, own)
+    with open(c.path("etc", "ours", "other.conf"), "w") as f:
+        f.write(slurp(c.path("etc", "ours", "slurm.conf")).replace(sock, own))
+    c.kill("c2")
+    c.start_node("c2", "-f", "/etc/slurm/other.conf")
+    time.sleep(3)
+    os.unlink(own)
+    j = sbatch("-p normal -w c2 --no-requeue -o none", wrap="true", c=c)
+    wait_for(lambda: f"batch launch of JobId={j} failed" in slurp(c.path("log", "slurmctld.log")), 30)
+    os.symlink(sock, own)
+    same(wait_end(j, 60, c), "COMPLETED", "a job with --no-requeue that a node without munged has refused runs later")
+
+
 def partitions():
     c = begin(ReconfigFlags="KeepPartState")
     for order in ("update partition=normal maxnodes=1 state=drain", "reconfigure", "create partition=later nodes=c1", "delete partition=later"):
@@ -193,4 +271,5 @@ def woken_meanwhile():
 
 main(prolog_is_remembered, client_has_died,
      *(deferred, prolog_of_allocation, no_state, silent_step, killed_step, no_munged, no_slurm_user, partitions, numbers,
-       idle_reservation, woken_meanwhile) * OURS)
+       idle_reservation, woken_meanwhile, groups_outlast_directory, other_groups_without_directory, label_without_directory,
+       node_without_munged) * OURS)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "slurmctld/net/user_names.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
 #include "wire/base/strbuf.h"
@@ -83,16 +84,27 @@ static const char *groups_of(const struct passwd *pw, struct arena *mem)
 	return text;
 }
 
+/* A user who cannot be looked up still has a label of his own: the name that he last had, or else his number. */
+static const char *label_of_unknown(uint32_t uid, struct arena *mem)
+{
+	char name[64];
+
+	uname_of(uid, name, sizeof name);
+	return *name ? arena_strdup(mem, name) : arena_printf(mem, "%u", uid);
+}
+
 const char *labels_of(uint32_t uid, struct arena *mem)
 {
 	const char *text = NULL;
 	struct passwd *pw;
+	bool by_user;
 
 	pthread_rwlock_rdlock(&set.lock);
+	by_user = set.by_user;
 	pw = set.by_user || set.count ? people_user(uid) : NULL;
 	if (pw)
 		text = set.by_user ? arena_strdup(mem, pw->pw_name) : groups_of(pw, mem);
 	pthread_rwlock_unlock(&set.lock);
 	free(pw);
-	return text;
+	return by_user && !text ? label_of_unknown(uid, mem) : text;
 }

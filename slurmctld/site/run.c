@@ -124,12 +124,14 @@ struct group_work {
 	char *groups;
 	uint32_t *uids, count;
 	uint32_t *gids, gid_count;
+	bool answered;          /* The directory service has said of some group whether it exists. */
 };
 
 static void add_members(struct group_work *k, const char *name)
 {
 	uint32_t count, *uids = people_members(name, &count);
 
+	k->answered |= uids || !people_away();
 	if (!uids) {
 		log_error("Could not find configured group %s", name);
 		return;
@@ -162,6 +164,12 @@ static void group_run(struct work *w)
 	}
 }
 
+/* Does the core have members from an earlier lookup?  A reservation is made with them. */
+static bool members_known(const struct core *c, const struct group_work *k)
+{
+	return k->resv_id || (k->part < c->part_count && c->part[k->part] && c->part[k->part]->allow_uids && *k->groups);
+}
+
 static void group_done(struct work *w)
 {
 	struct group_work *k = (struct group_work *)w;
@@ -176,7 +184,9 @@ static void group_done(struct work *w)
 		.gid_count = k->gid_count,
 	};
 
-	commit_run(k->ctld, &ev, NULL);
+	/* A directory service that is away takes no members back. */
+	if (k->answered || !k->ctld->core || !members_known(k->ctld->core, k))
+		commit_run(k->ctld, &ev, NULL);
 	free(k->groups);
 	free(k->uids);
 	free(k->gids);

@@ -578,7 +578,8 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 			/* The node has another clock, which no ping shows: others may meet it again. */
 			job_launch_again(c, j, job_requeue_delay(c), out);
 		} else if (het_may_requeue(c, j) ||
-			   ((code == E_COMMUNICATIONS_CONNECTION_ERROR || code == E_UNKNOWN_FORWARD_ADDR) && !j->run->launched)) {
+			   ((code == E_COMMUNICATIONS_CONNECTION_ERROR || code == E_UNKNOWN_FORWARD_ADDR ||
+			     code == E_PROTOCOL_AUTHENTICATION_ERROR) && !j->run->launched)) {
 			/* --no-requeue forbids a second run, and there was no first */
 			het_requeue(c, j, 0, job_requeue_delay(c), out);
 		} else {

@@ -66,6 +66,12 @@ void part_set_str(struct part *p, char **where, const char *value)
 {
 	bool nobody = streq(value, "") && (where == &p->allow_groups || where == &p->alloc_nodes);
 
+	/* Members of the former groups must not stay in when the new groups cannot be looked up. */
+	if (where == &p->allow_groups && !streq(*where, value)) {
+		free(p->allow_uids);
+		p->allow_uids = NULL;
+		p->allow_uid_count = 0;
+	}
 	node_set_str(where, value);
 	if (nobody)
 		*where = mem_strdup("");
