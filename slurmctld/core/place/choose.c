@@ -438,6 +438,22 @@ static void offer_for_part(struct attempt *a, uint32_t i, uint32_t cpus)
 	a->cand[i].cpus = all->cpus;
 }
 
+/* A job that names neither tasks nor nodes is spread over as many nodes as its --gpus can be shared out among. */
+static uint32_t spread_nodes_of_gres(const struct attempt *a)
+{
+	uint64_t nodes = 0;
+
+	if (!a->of || a->r->tasks_set || a->r->tpn || requirements_set32(a->r->job->max_nodes))
+		return 0;
+	for (uint32_t k = 0; k < a->of->count; k++) {
+		const struct gres_need *need = &a->of->need[k];
+
+		if (!need->node && !need->socket && !need->task && need->job > nodes)
+			nodes = need->job;
+	}
+	return nodes < a->c->node_count ? (uint32_t)nodes : a->c->node_count;
+}
+
 /* Over as many nodes as there are tasks, and evenly. */
 static void choose_spread(struct attempt *a)
 {
@@ -452,6 +468,8 @@ static void choose_spread(struct attempt *a)
 	qsort(v, n, sizeof(*v), weighed_cmp);
 	if (r->tpn && nodes < r->want_nodes)    /* the tasks were counted for the lower end of a range */
 		nodes = r->want_nodes;
+	if (nodes < spread_nodes_of_gres(a))
+		nodes = spread_nodes_of_gres(a);
 	if (nodes < r->min_nodes)
 		nodes = r->min_nodes;
 	if (nodes > r->max_nodes)
