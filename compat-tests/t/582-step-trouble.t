@@ -70,6 +70,21 @@ def killed_sbcast():
     same(r.rc, 0, "the next job runs a program whose sbcast was killed half way", r)
 
 
+def sent_again():
+    """Stock appends the second program to the half of the first."""
+    c = begin()
+    program, copy = shared("program", c), shared("copy", c)
+    shutil.copy("/bin/true", program)
+    os.truncate(program, 20 << 20)
+    j = sbatch("-p normal -w c1 -o none", wrap="sleep 200", c=c)
+    wait_state(j, "RUNNING", c=c)
+    p = popen(f"sbcast -j {j} --size=4k {program} {copy}", c=c)
+    wait_for(lambda: os.path.exists(copy))
+    p.kill()
+    r = run(f"srun --overlap --jobid={j} --bcast={copy} /bin/true", c=c)
+    same(r.rc, 0, "the next step runs a program whose sbcast was killed half way", r)
+
+
 def given_up():
     """slurmctld stands still for longer than srun and salloc wait for their answers."""
     c = begin(MessageTimeout="2")
@@ -150,4 +165,4 @@ def boot_is_free():
 
 
 main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
-     *(stopped_srun, given_up, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
+     *(stopped_srun, sent_again, given_up, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))

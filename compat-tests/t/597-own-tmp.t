@@ -36,6 +36,21 @@ def files():
     return [p for d, _, names in os.walk(C.path("own")) for p in names + [d] if re.search(r"/\d+/|/\.\d+", d)]
 
 
+def failed_start():
+    """slurmd kills a slurmstepd that has told of its failure, sometimes before that has removed its socket."""
+    if not OUR_NODE:
+        return skip("a socket after a failed start", "it is about our slurmstepd")
+    start(nodes=(), extra="InitScript=/bin/false\n")
+    C.start_node("c1")
+    for _ in range(20):
+        wait_nodes({"c1": "idle"}, 30, C)
+        j = sbatch("-p normal -w c1 -o none --no-requeue", wrap="true", c=C)
+        wait_end(j, 5, C)
+        run("scontrol update node=c1 state=resume", c=C)
+    same([f for f in os.listdir(C.path("spool", "c1")) if f.startswith(("c1_", "job"))], [], "steps that did not start leave no file")
+    C.stop()
+
+
 def plugins():
     if not OUR_NODE:
         return skip("contain_spank", "the plugin is built for another release")
@@ -159,4 +174,4 @@ def refused():
 if not OUR_NODE and slcluster.root_of(REL) != "/":
     print("1..0 # SKIP Slurm's own cannot do it from within the tree of another Debian")
     sys.exit(0)
-main(own, scripts, refused, plugins)
+main(own, scripts, refused, failed_start, plugins)

@@ -70,6 +70,18 @@ def second_run():
     end(c, j, other)
 
 
+def survivor():
+    """A process that nobody tracks outlives the first run, and keeps its groups."""
+    c = node(ProctrackType="proctrack/linuxproc", SchedulerParameters="requeue_delay=1")
+    j = sbatch("--mem=50 -o %j.out", c=c, script="[ -z $SLURM_RESTART_COUNT ] || exit 0\n(setsid sleep 902 >/dev/null 2>&1 &)\n"
+               "perl -e '$x = q(x); $x x= 300 << 20'")
+    same(wait_end(j, 40, c), "OUT_OF_MEMORY", "a first run uses up its memory")
+    wait_for(lambda: not run(f"squeue -h -j {j}", c=c).out, 60)
+    run(f"scontrol requeue {j}", c=c)
+    same(wait_end(j, 60, c), "COMPLETED", "the second is not blamed for that", slurp(shared(f"{j}.out", c)))
+    ok(wait_for(lambda: not job_groups("c1", c), 20), "and leaves no group", job_groups("c1", c))
+
+
 def frozen_orphans():
     c = node()
     j = staying(c, "-n1")
@@ -114,4 +126,4 @@ def run_in_job():
 
 
 needed()
-main(monitors, *[run_in_job] * (VER >= (24, 5)), *[managed, second_run, frozen_orphans, short_paths] * (OURS and VER >= (26, 5)))
+main(monitors, *[run_in_job] * (VER >= (24, 5)), *[managed, second_run, survivor, frozen_orphans, short_paths] * (OURS and VER >= (26, 5)))

@@ -9,8 +9,6 @@
 
 #include "wire/consts.h"
 
-#define PROLOG_IN_JOB 0x80u     /* PrologFlags */
-
 bool in_job_wanted(const struct site *s)
 {
 	return s->conf->prologflags & PROLOG_IN_JOB && s->cgroup.groups.have;

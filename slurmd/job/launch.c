@@ -193,6 +193,19 @@ static pid_t stepd_spawn(struct launch *l, int fd)
 	return pid;
 }
 
+/* A step daemon that is killed leaves its socket, which the next slurmd would take for that of a lost step. */
+static void files_remove(const struct launch *l)
+{
+	const struct site *site = l->q->site;
+	const struct step *s = l->step;
+	char path[4096];
+
+	stepd_socket_path(path, sizeof path, site->spool_dir, site->name, s->job_id, s->step_id, s->het_comp);
+	(void)unlink(path);
+	if (s->step_id == STEP_BATCH)
+		spool_job_remove(site->spool_dir, s->job_id);
+}
+
 static void launch_failed(struct launch *l)
 {
 	struct req *q = l->q;
@@ -211,6 +224,7 @@ static void launch_failed(struct launch *l)
 		  step_name(q->job_id, l->step->step_id, q->het_comp, name), err_str(l->result), l->why.text[0] ? ": " : "", l->why.text);
 	if (l->pid > 0)
 		kill(l->pid, SIGKILL);
+	files_remove(l);
 	/* of a script's the controller hears later, and for this reason, too */
 	if (!ev.batch && spool_fault(ev.code))
 		ctld_drain(d, spool_fault(ev.code));

@@ -51,7 +51,7 @@ struct file {
 	char *name;
 	int fd;
 	bool busy;
-	bool job_ended;                 /* while a block was being written */
+	bool given_up;                  /* while a block was being written */
 	time_t used;
 };
 
@@ -190,6 +190,14 @@ static void stalled_close(struct daemon *d)
 	}
 }
 
+static void file_give_up(struct daemon *d, struct file *f)
+{
+	if (f->busy)
+		f->given_up = true;
+	else
+		file_free(d, f);
+}
+
 /* A program that is still open for writing cannot be run, not even after the next job has sent it anew. */
 void bcast_job_ended(struct daemon *d, uint32_t job_id)
 {
@@ -197,12 +205,20 @@ void bcast_job_ended(struct daemon *d, uint32_t job_id)
 
 	for (struct file *f = d->bcast ? d->bcast->files : NULL; f; f = next) {
 		next = f->next;
-		if (f->job_id != job_id)
-			continue;
-		if (f->busy)
-			f->job_ended = true;
-		else
-			file_free(d, f);
+		if (f->job_id == job_id)
+			file_give_up(d, f);
+	}
+}
+
+/* Each srun sends as a step of its own.  A transfer that another step has left half done would keep the program busy. */
+static void earlier_give_up(struct daemon *d, const struct file *later)
+{
+	struct file *next;
+
+	for (struct file *f = bcast_of(d)->files; f; f = next) {
+		next = f->next;
+		if (f != later && f->uid == later->uid && f->job_id == later->job_id && streq(f->name, later->name))
+			file_give_up(d, f);
 	}
 }
 
@@ -382,7 +398,7 @@ static void block_done(struct work *w)
 
 	b->file->busy = false;
 	b->file->used = time(NULL);
-	if (b->code || m->flags & BCAST_LAST_BLOCK || b->file->job_ended)
+	if (b->code || m->flags & BCAST_LAST_BLOCK || b->file->given_up)
 		file_free(q->d, b->file);
 	req_answer_rc(q, b->code);
 	req_flush(q);
@@ -434,6 +450,8 @@ void node_rpc_bcast(struct req *q)
 	}
 	if (!f && m->block_no == 1) {
 		f = file_new(q, name);
+		if (m->flags & BCAST_FORCE)
+			earlier_give_up(d, f);
 		files_watch(d);
 		if (f && m->flags & BCAST_EXE)
 			program_note(bcast_of(d), f);

@@ -18,6 +18,7 @@
 #include "slurmd/stepd/given/gresdev.h"
 #include "wire/base/log.h"
 #include "wire/proto/alloc.h"
+#include "wire/proto/cred.h"
 #include "wire/proto/step.h"
 
 static struct cgroups groups;
@@ -213,11 +214,22 @@ static void job_devices_limit(const struct step *s)
 
 /* ---- the groups ----------------------------------------------------------- */
 
+/* A process that has outlived the job's last run keeps a group of this name.  That group has counted the last run's
+ * OOM kills, and allows only its GPUs.  Where the Prolog runs in the extern step's groups, slurmd has cleared those. */
+static void earlier_run_clear(const struct step *s, const struct cgroup_step *name)
+{
+	if (!s->cred->job_restart_cnt || (s->kind == KIND_EXTERN && s->conf->prologflags & PROLOG_IN_JOB))
+		return;
+	if (cgroup_kill(&groups, name, true))
+		log_info("cgroup: processes of an earlier run of %s were killed", s->name);
+}
+
 static void groups_make(const struct step *s)
 {
 	struct cgroup_step name = { .uid = s->uid, .job_id = s->id.job_id };
 
 	cgroup_step_name(&name, s->id.step_id, s->id.step_het_comp);
+	earlier_run_clear(s, &name);
 	for (int k = 0; k < CG_KINDS; k++) {
 		char *first = k == CG_MEMORY_USE ? group[CG_MEMORY] : NULL;
 
