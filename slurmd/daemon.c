@@ -115,7 +115,7 @@ static void on_leaving(void *arg, short what)
 }
 
 /* A script that we leave would die at its next output, and nobody would hear how it has ended.  Requests are
- * served meanwhile: slurmctld goes on giving the node to jobs. */
+ * served meanwhile: slurmctld gives the node to jobs until it hears of our end, and a stock one goes on doing so. */
 void daemon_stop(struct daemon *d)
 {
 	if (d->stopping) {

@@ -215,6 +215,7 @@ enum node_base_state {
 /* RESPONSE_NODE_REGISTRATION flags in MESSAGE_NODE_REGISTRATION_STATUS */
 #define SLURMD_REG_FLAG_CONFIGLESS 0x0001
 #define SLURMD_REG_FLAG_RESP    0x0002
+#define SLURMD_REG_FLAG_LEAVING 0x4000  /* ours: slurmd was told to end, and waits for what it has begun */
 #define SLURMD_REG_FLAG_WIPED   0x8000  /* ours: no step has outlived the slurmd before, as in a new container */
 
 /* PrivateData */

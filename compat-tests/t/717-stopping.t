@@ -3,7 +3,7 @@
 """Daemons as services: started by root and told to end, what they finish first, and what systemd hears."""
 # own
 # once
-# takes 100
+# takes 135
 import os
 import signal
 import socket
@@ -14,8 +14,8 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slctlds  # noqa: E402
 import slframe  # noqa: E402
-from sltest import (OURS, REL, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end, wait_for,  # noqa: E402
-                    wait_nodes)
+from sltest import (ADDR, OURS, REL, main, new_cluster, ok, run, same, sbatch, shared, site_program, slurp, wait_end,  # noqa: E402
+                    wait_for, wait_nodes)
 
 SLOW = "echo >began; sleep 3; echo talks; echo done >ended"
 
@@ -231,6 +231,22 @@ def busy_node():
     same(run("squeue -h -t NF", c=c).out, "", "and none is lost")
 
 
+def node_with_room():
+    if not OURS:
+        return
+    c = new_cluster(start=False, gres="\n", node_lines=f"NodeName=c1 NodeAddr={ADDR['a']} CPUs=64 RealMemory=1000\n",
+                    part_lines="PartitionName=all Default=YES Nodes=c1 DefMemPerCPU=10\n")
+    c.write_conf(Prolog=site_program("program", "echo >began; sleep 3", c))
+    c.start(nodes=["c1"], clients=[REL])
+    for n in range(30):
+        sbatch(f"--begin=now+{n} -o none --no-requeue", wrap="timeout 90 sh -c 'until [ -e go ]; do sleep 1; done'", c=c)
+    slurp(shared("began", c), 20)
+    ok(c.kill("c1", wait=12), "slurmd ends soon on a node that has room for one job after the other")
+    c.start_node("c1")
+    open(shared("go", c), "w").close()
+    ok(wait_for(lambda: run("squeue -h -t all -o %T", c=c).out == "COMPLETED\n" * 30, 60), "the next one gets the other jobs")
+
+
 def late_launch():
     if not OURS:
         return
@@ -246,6 +262,6 @@ def late_launch():
     same(wait_end(j, 40, c), "COMPLETED", "a script that overtakes its node's registration is not missed, however long PrologSlurmctld took")
 
 
-main(within_kill_wait, reboot_program, busy_node, late_launch,
+main(within_kill_wait, reboot_program, busy_node, node_with_room, late_launch,
      last_requests, ended_while_it_starts, launch_in_a_restart, token_directory, prologs, in_a_hurry,
      primary_off, mail, records, resume_file, back_to_standby, early_signals)

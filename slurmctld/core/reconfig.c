@@ -74,6 +74,7 @@ static void node_retire(struct core *c, struct node *n, struct conf *old)
 		core_row_gone(c, TAB_NODE, name_key(n->name));
 	}
 	n->resume_after = n->ask_at = n->last_busy = n->power_time = n->reboot_time = n->slurmd_start_time = n->boot_time = 0;
+	n->leaving = false;
 	if ((n->state & NODE_STATE_BASE) == NODE_STATE_FUTURE)
 		return;
 	node_move(c, n, NODE_STATE_DOWN);

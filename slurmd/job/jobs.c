@@ -387,11 +387,21 @@ static void effect_run(struct daemon *d, const struct node_job_effect *e)
 	}
 }
 
+/* A slurmd that ends waits for its launches.  It would wait in vain while the controller sends further jobs. */
+static void end_tell(struct daemon *d, const struct node_job_event *ev)
+{
+	if (!d->stopping || d->end_told || (ev->type != NODE_JOB_LAUNCH && ev->type != NODE_JOB_PROLOG_ASKED))
+		return;
+	d->end_told = true;
+	d->above->show_up(d, 0, false);
+}
+
 void jobs_event(struct daemon *d, const struct node_job_event *ev)
 {
 	struct job_shell *s = d->shell;
 	struct node_job_policy p = jobs_policy(d);
 
+	end_tell(d, ev);
 	node_job_step(d->jobs, &p, ev, &s->todo);
 	if (s->busy)
 		return;                         /* the outer call goes on with ours */

@@ -27,6 +27,7 @@
 #define HEALTH_NOT_BY_US 0x0600u        /* when the node daemon starts, at boot */
 #define HEALTH_PARTS 10u
 #define SIGN_AGAIN_SEC 300      /* so long after its start, a job's launch that cannot be signed is tried again */
+#define LEAVING_SEC 70          /* a slurmd that was told to end waits for a minute at the most */
 #define SILENT_RETRY_SEC 5      /* until a node that fell silent is asked again */
 #define KILL_JOB_ALREADY_COMPLETE 4002
 #define SILENT_SAY_SEC 2        /* without another that falls silent: then they are named */
@@ -351,6 +352,18 @@ static void ping_node(struct core *c, struct node *n, struct bitset *ask, struct
 	n->ping_sent = c->now;
 }
 
+void node_set_leaving(struct core *c, struct node *n, bool leaving)
+{
+	/* The last word of a slurmd may arrive after the first of its successor, and a node that is switched off has no successor. */
+	if (leaving)
+		node_ask_later(c, n, c->now + LEAVING_SEC);
+	if (leaving == n->leaving)
+		return;
+	n->leaving = leaving;
+	node_touch(c, n);
+	sched_nodes_changed(c);
+}
+
 /* Nodes that have an hour of their own: to register again, or to serve again (ResumeAfter=).  The
  * next such hour, or NEVER. */
 static int64_t ask_again(struct core *c, struct effects *out)
@@ -372,6 +385,7 @@ static int64_t ask_again(struct core *c, struct effects *out)
 		}
 		if (resume || time_due(n->ask_at, c->now)) {
 			n->ask_at = 0;
+			node_set_leaving(c, n, false);
 			if (node_worth_asking(n))
 				bitset_set(due, i);
 		}

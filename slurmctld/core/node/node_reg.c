@@ -651,6 +651,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	anew = !m->slurmd_start_time || n->slurmd_start_time != m->slurmd_start_time;
 	known = n->slurmd_start_time || n->boot_time || n->run_jobs;
 	note_facts(c, n, ev, m);
+	node_set_leaving(c, n, m->flags & SLURMD_REG_FLAG_LEAVING);
 	told = devices_told(c, n, m);
 	if (told)
 		note_devices(c, n, told, out);

@@ -62,6 +62,8 @@ void reboot_overdue(struct core *c, struct effects *out);
 bool node_worth_asking(const struct node *n);
 /* Do orders to all nodes go to this one?  Calls to thousands that are not there would hold up launches. */
 bool node_has_daemon(const struct node *n);
+/* Keep new jobs from a node whose slurmd is about to end, for a limited time; or let them come again. */
+void node_set_leaving(struct core *c, struct node *n, bool leaving);
 /* Ask these nodes to register. */
 void node_ask_register(struct core *c, const struct bitset *nodes, struct effects *out);
 /* It serves again, as "scontrol update state=resume" has it. */

@@ -30,7 +30,7 @@ static bool shared_alike(const struct node *a, const struct node *b)
 static bool used_alike(const struct core *c, const struct node *a, const struct node *b)
 {
 	return shared_alike(a, b) && a->cpus_alloc == b->cpus_alloc &&
-	       a->mem_alloc_mb == b->mem_alloc_mb && a->run_jobs == b->run_jobs &&
+	       a->mem_alloc_mb == b->mem_alloc_mb && a->run_jobs == b->run_jobs && a->leaving == b->leaving &&
 	       a->comp_jobs == b->comp_jobs && a->apart_jobs == b->apart_jobs && a->owner_uid == b->owner_uid &&
 	       streq(a->mcs_label, b->mcs_label) && bitset_equal(a->cores_used, b->cores_used) &&
 	       node_gres_alike(c, a, b);

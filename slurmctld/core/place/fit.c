@@ -45,7 +45,7 @@ void fit_scratch(struct core *c)
 /* ---- what is there ----------------------------------------------------- */
 bool fit_node_open(struct core *c, const struct requirements *r, const struct node *n)
 {
-	if (node_in_epilog(c, n))
+	if (node_in_epilog(c, n) || n->leaving)
 		return false;
 	if (n->owner_uid != NO_VAL && n->owner_uid != r->uid && n->run_jobs + n->comp_jobs)
 		return false;
