@@ -195,6 +195,9 @@ static enum err hosts_call(struct rpc_ctld *c, uint16_t type, const void *body,
 		enum err e;
 
 		if (host_try(c, n, type, body, reply, &e, &said)) {
+			/* A host that hangs may have the message, so this call ends.  The next one begins with another host. */
+			if (e == E_PROTOCOL_SOCKET_IMPL_TIMEOUT)
+				__atomic_store_n(&c->last_host, (n + 1) % c->host_count, __ATOMIC_RELAXED);
 			if (e)
 				return err_set(why, e, "%s", said.text);
 			__atomic_store_n(&c->last_host, n, __ATOMIC_RELAXED);

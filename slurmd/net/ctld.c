@@ -69,6 +69,12 @@ static void version_learn(struct ctld *k, const struct rpc_ctld *peer)
 	k->seen = true;
 	k->version_known = peer->version_known;
 	k->version = peer->version;
+	pthread_mutex_unlock(&k->lock);
+}
+
+static void host_learn(struct ctld *k, const struct rpc_ctld *peer)
+{
+	pthread_mutex_lock(&k->lock);
 	k->last_host = peer->last_host;
 	pthread_mutex_unlock(&k->lock);
 }
@@ -118,6 +124,8 @@ static void call_run(struct work *w)
 	c->result = rpc_ctld_call(&peer, c->type, c->body, &c->reply, &c->why);
 	c->delivered = c->result == E_OK;
 	c->replied = c->delivered && c->reply.type;
+	if (c->delivered || c->result == E_PROTOCOL_SOCKET_IMPL_TIMEOUT)
+		host_learn(k, &peer);
 	if (c->delivered)
 		version_learn(k, &peer);
 	else if (c->result == E_CTLD_COMMUNICATIONS_CONNECTION_ERROR)

@@ -10,10 +10,12 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemon/clock.h"
@@ -489,6 +491,15 @@ static int64_t retry_sec(const struct req *q)
 	return half < RETRY_MAX_SEC ? half : RETRY_MAX_SEC;
 }
 
+/* A sender that has waited for this node in vain has told the nodes behind it by another way.  A second copy would
+ * reach them after newer orders: it could suspend a job that was resumed, or end the next run of a job. */
+static bool sender_gave_up(const struct req *q)
+{
+	return q->rpc && q->rpc->answers && q->conn && q->who.encoded &&
+	       time(NULL) - q->who.encoded >= q->site->conf->messagetimeout &&
+	       poll(&(struct pollfd){ .fd = conn_fd(q->conn), .events = POLLRDHUP }, 1, 0) > 0;
+}
+
 void fwd_start(struct req *q)
 {
 	uint16_t width = q->frame.header.fwd_tree_width;
@@ -496,6 +507,10 @@ void fwd_start(struct req *q)
 	uint32_t count = 0;
 	char **names;
 
+	if (sender_gave_up(q)) {
+		log_info("forward: %s is not handed on, for its sender waits no longer", wire_type_name(q->frame.header.type));
+		return;
+	}
 	if (!width)
 		width = q->site->conf->treewidth;
 	if (hostlist_expand(q->frame.header.fwd_nodes, &q->fwd_mem, &names, &count, &why) ||

@@ -427,6 +427,9 @@ void ping_run(struct core *c, struct effects *out)
 
 	if (c->now < c->ping_at || c->shutting_down)
 		return;
+	/* A controller that has stood still has asked nobody meanwhile: silent nodes have until the next round. */
+	if (c->now - c->ping_at > c->conf->messagetimeout && c->mute_at < c->now + every - c->conf->slurmdtimeout)
+		c->mute_at = c->now + every - c->conf->slurmdtimeout;
 	next = ask_again(c, out);
 	c->ping_at = c->now + (every > 0 ? every : 1);
 	if (c->ping_at > next)

@@ -77,7 +77,8 @@ static void run_there(struct core *c, const char *name, const struct power_order
 		((struct run_power_action_msg *)body)->action_name = arena_strdup(&out->mem, name);
 	}
 	e = effect_nodes(c, out, type, body);
-	e->no_reply = e->each_alone = o->deed != DEED_REBOOT;   /* a node that goes off hands nothing on */
+	e->no_reply = o->deed != DEED_REBOOT;
+	e->each_alone = true;   /* a node that goes off hands nothing on, and one that hangs would do so late */
 	bitset_foreach(i, nodes)
 		effect_node_add(e, c->node[i]);
 }

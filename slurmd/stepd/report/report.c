@@ -176,9 +176,9 @@ static void send_peer(struct reporter *r, struct message *m)
 		e = send_once(r, &m->addr, m->version, m->uid, m);
 		if (e == E_OK)
 			return;
-		for (; e == E_COMMUNICATIONS_READ_TIMEOUT && r->suspended && !r->job_over; i = 0)
+		for (; e == E_PROTOCOL_SOCKET_IMPL_TIMEOUT && r->suspended && !r->job_over; i = 0)
 			sleep(1);
-		if ((e == E_COMMUNICATIONS_READ_TIMEOUT || m->unreached) && r->job_over)        /* such an srun does not keep the node */
+		if ((e == E_PROTOCOL_SOCKET_IMPL_TIMEOUT || m->unreached) && r->job_over)        /* such an srun does not keep the node */
 			break;
 		if (m->unreached && clock_mono_sec() < m->patient_until)
 			i = 0;
