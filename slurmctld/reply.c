@@ -119,7 +119,8 @@ static void sign_reply(struct ctld *c, const struct effect *e, struct commit *o)
 	pool_submit(c->workers, &k->work);
 }
 
-/* Does the answer give nodes or a step that only its reader can use and end?  A step of srun --async has no credential. */
+/* Does the answer grant an allocation or step that only the waiting client can use and end?
+ * Steps of srun --async, which have no credential, need no client. */
 static bool is_grant(const struct effect *e)
 {
 	return e->type == RESPONSE_RESOURCE_ALLOCATION || (e->type == RESPONSE_JOB_STEP_CREATE && e->sign_cred);
@@ -164,7 +165,7 @@ void reply_send(struct ctld *c, const struct effect *e, struct commit *o)
 			return;
 		}
 		rpc_count(c, o->req);
-		/* A follower that has numbered the request may ask for this very answer again. */
+		/* A request that a following controller has numbered may be repeated for this same answer, so its grant stays. */
 		if (is_grant(e) && !o->req->asked.id && conn_hung_up(c, e->conn)) {
 			grant_take_back(c, e, o->req);
 			return;

@@ -82,7 +82,7 @@ struct daemon {
 	struct pidfile pid;
 	uint32_t preps;                 /* prologs, epilogs and orders to reboot or switch off that run */
 	bool was_busy;                  /* with them or with launches, when our end last looked */
-	bool end_told;                  /* the controller was asked for no further jobs */
+	bool end_told;                  /* the daemon has registered as leaving */
 	int64_t leave_by;               /* until when the end waits for them, by clock_mono_usec() */
 	int64_t answer_by;              /* and for the last clients; 0 until the port begins to close */
 	struct watch leave_timer;

@@ -137,6 +137,18 @@ def done_meanwhile():
     same(job(good, c)["Restarts"], "0", "and one that has succeeded does not run again")
 
 
+def warned_after_a_start():
+    j = sbatch("-p normal --mem=50 -o none -t5 --signal=B:USR1@60", c=c,
+               wrap="trap 'echo >warned' USR1; echo >trapped; for i in $(seq 300); do sleep .2; done")
+    slurp(shared("trapped", c), 30)
+    time.sleep(1)
+    run(f"scontrol update jobid={j} endtime=now+63", c=c)
+    c.kill("slurmctld")
+    c.start_ctld()
+    ok(slurp(shared("warned", c), 12), "--signal does not wait with the time limits after a start of slurmctld")
+    run(f"scancel {j}", c=c)
+
+
 def mistakes():
     good = "write #SLUICE retry=oom:2, retry=time:5 or mem=auto"
     for line, what in (("retry=oom", "retry=oom: "), ("retry=oom:2,tme:3", "retry=oom:2,tme:3: "), ("retry=oom:0", "retry=oom:0: "),
@@ -177,4 +189,4 @@ def forbidden():
 if STOCK:
     skip("lines #SLUICE", "stock takes them for comments")
     done()
-main(start, mistakes, arrays, memory, by_gpus, time_up, done_meanwhile, forbidden)
+main(start, mistakes, arrays, memory, by_gpus, time_up, done_meanwhile, warned_after_a_start, forbidden)

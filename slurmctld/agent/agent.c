@@ -445,7 +445,7 @@ static bool ends_in_silence(uint16_t type)
 	       type == REQUEST_RECONFIGURE_WITH_CONFIG || type == REQUEST_REBOOT_NODES;
 }
 
-/* The kernel also takes a message for a client that is stopped, or that dies before it has read it. */
+/* Did the client fail to answer?  A successful send proves nothing: the kernel accepts data for a stopped or dying client. */
 static bool is_unanswered(enum err e)
 {
 	return e == E_COMMUNICATIONS_CONNECTION_ERROR || e == E_COMMUNICATIONS_SEND_ERROR ||

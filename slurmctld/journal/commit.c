@@ -19,7 +19,7 @@
 #define KEEP_FREE 32            /* commits kept for reuse */
 #define ARENA_KEEP 65536        /* larger arenas are given back */
 #define TICK_MAX_SEC 60
-#define STALL_USEC 2000000      /* a transaction that takes longer may take very long */
+#define STALL_USEC 2000000      /* a journal write that takes longer counts as stalled */
 /* Rows of jobs over thousands of nodes are long.  While each of those nodes reports, they would be
  * made and written again without a pause: after a long batch the next one waits a little, so that
  * rows are no more than so many bytes in a microsecond. */
@@ -177,7 +177,7 @@ static bool is_stalled(const struct commit_queue *s)
 
 static void set_tick(struct commit_queue *s)
 {
-	int64_t least = is_stalled(s) ? 100000 : 1000;  /* the scheduler stays due meanwhile */
+	int64_t least = is_stalled(s) ? 100000 : 1000;  /* the scheduler is always due during a stall */
 	int64_t now = clock_wall_usec(), at = core_next_time(s->ctld->core), wait;
 
 	if (at > now / 1000000 + TICK_MAX_SEC)

@@ -156,18 +156,24 @@ static void add_gid(struct group_work *k, const char *name)
 static void group_run(struct work *w)
 {
 	struct group_work *k = (struct group_work *)w;
-	char *save = NULL;
+	char *names = mem_strdup(k->groups), *save = NULL;
 
-	for (char *p = strtok_r(k->groups, ",", &save); p; p = strtok_r(NULL, ",", &save)) {
+	for (char *p = strtok_r(names, ",", &save); p; p = strtok_r(NULL, ",", &save)) {
 		add_members(k, p);
 		add_gid(k, p);
 	}
+	free(names);
 }
 
-/* Does the core have members from an earlier lookup?  A reservation is made with them. */
-static bool members_known(const struct core *c, const struct group_work *k)
+/* Known members are kept while the directory service fails; a reservation has them from its creation.
+ * The result for a partition's former groups is dropped: a lookup of the new ones follows. */
+static bool result_counts(const struct core *c, const struct group_work *k)
 {
-	return k->resv_id || (k->part < c->part_count && c->part[k->part] && c->part[k->part]->allow_uids && *k->groups);
+	const struct part *p = k->part < c->part_count ? c->part[k->part] : NULL;
+
+	if (k->resv_id)
+		return k->answered;
+	return p && streq(p->allow_groups, k->groups) && (k->answered || !p->allow_uids);
 }
 
 static void group_done(struct work *w)
@@ -184,8 +190,7 @@ static void group_done(struct work *w)
 		.gid_count = k->gid_count,
 	};
 
-	/* A directory service that is away takes no members back. */
-	if (k->answered || !k->ctld->core || !members_known(k->ctld->core, k))
+	if (k->ctld->core && result_counts(k->ctld->core, k))
 		commit_run(k->ctld, &ev, NULL);
 	free(k->groups);
 	free(k->uids);

@@ -467,7 +467,7 @@ static void end_check(struct run *r)
 
 	if (b->end != END_STEPS || b->running || b->starting)
 		return;
-	if (r->p->leaving && !b->end_quiet) {   /* a node that became free would get further jobs */
+	if (r->p->leaving && !b->end_quiet) {   /* the next slurmd completes the job: a freed node would get new ones */
 		end_timer(r);
 		return;
 	}

@@ -387,7 +387,7 @@ static void effect_run(struct daemon *d, const struct node_job_effect *e)
 	}
 }
 
-/* A slurmd that ends waits for its launches.  It would wait in vain while the controller sends further jobs. */
+/* A stopping slurmd waits for its launches, so it registers once as leaving to make the controller send no more. */
 static void end_tell(struct daemon *d, const struct node_job_event *ev)
 {
 	if (!d->stopping || d->end_told || (ev->type != NODE_JOB_LAUNCH && ev->type != NODE_JOB_PROLOG_ASKED))

@@ -51,7 +51,7 @@ struct file {
 	char *name;
 	int fd;
 	bool busy;
-	bool given_up;                  /* while a block was being written */
+	bool given_up;                  /* the transfer was abandoned while a block was being written; block_done() closes it */
 	time_t used;
 };
 
@@ -210,7 +210,7 @@ void bcast_job_ended(struct daemon *d, uint32_t job_id)
 	}
 }
 
-/* Each srun sends as a step of its own.  A transfer that another step has left half done would keep the program busy. */
+/* Close unfinished transfers of other steps to the same file: a program that is open for writing cannot be run. */
 static void earlier_give_up(struct daemon *d, const struct file *later)
 {
 	struct file *next;

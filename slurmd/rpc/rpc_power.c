@@ -50,6 +50,8 @@ static bool ends_at_reboot(const struct site *s)
 static void power_run_done(void *arg, const struct script_result *r)
 {
 	struct power_run *p = arg;
+	struct daemon *d = p->d;
+	bool ends = p->reboot && !r->error && ends_at_reboot(d->site);
 
 	if (r->error == SCRIPT_WRITABLE)
 		log_error("PowerAction=%s is not run: others than its owner may write its program", p->action);
@@ -57,9 +59,9 @@ static void power_run_done(void *arg, const struct script_result *r)
 		log_error("Cannot run RebootProgram [%s]: %s", p->argv[0], strerror(r->error));
 	else if (r->status)
 		log_error("%s returned %d: %s", p->reboot ? "RebootProgram" : "PowerAction", r->status, r->output);
-	if (p->reboot && !r->error && ends_at_reboot(p->d->site))
-		p->d->above->stop(p->d);
 	power_run_free(p);
+	if (ends)
+		d->above->stop(d);
 }
 
 static void power_run_start(struct power_run *p)

@@ -128,7 +128,7 @@ static enum err do_signal(struct step *s, const struct stepd_request *q)
 	return rc == 0 || rc == ESRCH ? E_OK : (enum err)rc;
 }
 
-/* A slurmd that was restarted orders the job's end again.  A second SIGTERM would break off what tasks do about the first. */
+/* A restarted slurmd orders the job's end again.  SIGTERM is sent once: a second could interrupt the tasks' handler. */
 static void terminate_once(struct step *s, const struct stepd_request *q)
 {
 	if (!s->job_ends || !(q->flags & KILL_FULL_JOB))

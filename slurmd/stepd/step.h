@@ -152,7 +152,7 @@ struct step {
 	int64_t start_time;
 	bool launched;                  /* tasks were forked */
 	bool suspended, aborted, cancel_said, over_memory;
-	bool job_ends;                  /* its tasks were told of the end of their job */
+	bool job_ends;                  /* the tasks were told of the end of their job */
 	bool out_of_memory;             /* the kernel ended processes of it */
 	bool reported;                  /* the end was sent up the tree */
 	uint32_t setup_rc;              /* wire error: the step could not start */

@@ -21,7 +21,7 @@
 #define LINGER_SEC 2
 /* The warning of --signal comes no sooner than this after a job's start. */
 #define WARN_LEAST_SEC 2
-/* So long after our start a script that ended while we were away may take to say so. */
+/* After slurmctld starts, time limits wait this long, so that scripts which ended while it was away can report first. */
 #define REPORT_SEC 15
 /* How exactly delays of dependencies are kept. */
 #define DEPEND_DELAY_SEC 15
@@ -48,6 +48,14 @@ static int64_t warn_due(const struct job *j)
 	return t > j->start_time + WARN_LEAST_SEC ? t : j->start_time + WARN_LEAST_SEC;
 }
 
+/* When the job is ended for its time limit. */
+static int64_t limit_due(const struct core *c, const struct job *j)
+{
+	int64_t t = job_limit_end(c, j), heard = c->start_time + REPORT_SEC;
+
+	return j->batch && j->start_time < c->start_time && t < heard ? heard : t;
+}
+
 static int64_t running_due(const struct core *c, const struct job *j)
 {
 	int64_t t;
@@ -55,13 +63,11 @@ static int64_t running_due(const struct core *c, const struct job *j)
 	/* The job's time has not begun, but its GraceTime may have. */
 	if (j->state & JOB_CONFIGURING)
 		return j->run->preempt_time ? j->run->end_time : NEVER;
-	t = timer_sooner(job_limit_end(c, j), job_memory_due(j));
+	t = timer_sooner(limit_due(c, j), job_memory_due(j));
 	/* The end of a GraceTime is no time limit: neither --signal nor mail warns of it. */
 	t = timer_sooner(t, j->run->preempt_time ? j->run->end_time : mail_time_due(j));
 	if (j->rare->warn_time && !j->run->warned && j->run->end_time && !j->run->preempt_time)
 		t = timer_sooner(t, warn_due(j));
-	if (j->batch && !j->run->preempt_time && j->start_time < c->start_time && t < c->start_time + REPORT_SEC)
-		t = c->start_time + REPORT_SEC;
 	for (const struct step *s = j->steps; s; s = s->next)
 		t = timer_sooner(t, s->kill_time);
 	return timer_sooner(t, j->run->kill_time);
@@ -249,7 +255,7 @@ static void job_timer(struct core *c, struct job *j, struct effects *out)
 			job_memory_look(c, j, out);
 		if (j->run->preempt_time && c->now >= j->run->end_time)
 			job_preempt_due(c, j, out);
-		else if (!configuring && c->now >= job_limit_end(c, j))
+		else if (!configuring && c->now >= limit_due(c, j))
 			job_timed_out(c, j, reservation_over(c, j, out), out);
 		else
 			steps_time_limits(c, j, out);

@@ -354,7 +354,7 @@ static void ping_node(struct core *c, struct node *n, struct bitset *ask, struct
 
 void node_set_leaving(struct core *c, struct node *n, bool leaving)
 {
-	/* The last word of a slurmd may arrive after the first of its successor, and a node that is switched off has no successor. */
+	/* The flag needs a time limit: the old slurmd's registration may arrive after the new one's, or no new slurmd may come. */
 	if (leaving)
 		node_ask_later(c, n, c->now + LEAVING_SEC);
 	if (leaving == n->leaving)

@@ -268,7 +268,7 @@ static bool tasks_follow_nodes(const struct requirements *r)
 {
 	const struct job *j = r->job;
 
-	/* The partition's MinNodes may have raised the lower end since. */
+	/* The partition's MinNodes may have raised min_nodes after srun counted. */
 	return r->tpn && r->tasks % r->tpn == 0 && r->tasks / r->tpn <= j->min_nodes &&
 		wire_version_in(wire_version_nearest(j->start_protocol), SINCE(23_02));
 }

@@ -104,7 +104,7 @@ struct node {
 	int64_t boot_time, slurmd_start_time, last_response, last_busy, reason_time,
 		resume_after, ping_sent, power_time, reboot_time;   /* reboot_time: ordered then */
 	bool missed_orders;             /* about jobs that go on; they are repeated when it registers */
-	bool leaving;                   /* its slurmd is about to end: no job starts there until the next one registers, or ask_at */
+	bool leaving;                   /* slurmd is about to end: no job starts here until a new one registers or ask_at is reached */
 	int64_t ask_at;                 /* shall register again then; 0 need not */
 	bool can_resume;                /* power saving brings it up */
 	uint32_t not_responding_logged;
