@@ -150,7 +150,9 @@ def never_ran():
         wait_nodes({"c1": "idle"}, 30, c)
         for i in range(os.statvfs(spool).f_ffree - 1):      # the last is for the step's socket
             open(f"{spool}/filler{i}", "w").close()
-        ok(run("srun -p normal -w c1 --mpi=pmi2 -n2 true", c=c, user="alice", timeout=60).rc, "an MPI step fails without its directory")
+        r = run("srun -p normal -w c1 --mpi=pmi2 -n2 true", c=c, user="alice", timeout=60)
+        # The srun of 22.05 exits with 0 after a failed launch, under its own daemons too.
+        ok("task 0 launch failed" in r.err and (r.rc or VER == (22, 5)), "an MPI step fails without its directory", r)
         same(wait_nodes({"c1": "drained"}, 20, c), True, "and the node is drained")
     finally:
         c.stop()
