@@ -3,7 +3,7 @@
 """Messages that reach a node in another order than they were sent in, or while its slurmd is away."""
 # own
 # once
-# takes 80
+# takes 115
 # limit 400
 import os
 import signal
@@ -172,10 +172,47 @@ def many_early_signals():
     same(wait_end(one, 30, c), "FAILED", "an early signal outlasts those of another job")
 
 
+def prolog_of_last_run():
+    c = with_programs("sleep 2", PrologFlags="Contain", SlurmdTimeout="12", MessageTimeout="3")
+    os.kill(c.pid("c2"), signal.SIGSTOP)
+    try:
+        j = sbatch("-p normal -w c1,c2 -o none", wrap="sleep 100", c=c)
+        wait_state(j, "RUNNING", c=c)
+        wait_state(j, "PENDING", 60, c)
+        run(f"scontrol hold {j}", c=c)
+    finally:
+        os.kill(c.pid("c2"), signal.SIGCONT)
+    ok(wait_for(lambda: "E" in ran(j, "c2", c) and not processes(r"\S*slurmstepd", c), 20),
+       "a node that hung keeps no extern step of a run that has ended meanwhile", ran(j, "c2", c))
+
+
+def lost_step_of_last_run():
+    c = new_cluster(start=False, conf={"SchedulerParameters": QUICK["SchedulerParameters"] + ",requeue_delay=0"})
+    c.start(nodes=[], wait=0)
+    c.libraries("26.05")        # the steps of an srun of before 24.11 do not name their run
+    for node in ("c1", "c2"):
+        c.start_node_in("26.05", node)
+    wait_nodes({"c1": "idle", "c2": "idle"}, 30, c)
+    task = site_program("task", "echo $PPID >on.$SLURMD_NODENAME; until test -e go; do sleep .1; done", c)
+    j = sbatch("-p normal -x c3,c4 -o none", wrap=f"srun {task}", c=c)
+    stepd = int(slurp(shared("on.c1", c), 20))
+    time.sleep(1)
+    os.kill(c.pid("c1"), signal.SIGSTOP)
+    try:
+        os.kill(stepd, signal.SIGKILL)
+        run("scontrol update nodename=c1 state=down reason=hangs", c=c)
+        slurp(shared("on.c2", c), 30)
+    finally:
+        os.kill(c.pid("c1"), signal.SIGCONT)
+    time.sleep(3)
+    open(shared("go", c), "w").close()
+    same(wait_end(j, 30, c), "COMPLETED", "late word of a killed slurmstepd does not end the step of the next run")
+
+
 def not_of_stock():
     skip("orders that overtake", "stock loses them")
 
 
 main(*(before_the_launch, suspended_before_the_launch, long_prolog, requeued_while_away, cancelled_while_away,
        passed_on_while_away, task_fails_while_away, granted_without_munge, task_ends_in_an_outage, signal_while_away,
-       many_early_signals) if OURS else (not_of_stock,))
+       many_early_signals, prolog_of_last_run, lost_step_of_last_run) if OURS else (not_of_stock,))

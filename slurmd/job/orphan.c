@@ -171,17 +171,17 @@ static void batch_report(const struct step *s, int status)
 	ctld_call_start(c);
 }
 
-static void step_report(struct daemon *d, uint32_t job_id, uint32_t step_id,
-			uint32_t het_comp, uint32_t rank, int status)
+static void step_report(const struct step *s, int status)
 {
-	struct ctld_call *c = ctld_call_new(d, REQUEST_STEP_COMPLETE);
+	struct ctld_call *c = ctld_call_new(s->d, REQUEST_STEP_COMPLETE);
 	struct step_complete_msg *m = arena_alloc(&c->mem, sizeof *m);
 
 	wire_init(&step_complete_msg_desc, m);
-	m->step_id.job_id = job_id;
-	m->step_id.step_id = step_id;
-	m->step_id.step_het_comp = het_comp;
-	m->range_first = m->range_last = rank;
+	m->step_id.job_id = s->job_id;
+	m->step_id.sluid = s->sluid;
+	m->step_id.step_id = s->step_id;
+	m->step_id.step_het_comp = s->het_comp;
+	m->range_first = m->range_last = s->node_rank;
 	m->step_rc = (uint32_t)status;
 	c->body = m;
 	c->insist = true;
@@ -233,5 +233,5 @@ void orphan_step(const struct step *s)
 	if (s->step_id == STEP_BATCH)
 		batch_report(s, SIGKILL);
 	else if (s->node_rank != NO_VAL)
-		step_report(s->d, s->job_id, s->step_id, s->het_comp, s->node_rank, STEP_RC_ORPHANED);
+		step_report(s, STEP_RC_ORPHANED);
 }

@@ -168,13 +168,16 @@ void rpc_complete_prolog(struct core *c, const struct core_event *ev, struct eff
 {
 	const struct complete_prolog_msg *m = ev->body;
 	struct job *j = job_find_run(c, &m->step_id);
-	const struct node *n = node_find(c, m->node_name);
+	struct node *n = node_find(c, m->node_name);
 	uint32_t k;
 
 	if (!ev->caller.root_or_slurm) {
 		effect_reply_rc(out, ev, E_USER_ID_MISSING);
 		return;
 	}
+	/* A node that hung has obeyed an old order.  Its next registration shows the extern step, which is ended then. */
+	if (n && c->conf->prologflags & PROLOG_FLAG_CONTAIN && (!j || !j->alloc || alloc_find(j->alloc, n->index) == UINT32_MAX))
+		node_ask_later(c, n, c->now + 1);
 	if (!j) {
 		effect_reply_rc(out, ev, E_INVALID_JOB_ID);
 		return;
