@@ -36,3 +36,10 @@ void program_await(pid_t pid, int64_t until_usec)
 	while (pid > 0 && !waitpid(pid, NULL, WNOHANG) && clock_mono_usec() < until_usec)
 		usleep(1000);
 }
+
+bool program_has_ended(pid_t pid)
+{
+	siginfo_t info = { 0 };
+
+	return !waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) && info.si_pid;
+}

@@ -4,6 +4,7 @@
 #ifndef DAEMON_PROGRAM_H
 #define DAEMON_PROGRAM_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -12,5 +13,7 @@
 int program_start(const char *path, char *const env[], pid_t *pid);
 /* Wait for a child's end, until clock_mono_usec() says until_usec.  No wait for pid 0. */
 void program_await(pid_t pid, int64_t until_usec);
+/* Whether a child has ended; it is left to be reaped. */
+bool program_has_ended(pid_t pid);
 
 #endif

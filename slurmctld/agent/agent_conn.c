@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -217,11 +218,21 @@ static void connected(struct send *s)
 	write_some(s);
 }
 
+/* A controller that has stood still hears of the timeout first, though the peer was in time. */
+static bool is_ready(const struct send *s)
+{
+	struct pollfd p = { .fd = s->fd, .events = s->state == SEND_READ ? POLLIN : POLLOUT };
+
+	return poll(&p, 1, 0) > 0;
+}
+
 static void on_event(void *arg, short what)
 {
 	struct send *s = arg;
 	struct ctld *c = s->agent->ctld;
 
+	if (what & LOOP_TIMEOUT && is_ready(s))
+		what = 0;
 	if (s->state == SEND_PAUSE && is_overtaken(s)) {        /* cancelled while its node was away */
 		send_finish(s, E_COMMUNICATIONS_CONNECTION_ERROR);
 	} else if (s->state == SEND_PAUSE && s->repack) {

@@ -20,6 +20,7 @@
 #define ARENA_KEEP 65536        /* larger arenas are given back */
 #define TICK_MAX_SEC 60
 #define STALL_USEC 2000000      /* a journal write that takes longer counts as stalled */
+#define WAKE_USEC 2000000       /* a tick that is more than this late is put off by this much */
 /* Rows of jobs over thousands of nodes are long.  While each of those nodes reports, they would be
  * made and written again without a pause: after a long batch the next one waits a little, so that
  * rows are no more than so many bytes in a microsecond. */
@@ -46,6 +47,8 @@ struct commit_queue {
 	struct commit *free_list;
 	unsigned free_count;
 	struct watch tick, sched, rows;
+	int64_t tick_at;                /* monotonic: when the tick is due, or 0 */
+	int64_t tick_free_at;           /* monotonic: the end of the delay of a late tick, or 0 */
 	int64_t rows_free_at;           /* monotonic: no rows are made before */
 	int64_t crowd_since, crowd_until;       /* monotonic: reports are counted; they are many */
 	unsigned crowd;
@@ -175,15 +178,31 @@ static bool is_stalled(const struct commit_queue *s)
 	return s->in_flight && clock_mono_usec() - s->handed_usec > STALL_USEC;
 }
 
+/* A controller that has stood still reads what has come meanwhile before it looks at deadlines: jobs may have ended and
+ * nodes booted in time.  Returns how long the tick still waits for that; no tick is put off twice. */
+static int64_t tick_hold(struct commit_queue *s)
+{
+	int64_t now = clock_mono_usec();
+
+	if (!s->tick_free_at && s->tick_at && now - s->tick_at > WAKE_USEC)
+		s->tick_free_at = now + WAKE_USEC;
+	return s->tick_free_at - now;
+}
+
 static void set_tick(struct commit_queue *s)
 {
 	int64_t least = is_stalled(s) ? 100000 : 1000;  /* the scheduler is always due during a stall */
-	int64_t now = clock_wall_usec(), at = core_next_time(s->ctld->core), wait;
+	int64_t now = clock_wall_usec(), at = core_next_time(s->ctld->core), hold = tick_hold(s), wait;
 
 	if (at > now / 1000000 + TICK_MAX_SEC)
 		at = now / 1000000 + TICK_MAX_SEC;
 	wait = at * 1000000 - now;
-	watch_wait(&s->tick, 0, wait < least ? least : wait);
+	if (least < hold)
+		least = hold;
+	if (wait < least)
+		wait = least;
+	s->tick_at = clock_mono_usec() + wait;
+	watch_wait(&s->tick, 0, wait);
 }
 
 /* When does the offset change within a year and a bit?  0: it does not. */
@@ -391,7 +410,10 @@ static void on_tick(void *arg, short what)
 	struct core_event ev = { .kind = EV_TICK };
 
 	(void)what;
-	commit_run(s->ctld, &ev, NULL);
+	if (tick_hold(s) <= 0) {
+		s->tick_at = s->tick_free_at = 0;
+		commit_run(s->ctld, &ev, NULL);
+	}
 	commit_flush(s->ctld);
 }
 

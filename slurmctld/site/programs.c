@@ -328,6 +328,8 @@ static void on_timeout(void *arg, short what)
 	struct program *k = arg;
 
 	(void)what;
+	if (k->running && program_has_ended(k->pid))    /* slurmctld has stood still, and SIGCHLD waits */
+		return;
 	k->timed_out = true;
 	program_kill(k);
 }

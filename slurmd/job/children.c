@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/program.h"
 #include "wire/base/log.h"
 
 #define OUTPUT_KEPT 1024
@@ -199,6 +200,8 @@ static void on_limit(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	if (program_has_ended(s->pid))  /* slurmd has stood still, and SIGCHLD waits */
+		return;
 	if (s->killed) {                /* it waits in the kernel, for a file server or a device */
 		for (struct child *c = s->d->children->first; c; c = c->next)
 			if (c->pid == s->pid)

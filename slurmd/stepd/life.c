@@ -392,12 +392,15 @@ static void task_reaped(struct step *s, struct task *t, int status,
 		task_ended(s, t);
 }
 
+static void life_reap(struct step *s);
+
 /* SIGKILL did not end these tasks.  Nobody waits for them any longer. */
 static void on_stuck_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct step *s = arg;
 
 	(void)fd, (void)what;
+	life_reap(s);           /* Tasks may have ended while slurmstepd stood still. */
 	for (uint32_t i = 0; i < s->task_count && life.phase == PHASE_RUN; i++) {
 		struct task *t = &s->tasks[i];
 
