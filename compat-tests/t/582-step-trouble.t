@@ -54,7 +54,8 @@ def stopped_while_it_waits():
         run("scancel -u root", c=c)
 
 
-def killed_sbcast():
+def half_sent():
+    """A running job whose sbcast was killed half way."""
     c = begin()
     program, copy = shared("program", c), shared("copy", c)
     shutil.copy("/bin/true", program)
@@ -64,6 +65,11 @@ def killed_sbcast():
     p = popen(f"sbcast -j {j} --size=4k {program} {copy}", c=c)
     wait_for(lambda: os.path.exists(copy))
     p.kill()
+    return c, j, program, copy
+
+
+def killed_sbcast():
+    c, j, program, copy = half_sent()
     run(f"scancel {j}", c=c)
     wait_end(j, c=c)
     r = run(f"srun -p normal -w c1 --bcast={copy} {program}", c=c)
@@ -72,15 +78,7 @@ def killed_sbcast():
 
 def sent_again():
     """Stock appends the second program to the half of the first."""
-    c = begin()
-    program, copy = shared("program", c), shared("copy", c)
-    shutil.copy("/bin/true", program)
-    os.truncate(program, 20 << 20)
-    j = sbatch("-p normal -w c1 -o none", wrap="sleep 200", c=c)
-    wait_state(j, "RUNNING", c=c)
-    p = popen(f"sbcast -j {j} --size=4k {program} {copy}", c=c)
-    wait_for(lambda: os.path.exists(copy))
-    p.kill()
+    c, j, _, copy = half_sent()
     r = run(f"srun --overlap --jobid={j} --bcast={copy} /bin/true", c=c)
     same(r.rc, 0, "the next step runs a program whose sbcast was killed half way", r)
 

@@ -13,16 +13,21 @@ from slgroup import Group  # noqa: E402
 from sltest import STOCK, main, ok, popen, run, same, sbatch, shared, skip, wait_for, wait_state  # noqa: E402
 
 
-def standstill():
-    if STOCK:
-        return skip("a leader that stands still", "stock has no replicated controllers")
-    g = Group(2, members=3, MessageTimeout="60", words="replicate_silence=4000")
+def two_controllers(timeout):
+    g = Group(2, members=3, MessageTimeout=timeout, words="replicate_silence=4000")
     g.start_engine()
     g.found("slurmctld")
     g.start("slurmctld")
     g.wait_leader()
     g.start("slurmctld2")
     ok(g.wait_answer() and g.wait_copies(), "both controllers have the state")
+    return g
+
+
+def standstill():
+    if STOCK:
+        return skip("a leader that stands still", "stock has no replicated controllers")
+    g = two_controllers("60")
     pid = g.c.pid("slurmctld")
     os.kill(pid, signal.SIGSTOP)
     try:
@@ -38,13 +43,7 @@ def standstill():
 def nodes_go_on():
     if STOCK:
         return skip("nodes leave a leader that stands still", "stock has no replicated controllers")
-    g = Group(2, members=3, MessageTimeout="3", words="replicate_silence=4000")
-    g.start_engine()
-    g.found("slurmctld")
-    g.start("slurmctld")
-    g.wait_leader()
-    g.start("slurmctld2")
-    ok(g.wait_answer() and g.wait_copies(), "both controllers have the state")
+    g = two_controllers("3")
     g.c.start_node("c1")
     g.c.wait_idle(60, ("c1",))
     first = sbatch("-p normal -w c1 --mem=600 -o none", wrap="sleep 8", c=g.c)
