@@ -24,7 +24,7 @@ static void nodes_are_watched(void)
 	tick(&w, -3600);
 	ok(find_effect(&w, EFF_NODES, REQUEST_PING) || core_next_time(w.c) <= w.now + 101, "nodes are asked soon");
 	for (int i = 0; i < 5; i++) {
-		tick(&w, 100);
+		tick_through(&w, 100);
 		node_answer(&w, "c1", REQUEST_PING, 0, E_COMMUNICATIONS_CONNECTION_ERROR, 0);
 		answer_pings();
 	}

@@ -622,7 +622,7 @@ static void nobody_asked(void)
 	tick(&w, 6);
 	ok(node_find(w.c, "c1")->state == (NODE_STATE_IDLE | NODE_STATE_NO_RESPOND),
 	   "its silence begins now");
-	tick(&w, 300);
+	tick_through(&w, 300);
 	ok(base(&w, "c1") == NODE_STATE_DOWN, "and makes it DOWN");
 	world_end(&w);
 }

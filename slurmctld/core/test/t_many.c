@@ -40,7 +40,8 @@ static void test_silence(void)
 	   "all together");
 	tick(&w, 2);
 	ok(!lines_with(&w, "not responding"), "and once");
-	tick(&w, 60);
+	for (int i = 0; i < 60 && !lines_with(&w, "setting DOWN"); i++)
+		tick(&w, 1);
 	ok(lines_with(&w, "Nodes n[1-300] not responding, setting DOWN") == 1 &&
 	   lines_with(&w, "not responding") == 1, "the same when they go down");
 	world_end(&w);

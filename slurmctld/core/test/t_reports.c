@@ -27,7 +27,7 @@ static void crashed(void)
 {
 	begin("");
 	node_answer(&W, "c1", REQUEST_PING, 0, E_COMMUNICATIONS_CONNECTION_ERROR, 0);
-	tick(&W, 400);
+	tick_through(&W, 400);
 	ok(base(&W, "c1") == NODE_STATE_DOWN, "a silent node is DOWN");
 	register_node(&W, "c1", 10, NULL, 0);
 	tick(&W, 100);

@@ -98,6 +98,13 @@ __attribute__((unused)) static void tick(struct world *w, int64_t seconds)
 	step(w, &ev);
 }
 
+/* Time passes as for a controller that is awake.  One long tick() is a controller that has stood still. */
+__attribute__((unused)) static void tick_through(struct world *w, int64_t seconds)
+{
+	while (seconds-- > 0)
+		tick(w, 1);
+}
+
 __attribute__((unused)) static void sched(struct world *w)
 {
 	struct core_event ev = { .kind = EV_SCHED };
