@@ -64,7 +64,7 @@ struct rpc_ctld {
 	int timeout_ms;                 /* MessageTimeout */
 	bool version_known;
 	enum wire_version version;
-	uint32_t last_host;             /* the one that answered last, or follows one that hangs; start with 0 */
+	uint32_t last_host;             /* the host that is asked first: the last to answer, or the next after one that hangs */
 };
 /* Call the controller: next host on connection failure or standby answers.
  * With version unknown, newer releases are tried first and a refusal steps

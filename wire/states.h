@@ -211,6 +211,7 @@ enum node_base_state {
 #define PROLOG_FLAG_CONTAIN  0x0004
 #define PROLOG_FLAG_DEFER_BATCH 0x0020
 #define PROLOG_FLAG_FORCE_REQUEUE 0x0040
+#define PROLOG_FLAG_RUN_IN_JOB 0x0080   /* the Prolog runs in the cgroups of the extern step */
 
 /* RESPONSE_NODE_REGISTRATION flags in MESSAGE_NODE_REGISTRATION_STATUS */
 #define SLURMD_REG_FLAG_CONFIGLESS 0x0001

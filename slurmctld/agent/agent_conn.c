@@ -218,7 +218,7 @@ static void connected(struct send *s)
 	write_some(s);
 }
 
-/* A controller that has stood still hears of the timeout first, though the peer was in time. */
+/* Is the socket ready after all?  After a pause of slurmctld the timeout fires first, though the peer was in time. */
 static bool is_ready(const struct send *s)
 {
 	struct pollfd p = { .fd = s->fd, .events = s->state == SEND_READ ? POLLIN : POLLOUT };

@@ -62,8 +62,6 @@ void cgroup_remove(const char *dir);
  * all that the group above it has. */
 bool cgroup_inherit(const char *dir, const char *above);
 
-#define PROLOG_IN_JOB 0x80u     /* PrologFlags: the Prolog runs in the groups of the extern step */
-
 /* Add the processes of a group to v[n], which is heap memory; and of those below it. */
 void cgroup_pids_here(const char *dir, pid_t **v, uint32_t *n);
 void cgroup_pids(const char *dir, pid_t **v, uint32_t *n);

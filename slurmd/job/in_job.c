@@ -8,10 +8,11 @@
 #include <unistd.h>
 
 #include "wire/consts.h"
+#include "wire/states.h"
 
 bool in_job_wanted(const struct site *s)
 {
-	return s->conf->prologflags & PROLOG_IN_JOB && s->cgroup.groups.have;
+	return s->conf->prologflags & PROLOG_FLAG_RUN_IN_JOB && s->cgroup.groups.have;
 }
 
 static struct cgroup_step extern_name(uint32_t uid, uint32_t job_id)

@@ -15,7 +15,7 @@ struct step {
 	struct step *next;
 	struct daemon *d;
 	uint32_t job_id, step_id, het_comp;
-	uint64_t sluid;                 /* of its job; 0 not known, as of one that an earlier build has started */
+	uint64_t sluid;                 /* the job's SLUID; 0 if unknown, as for a step that an earlier build has started */
 	uint32_t uid;
 	uint32_t node_rank;             /* this node's in the step; NO_VAL not known */
 	pid_t pid;                      /* of slurmstepd; 0 while it starts */

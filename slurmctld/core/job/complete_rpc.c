@@ -100,7 +100,7 @@ static void batch_done(struct core *c, struct job *j, const struct complete_batc
 			}
 		}
 	}
-	/* A script that could not be started has no status with stock's slurmd, and with older ones of ours. */
+	/* Stock's slurmd, and earlier builds of ours, report no status for a script that could not be started. */
 	script_ended(c, j, slurm_rc && m->job_rc == INFINITE ? 1 << 8 : m->job_rc, out);
 }
 

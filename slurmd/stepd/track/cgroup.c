@@ -20,6 +20,7 @@
 #include "wire/proto/alloc.h"
 #include "wire/proto/cred.h"
 #include "wire/proto/step.h"
+#include "wire/states.h"
 
 static struct cgroups groups;
 /* Where the step's group is for each kind; NULL: it has none.  Kinds of one tree have the
@@ -218,7 +219,7 @@ static void job_devices_limit(const struct step *s)
  * OOM kills, and allows only its GPUs.  Where the Prolog runs in the extern step's groups, slurmd has cleared those. */
 static void earlier_run_clear(const struct step *s, const struct cgroup_step *name)
 {
-	if (!s->cred || !s->cred->job_restart_cnt || (s->kind == KIND_EXTERN && s->conf->prologflags & PROLOG_IN_JOB))
+	if (!s->cred || !s->cred->job_restart_cnt || (s->kind == KIND_EXTERN && s->conf->prologflags & PROLOG_FLAG_RUN_IN_JOB))
 		return;
 	if (cgroup_kill(&groups, name, true))
 		log_info("cgroup: processes of an earlier run of %s were killed", s->name);
