@@ -7,6 +7,7 @@ import os
 import re
 import signal
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
@@ -140,6 +141,23 @@ def unreachable():
     over(j)
 
 
+def controller_hangs():
+    if not OURS:
+        return skip("a step's record outlives a controller that hangs", "Slurm's step manager sends it once")
+    j = allocation("-N1 -n1")
+    submit(j, "-n1", WAIT)
+    soon_is(booked, j, {"0": "RUNNING"}, "a step runs")
+    os.kill(c.pid("slurmctld"), signal.SIGSTOP)
+    try:
+        open(shared(f"{j}.0.end", c), "w").close()
+        time.sleep(3)
+    finally:
+        c.kill("slurmctld", signal.SIGKILL)
+    c.start_ctld()
+    soon_is(booked, j, {"0": "COMPLETED"}, "its end is accounted, though the controller that was told first hung and died")
+    over(j)
+
+
 def not_waited_for():
     j = allocation("-N1 -n1")
     run(f"scontrol suspend {j}", c=c)
@@ -165,4 +183,4 @@ def stock_nodes():
 if VER < (26, 5) or re.search(r"2[2-5]\.\d\d", DAEMONS):
     skip("all", "srun --async is of 26.05")
     done()
-main(up, in_a_script, queue, smaller, bad_exit, many, unreachable, not_waited_for, stock_nodes)
+main(up, in_a_script, queue, smaller, bad_exit, many, unreachable, controller_hangs, not_waited_for, stock_nodes)

@@ -37,7 +37,8 @@ enum err step_start(struct request *r)
 	    " start=iif(start, start, excluded.start), nnodes=excluded.nnodes, ntasks=excluded.ntasks, end=0,"
 	    " timelimit=excluded.timelimit, state=iif(state=2, state, excluded.state),"     /* told again while it is suspended */
 	    " nodes=excluded.nodes, node_inx=excluded.node_inx, task_dist=excluded.task_dist,"
-	    " tres_alloc_str=excluded.tres_alloc_str";
+	    " tres_alloc_str=excluded.tres_alloc_str"
+	    " WHERE end=0 OR start<>excluded.start";    /* a second copy of the start may come after the step's end */
 	const struct dbd_step_start *m = r->body;
 	int64_t cl = record_cluster(r), inx;
 	struct query q;

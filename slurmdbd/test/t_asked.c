@@ -359,6 +359,10 @@ static void told_again(void)
 	ok(value_of("SELECT sum(s.time_suspended) FROM step s JOIN job USING (db_index) WHERE jobid=100000 AND s.end") == 300,
 	   "the steps of two runs have their pauses");
 	ok(!wrong, "records that are told again change nothing (%u times they did)", wrong);
+	for (uint32_t at = 0; at < count; at++)
+		if (story[at].type == DBD_STEP_START)
+			tell(&k, job, at);
+	ok(same_books(once, job), "a step that has ended stays so when only its start is told again");
 	session_over(&k);
 }
 

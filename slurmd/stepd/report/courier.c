@@ -67,7 +67,26 @@ static void parcel_free(struct parcel *p)
 	free(p);
 }
 
-/* False: nobody is there to take it, which may be otherwise later or elsewhere. */
+/* Has nobody taken the message, as far as its sender can tell?  That may be otherwise later or elsewhere. */
+static bool is_untaken(enum err e)
+{
+	switch (e) {
+	case E_UNKNOWN_FORWARD_ADDR:
+	case E_COMMUNICATIONS_CONNECTION_ERROR:
+	case E_COMMUNICATIONS_SEND_ERROR:
+	case E_COMMUNICATIONS_RECEIVE_ERROR:
+	case E_PROTOCOL_SOCKET_IMPL_TIMEOUT:
+	case E_PROTOCOL_SOCKET_ZERO_BYTES_SENT:
+	case E_PROTOCOL_AUTHENTICATION_ERROR:
+	case E_IN_STANDBY_MODE:
+	case E_IN_STANDBY_USE_BACKUP:
+		return true;
+	default:
+		return false;
+	}
+}
+
+/* False: the message is worth another try. */
 static bool courier_deliver(struct courier *c, struct parcel *p)
 {
 	const struct cargo *m = p->cargo;
@@ -97,8 +116,7 @@ static bool courier_deliver(struct courier *c, struct parcel *p)
 
 		(void)!send(c->cfg.misses, &miss, sizeof miss, MSG_NOSIGNAL);
 	}
-	return e != E_COMMUNICATIONS_CONNECTION_ERROR && e != E_COMMUNICATIONS_READ_TIMEOUT && e != E_PROTOCOL_AUTHENTICATION_ERROR &&
-		e != E_UNKNOWN_FORWARD_ADDR && e != E_IN_STANDBY_MODE && e != E_IN_STANDBY_USE_BACKUP;
+	return !is_untaken(e);
 }
 
 static void *courier_main(void *arg)
