@@ -3,6 +3,7 @@
 """A running job gives memory back (26.05): by scontrol update, and by itself with --mem-update."""
 # own
 import os
+import signal
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
@@ -56,12 +57,32 @@ def by_itself(c, clock):
     ok(150 <= int(job(j, c)["MinMemoryNode"][:-1]) <= 200, "what it uses, and the margin", job(j, c))
 
 
-def left_behind():
-    """A step fills a file in memory that the script keeps open, and ends."""
-    c = new_cluster(start=False, conf={"PrologFlags": "Contain", "TaskPlugin": "task/cgroup", "ProctrackType": "proctrack/cgroup"})
+def clocked(**conf):
+    """A cluster whose daemons have a clock that can be set."""
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain", **conf})
     clock = Clock(c.path("clock"))
     c.start(nodes=[], wait=0, clients=[REL])
     with_clock(c, clock, ["slurmctld"])
+    return c, clock
+
+
+def step_is_silent():
+    c, clock = clocked(MessageTimeout="30")     # slurmctld waits longer than slurmd does for a step
+    j = running(c, "--mem-update=50@10", "echo $PPID >stepd; perl -e '$x = q(x); $x x= 300 << 20; open F, q(>held); print F 1; close F; sleep 100'")
+    slurp(shared("held", c), 30)
+    stepd = int(slurp(shared("stepd", c)))
+    os.kill(stepd, signal.SIGSTOP)
+    try:
+        clock.set(601)
+        wait_for(lambda: run("sbatch --test-only --wrap true", c=c) and f"JobId={j} keeps its memory" in slurp(c.path("log", "slurmctld.log")), 30)
+    finally:
+        os.kill(stepd, signal.SIGCONT)
+    ok(not wait_for(lambda: job(j, c)["MinMemoryNode"] != "800M", 2), "--mem-update takes nothing while a step does not tell its use", job(j, c))
+
+
+def left_behind():
+    """A step fills a file in memory that the script keeps open, and ends."""
+    c, clock = clocked(TaskPlugin="task/cgroup", ProctrackType="proctrack/cgroup")
     with open(shared("staged.py", c), "w") as f:
         f.write("import os, time\nfd = os.memfd_create('x')\n"
                 "os.system(f'srun -N1 -n1 sh -c \"head -c 150M /dev/zero > /proc/{os.getpid()}/fd/{fd}\"; echo > staged')\ntime.sleep(100)\n")
@@ -93,6 +114,7 @@ def everything():
         clock = Clock(c.path("clock"))
         with_clock(c, clock, ["slurmctld", "c1", "c2"])
         by_itself(c, clock)
+        step_is_silent()
         if may_group("memory"):
             left_behind()
 

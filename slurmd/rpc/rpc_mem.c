@@ -51,7 +51,7 @@ static bool is_extern(const struct ask *a, uint32_t k)
 	return a->ids[k][1] == STEP_EXTERN;
 }
 
-/* What the job's control group holds, with files in memory that ended steps have left; 0 without one. */
+/* What the job's control group holds, with files in memory that ended steps have left; 0 when that is not known. */
 static uint64_t job_group_bytes(const struct cgroups *g, uint32_t job_id)
 {
 	struct cgroup_step name = { .uid = cgroup_job_owner(g, job_id), .job_id = job_id, .step = "extern" };
@@ -62,7 +62,8 @@ static uint64_t job_group_bytes(const struct cgroups *g, uint32_t job_id)
 		return 0;
 	step = cgroup_path(g, CG_MEMORY, &name);
 	job = cgroup_of_job(g, step);
-	(void)cgroup_used_memory(g, job, &bytes);
+	if (!cgroup_used_memory(g, job, &bytes))
+		log_info("JobId=%u: %s does not tell the use of memory, so the figures of the job's steps count alone", job_id, job);
 	free(step);
 	free(job);
 	return bytes;
@@ -74,10 +75,11 @@ static void usage_done(struct ask *a)
 	struct job_mem_usage_resp_msg r;
 	struct req *q = a->arg;
 	uint64_t bytes = 0, all;
-	bool there = false;
+	bool there = false, silent = false;
 
 	m = q->body;
 	for (uint32_t k = 0; k < a->count; k++) {
+		silent |= a->results[k] == E_COMMUNICATIONS_READ_TIMEOUT;
 		if (a->results[k])
 			continue;
 		there |= is_extern(a, k);
@@ -87,6 +89,8 @@ static void usage_done(struct ask *a)
 	bytes = all > bytes ? all : bytes;
 	if (!there) {
 		req_answer_rc(q, E_INVALID_JOB_ID);
+	} else if (silent && !all) {    /* a sum without that step would take away memory that the job uses */
+		req_answer_rc(q, E_COMMUNICATIONS_READ_TIMEOUT);
 	} else {
 		wire_init(&job_mem_usage_resp_msg_desc, &r);
 		r.step_id = m->step_id;
