@@ -6,6 +6,7 @@
 
 #include <event2/event.h>
 #include <event2/event_struct.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -98,6 +99,11 @@ void watch_wait(struct watch *w, short what, int64_t usec)
 	event_assign(ev(w), w->loop->base, w->fd, what, loop_fire, w);
 	event_add(ev(w), usec < 0 ? NULL : &tv);
 	w->armed = true;
+}
+
+bool loop_is_ready(int fd, short what)
+{
+	return poll(&(struct pollfd){ .fd = fd, .events = what == LOOP_READ ? POLLIN : POLLOUT }, 1, 0) > 0;
 }
 
 void watch_stop(struct watch *w)

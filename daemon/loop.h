@@ -44,6 +44,9 @@ void watch_init(struct watch *w, struct loop *l, int fd, void (*fn)(void *, shor
 /* Wait for what, LOOP_* bits, which replaces an earlier wait; LOOP_TIMEOUT is
  * reported after usec microseconds, never when usec < 0. */
 void watch_wait(struct watch *w, short what, int64_t usec);
+/* Is fd ready for what, LOOP_READ or LOOP_WRITE?  After a pause of the daemon a timeout fires first, though the peer
+ * was in time. */
+bool loop_is_ready(int fd, short what);
 /* Wait no longer.  Harmless when nothing is waited for. */
 void watch_stop(struct watch *w);
 /* Call fn for every arrival of the signal, until watch_stop. */

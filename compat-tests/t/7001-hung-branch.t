@@ -8,7 +8,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from sltest import (DAEMONS, job, main, new_cluster, ok, popen, processes, run, same, sbatch, shared,  # noqa: E402
-                    site_program, slurp, soon, wait_for, wait_state)
+                    site_program, skip, slurp, soon, wait_for, wait_state)
 
 # own
 # once
@@ -44,6 +44,27 @@ def head_hangs():
         same(slurp(shared("got.c4", c)), "once\n", "and no second one when that node goes on")
     run(f"scancel {jid}", c=c)
     wait_for(lambda: not run("squeue -h", c=c).out and not silent("c3"), 90)
+
+
+def head_pauses():
+    if DAEMONS != "ours":
+        return skip("a pause of the node that hands a message on", "Slurm's slurmd has a thread for each branch")
+    jid = sbatch("-p normal -N4 --mem=10 -o /dev/null", wrap="sleep 120", c=c)
+    wait_state(jid, "RUNNING", c=c)
+    head, behind = c.pid("c3"), c.pid("c4")
+    os.kill(behind, signal.SIGSTOP)
+    try:
+        run(f"scancel --ctld -f -s CONT {jid}", c=c)
+        time.sleep(.7)
+        os.kill(head, signal.SIGSTOP)
+        os.kill(behind, signal.SIGCONT)
+        time.sleep(3)
+    finally:
+        os.kill(behind, signal.SIGCONT)
+        os.kill(head, signal.SIGCONT)
+    ok(not wait_for(lambda: silent("c4"), 2), "a node that has answered in time is not blamed for a pause of the node before it")
+    run(f"scancel {jid}", c=c)
+    wait_for(lambda: not run("squeue -h", c=c).out, 90)
 
 
 def reboot_behind():
@@ -108,4 +129,4 @@ def dead_in_branch():
     ok(not wait_for(lambda: not silent("c3"), 6), "nor after a reconfigure")
 
 
-main(start, head_hangs, srun_hangs, reboot_behind, dead_in_branch, controller_hangs)
+main(start, head_hangs, head_pauses, srun_hangs, reboot_behind, dead_in_branch, controller_hangs)

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -218,20 +217,12 @@ static void connected(struct send *s)
 	write_some(s);
 }
 
-/* Is the socket ready after all?  After a pause of slurmctld the timeout fires first, though the peer was in time. */
-static bool is_ready(const struct send *s)
-{
-	struct pollfd p = { .fd = s->fd, .events = s->state == SEND_READ ? POLLIN : POLLOUT };
-
-	return poll(&p, 1, 0) > 0;
-}
-
 static void on_event(void *arg, short what)
 {
 	struct send *s = arg;
 	struct ctld *c = s->agent->ctld;
 
-	if (what & LOOP_TIMEOUT && is_ready(s))
+	if (what & LOOP_TIMEOUT && loop_is_ready(s->fd, s->state == SEND_READ ? LOOP_READ : LOOP_WRITE))
 		what = 0;
 	if (s->state == SEND_PAUSE && is_overtaken(s)) {        /* cancelled while its node was away */
 		send_finish(s, E_COMMUNICATIONS_CONNECTION_ERROR);

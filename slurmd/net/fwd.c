@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "daemon/clock.h"
+#include "daemon/loop.h"
 #include "slurmd/net/split.h"
 #include "slurmd/net/req.h"
 #include "wire/addr.h"
@@ -196,7 +197,7 @@ static void on_answer(evutil_socket_t fd, short what, void *arg)
 	struct branch *b = arg;
 	ssize_t n;
 
-	if (what & EV_TIMEOUT) {
+	if (what & EV_TIMEOUT && !loop_is_ready(fd, LOOP_READ)) {
 		branch_fail(b, E_PROTOCOL_SOCKET_IMPL_TIMEOUT);
 		return;
 	}
@@ -294,7 +295,7 @@ static void on_sendable(evutil_socket_t fd, short what, void *arg)
 	socklen_t n = sizeof e;
 	ssize_t k;
 
-	if (what & EV_TIMEOUT) {
+	if (what & EV_TIMEOUT && !loop_is_ready(fd, LOOP_WRITE)) {
 		branch_fail(b, E_COMMUNICATIONS_CONNECTION_ERROR);
 		return;
 	}
