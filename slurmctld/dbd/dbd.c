@@ -21,6 +21,7 @@
 #include "slurmctld/dbd/external.h"
 #include "slurmctld/dbd/home.h"
 #include "slurmctld/dbd/ledger.h"
+#include "slurmctld/engine/replicate.h"
 #include "slurmctld/journal/commit.h"
 #include "slurmctld/net/roles.h"
 #include "wire/base/log.h"
@@ -40,6 +41,7 @@
 #define ASK_USEC 20000          /* at once, between other things */
 #define REFRESH_SEC 3660        /* accounts are read unasked: word of a change may be lost, and users may have got uids */
 #define LOOK_SEC 5              /* did the nodes change? */
+#define DOUBT_MSEC 20           /* between two looks whether this controller still leads */
 #define RC_FIRST_REG 10002
 #define RC_CHANGED 10004        /* and the number after it */
 
@@ -426,6 +428,20 @@ static void uids_go_on(struct dbd *d)
 	pthread_mutex_unlock(&d->lock);
 }
 
+/* A leader that has stood still, or does not hear the engine, may have been replaced.  It would take the new leader's place
+ * at the service and put old records over newer ones, so it waits until it knows.  Returns false if it ends meanwhile. */
+static bool still_leads(struct dbd *d)
+{
+	struct fence *f = d->ctld->replicate && !d->home ? &d->ctld->replicate->fence : NULL;
+
+	while (f && (fence_doubt(f, fence_now()) || fence_silence(f, fence_now()))) {
+		if (is_ending(d))
+			return false;
+		poll(NULL, 0, DOUBT_MSEC);
+	}
+	return true;
+}
+
 /* As long as the connection holds. */
 static void dbd_serve(struct dbd *d, struct dbd_conn *k)
 {
@@ -433,6 +449,8 @@ static void dbd_serve(struct dbd *d, struct dbd_conn *k)
 	bool again, tres;
 	enum err e;
 
+	if (!still_leads(d))
+		return;
 	e = send_register(d, k, &why);
 	if (!e)
 		e = dbd_load_tres(d, k, &why);
@@ -441,7 +459,7 @@ static void dbd_serve(struct dbd *d, struct dbd_conn *k)
 	if (!e)
 		e = load_accounts(d, k, &why);
 	outbox_connected(d->box, !e);
-	while (!e && dbd_wants(d, &again, &tres)) {
+	while (!e && still_leads(d) && dbd_wants(d, &again, &tres)) {
 		if (!d->sending)
 			d->sending = outbox_take(d->box, DBD_BUNDLE);
 		if (again)
