@@ -368,15 +368,21 @@ static void session_serve(struct session *k)
 	arena_fini(&mem);
 }
 
-static bool session_is_controller(struct session *k)
+/* A controller may register again while its old connection waits for the right to write.  That connection
+ * therefore looks only afterwards whether it is still the controller's. */
+static void session_controller_gone(struct session *k)
 {
 	bool told;
 
+	if (!k->ctld_port || !service_writer_take(k->svc, k))
+		return;
 	pthread_mutex_lock(&k->svc->lock);
 	told = k->told;
 	k->told = false;
 	pthread_mutex_unlock(&k->svc->lock);
-	return told;
+	if (told)
+		k->svc->above->ctld_gone(k);
+	service_writer_give(k->svc, k);
 }
 
 void *session_main(void *arg)
@@ -399,8 +405,7 @@ void *session_main(void *arg)
 	if (known)
 		session_serve(k);
 	session_rollback(k);
-	if (session_is_controller(k))
-		s->above->ctld_gone(k);
+	session_controller_gone(k);
 	session_reader_give(k);
 	pthread_mutex_lock(&s->lock);
 	close(k->fd);

@@ -7,6 +7,7 @@
 
 #include "slurmdbd/rpc/assoc.h"
 #include "slurmdbd/rpc/record.h"
+#include "wire/base/hostlist.h"
 #include "wire/base/log.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/dbd.h"
@@ -214,6 +215,21 @@ static enum err node_up(struct request *r, int64_t cl, const struct dbd_node_sta
 	return query_run(&q);
 }
 
+/* A controller tells what the cluster has before the records that have waited, and a change of that ends all events.
+ * The event that such a record ends has lasted only until the record's time. */
+static enum err node_told_late(struct request *r, int64_t cl, const struct dbd_node_state *m)
+{
+	struct query q;
+
+	query_begin(&q, r->db,
+		    "UPDATE event SET period_end=?3 WHERE cl=?1 AND node_name=?2 AND period_end>?3 AND period_start="
+		    "(SELECT max(period_start) FROM event WHERE cl=?1 AND node_name=?2 AND period_start<?3)");
+	query_int(&q, NULL, cl);
+	query_str(&q, NULL, m->hostlist);
+	query_int(&q, NULL, m->event_time);
+	return query_run(&q);
+}
+
 static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_state *m,
 			  const char *reason)
 {
@@ -239,6 +255,7 @@ static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_s
 		query_int(&q, " AND period_start=", m->event_time);
 		return query_run(&q);
 	}
+	node_told_late(r, cl, m);
 	node_up(r, cl, m);
 	query_begin(
 	    &q, r->db,
@@ -250,6 +267,21 @@ static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_s
 	query_int(&q, NULL, cl);
 	query_str(&q, NULL, reason);
 	return query_run(&q);
+}
+
+/* Nothing would end the event of a node that has left the cluster since its record was made. */
+static enum err node_left_since(struct request *r, int64_t cl, const struct dbd_node_state *m)
+{
+	struct dbd_node_state gone = *m;
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT period_start, cluster_nodes FROM event WHERE period_end=0 AND node_name='' AND state=0");
+	query_int(&q, " AND cl=", cl);
+	query_int(&q, " AND period_start>", m->event_time);
+	if (query_next(&q) && query_text(&q, 1) && !hostlist_has(query_text(&q, 1), m->hostlist))
+		gone.event_time = query_col(&q, 0);
+	query_end(&q);
+	return gone.event_time > m->event_time ? node_up(r, cl, &gone) : E_OK;
 }
 
 /* A cloud node's instance: kept with the event of its last power-down. */
@@ -284,16 +316,21 @@ enum err node_state(struct request *r)
 {
 	const struct dbd_node_state *m = r->body;
 	int64_t cl = record_cluster(r);
+	enum err e;
 
 	if (!cl)
 		return E_FAIL;
 	if (m->new_state == DBD_NODE_UPDATE)
 		return node_update(r, cl, m);
 	roll_again(r, cl, m->event_time);
-	if (m->new_state == DBD_NODE_UP || !m->tres_str)
-		return node_up(r, cl, m);
-	if (m->new_state == DBD_NODE_DOWN)
-		return node_down(r, cl, m, m->reason ? m->reason : "");
+	if (m->new_state == DBD_NODE_UP || !m->tres_str) {
+		e = node_told_late(r, cl, m);
+		return e ? e : node_up(r, cl, m);
+	}
+	if (m->new_state == DBD_NODE_DOWN) {
+		e = node_down(r, cl, m, m->reason ? m->reason : "");
+		return e ? e : node_left_since(r, cl, m);
+	}
 	r->comment = "DBD_NODE_STATE message has invalid new_state";
 	return E_FAIL;
 }

@@ -243,13 +243,13 @@ static void job_start_one(struct request *r, const struct dbd_job_start *m, stru
 		return;
 	}
 	inx = record_job_find(r, cl, m->db_index, m->job_id, submit);
-	if (!inx) {
+	if (!inx)
 		inx = m->db_index && m->db_index != NO_VAL64 ? (int64_t)m->db_index : index_new(r);
-		if (text_note(r, cl, TEXT_ENV, m->env_hash))
-			out->flags |= SEND_ENV;
-		if (text_note(r, cl, TEXT_SCRIPT, m->script_hash))
-			out->flags |= SEND_SCRIPT;
-	}
+	/* The texts of a known job are asked for, too: the answer that asked first may have been lost. */
+	if (text_note(r, cl, TEXT_ENV, m->env_hash))
+		out->flags |= SEND_ENV;
+	if (text_note(r, cl, TEXT_SCRIPT, m->script_hash))
+		out->flags |= SEND_SCRIPT;
 	if (r->set->track_wckey && m->assoc_id)
 		id = wckey_of_job(r, r->s->cluster, m->assoc_id, &wckey);
 	if (start_is_late(r, inx, m->start_time))
@@ -394,6 +394,7 @@ enum err job_pauses(struct request *r)
 	query_int(&q, NULL, m->suspend_time);
 	if (query_value(&q, 0))
 		return E_OK;
+	roll_again(r, cl, m->suspend_time);
 	/* while it is suspended the column holds since when, else for how long */
 	query_begin(&q, r->db, "UPDATE job SET time_suspended=");
 	query_int(&q, "", m->suspend_time);

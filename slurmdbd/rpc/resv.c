@@ -14,10 +14,26 @@ static int64_t resv_cluster(struct request *r, const struct slurmdb_reservation_
 					       : record_cluster(r);
 }
 
+/* A span gets this end.  Hours that were counted without the span, or with another end, are counted again. */
+static void span_recount(struct request *r, int64_t cl, const struct slurmdb_reservation_rec *rec, int64_t end)
+{
+	struct query q;
+	int64_t was;
+
+	query_begin(&q, r->db, "SELECT time_end FROM resv WHERE cl=");
+	query_int(&q, "", cl);
+	query_int(&q, " AND id=", rec->id);
+	query_int(&q, " AND time_start=", rec->time_start);
+	was = query_value(&q, rec->time_force > rec->time_start ? rec->time_force : rec->time_start);
+	if (was != end)
+		roll_again(r, cl, was < end ? was : end);
+}
+
 static enum err resv_store(struct request *r, int64_t cl, const struct slurmdb_reservation_rec *rec)
 {
 	struct query q;
 
+	span_recount(r, cl, rec, rec->time_end);
 	query_begin(
 	    &q, r->db,
 	    "INSERT INTO resv (id, time_start, time_end, time_force, name, assocs, comment,"
@@ -40,6 +56,26 @@ enum err resv_add(struct request *r)
 	int64_t cl = resv_cluster(r, rec);
 
 	return !cl || !rec->id || !rec->time_start ? E_FAIL : resv_store(r, cl, rec);
+}
+
+/* The span that has this start makes room for the one in rec. */
+static void span_close(struct request *r, int64_t cl, const struct slurmdb_reservation_rec *rec, int64_t start)
+{
+	struct query q;
+
+	if (start > r->now || start > rec->time_start) { /* the span was moved before it began */
+		query_begin(&q, r->db, "DELETE FROM resv WHERE cl=");
+	} else if (start != rec->time_start) {
+		query_begin(&q, r->db, "UPDATE resv SET time_end=min(time_end, ");
+		query_int(&q, "", rec->time_start < r->now ? rec->time_start : r->now);
+		query_add(&q, ") WHERE cl=");
+	} else {
+		return;
+	}
+	query_int(&q, "", cl);
+	query_int(&q, " AND id=", rec->id);
+	query_int(&q, " AND time_start=", start);
+	query_run(&q);
 }
 
 enum err resv_modify(struct request *r)
@@ -69,20 +105,10 @@ enum err resv_modify(struct request *r)
 	rec.tres_str = rec.tres_str ? rec.tres_str : old.tres_str;
 	rec.comment = rec.comment ? rec.comment : old.comment;
 	rec.time_end = rec.time_end ? rec.time_end : old.time_end;
-	if (start > r->now || start > rec.time_start) { /* the span was moved before it began */
-		query_begin(&q, r->db, "DELETE FROM resv WHERE cl=");
-		query_int(&q, "", cl);
-		query_int(&q, " AND id=", rec.id);
-		query_int(&q, " AND time_start=", start);
-		query_run(&q);
-	} else if (start != rec.time_start) {
-		query_begin(&q, r->db, "UPDATE resv SET time_end=min(time_end, ");
-		query_int(&q, "", rec.time_start < r->now ? rec.time_start : r->now);
-		query_int(&q, ") WHERE cl=", cl);
-		query_int(&q, " AND id=", rec.id);
-		query_int(&q, " AND time_start=", start);
-		query_run(&q);
-	}
+	span_close(r, cl, &rec, start);
+	/* Records that come a second time have opened the span before this one again. */
+	if (rec.time_start_prev != start && rec.time_start_prev != rec.time_start)
+		span_close(r, cl, &rec, rec.time_start_prev);
 	return resv_store(r, cl, &rec);
 }
 
@@ -95,6 +121,7 @@ enum err resv_ends(struct request *r)
 	if (!cl || !rec->id || !rec->time_start)
 		return E_FAIL;
 	/* time_start_prev is when the removal was ordered */
+	span_recount(r, cl, rec, rec->time_start_prev);
 	query_begin(&q, r->db,
 		    "DELETE FROM resv WHERE id=:id AND time_start=:time_start AND time_start >"
 		    " :time_start_prev AND cl=");
