@@ -359,6 +359,9 @@ static uint64_t share_mem(const struct core *c, const struct requirements *r,
 		return node_memory(n);
 	if (!r->mem_per_cpu)
 		return r->mem;
+	/* The choice has not counted the threads of a whole node that --ntasks-per-core leaves idle. */
+	if (r->whole && r->mem * s->cpus > node_memory(n))
+		return node_memory(n);
 	return r->mem * s->cpus;
 }
 

@@ -151,6 +151,9 @@ static const struct row by_core[] = {
 	{NULL, NULL},
 	{"-p big -N2 -n4 --ntasks-per-core=1", "d[1-2] cpus 8 tasks 4 d1:0-3,8-9:600 d2:0-1:200"},
 	{NULL, NULL},
+	/* A whole node gives no more memory than it has.  Stock lets this job wait for ever. */
+	{"-p big -n4 --exclusive --ntasks-per-core=1 --mem-per-cpu=1900", "d1 cpus 16 tasks 4 d1:0-15:16000"},
+	{NULL, NULL},
 	/* not where there is no room for the tasks of a socket */
 	{"-p big -n1 -w d1 --mem=12000", "d1 cpus 2 tasks 1 d1:0-1:12000"},
 	{"-p big -n4 --ntasks-per-socket=2 --mem-per-cpu=3000", "d2 cpus 4 tasks 4 d2:0-1,8-9:12000"},
