@@ -112,6 +112,14 @@ static uint16_t threads_used(const struct requirements *r, const struct node *n,
 	return (uint16_t)(cpus / tpc * r->use_threads);
 }
 
+/* The CPUs that a job uses of a whole node with this view.  Threads that it leaves idle count for --thread-spec. */
+static uint16_t unspecialized_used(const struct requirements *r, const struct node *n, const struct core_view *v)
+{
+	uint32_t all = n->cpus - v->spec_cores * node_tpc(n), used = threads_used(r, n, (uint16_t)all);
+
+	return (uint16_t)(used + v->spec_threads > all ? all - v->spec_threads : used);
+}
+
 /* The CPUs that a job uses of a whole node. */
 static uint16_t whole_cpus(struct core *c, const struct requirements *r, const struct node *n)
 {
@@ -120,7 +128,7 @@ static uint16_t whole_cpus(struct core *c, const struct requirements *r, const s
 	if (!r->core_spec && !n->conf->core_spec_cnt && !n->conf->cpu_spec_list)
 		return threads_used(r, n, n->cpus);
 	node_view(c, r, n, FIT_EMPTY, &v);
-	return threads_used(r, n, (uint16_t)(n->cpus - v.spec_cores * node_tpc(n) - v.spec_threads));
+	return unspecialized_used(r, n, &v);
 }
 
 /* Whole nodes: tasks in turn over all devices, and all CPUs that the job uses. */
@@ -532,7 +540,7 @@ static bool share_fill(struct core *c, struct requirements *r, enum fit_view vie
 		s->cpus = sockets_fill(n, of_node.used, s, out->cores);
 	/* charged are whole cores, and what it leaves of whole nodes */
 	out->total_cpus += r->whole ? core_spec_cpus_left(n) : s->cpus;
-	s->cpus = threads_used(r, n, s->cpus);
+	s->cpus = r->whole ? unspecialized_used(r, n, &v) : threads_used(r, n, s->cpus);
 	share_gres(c, r, of, out->cores, s, &v.gres, left, later, mem);
 	if (v.reserved_cpus && r->cr_type & CR_SOCKET && sockets_closed(n, s, out->cores) * node_tpc(n) + v.reserved_cpus > n->cpus)
 		return false;

@@ -279,7 +279,7 @@ static bool whole_free(const struct requirements *r, const struct node *n, const
 
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v)
 {
-	uint32_t tpc = core_cpus(r, n), cores, cpus, open, tasks, need, least = r->pn_cpus;
+	uint32_t tpc = core_cpus(r, n), cores, cpus, idle, kept, open, tasks, need, least = r->pn_cpus;
 
 	if (!node_config_fits(r, n) || !n->cores)
 		return 0;
@@ -293,9 +293,11 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 	cpus = cores * tpc;
 	if (cpus > n->cpus)
 		cpus = n->cpus;
-	if (v->reserved_cpus + v->spec_threads >= cpus)
+	idle = cores * (node_tpc(n) - tpc);     /* the threads that the job leaves idle count for --thread-spec */
+	kept = v->reserved_cpus + (v->spec_threads > idle ? v->spec_threads - idle : 0);
+	if (kept >= cpus)
 		return 0;
-	cpus -= v->reserved_cpus + v->spec_threads;
+	cpus -= kept;
 	if (cpus < r->pn_cpus)
 		return 0;
 	if (r->max_cpus_node != INFINITE) {

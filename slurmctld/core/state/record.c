@@ -611,8 +611,9 @@ static uint8_t own_bit(uint32_t step_id)
 static uint64_t batch_cpus(const struct core *c, const struct job *j, const struct job_share *s)
 {
 	uint32_t used = 0, cores = 0;
+	bool fewer = j->rare->threads_per_core && j->rare->threads_per_core < node_tpc(c->node[s->node]);
 
-	if (j->rare->core_spec != NO_VAL16 && j->rare->core_spec & CORE_SPEC_THREAD)    /* those are the system's */
+	if (j->rare->core_spec != NO_VAL16 && j->rare->core_spec & CORE_SPEC_THREAD && !fewer)  /* those are the system's */
 		return s->cpus;
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		used += j->alloc->share[i].cpus;
