@@ -519,11 +519,37 @@ static struct bitset *closed_while_cleaned(struct core *c, const struct requirem
 	return set;
 }
 
+/* A job has one of its --gpus on each node, so --spread-job may give it more than it has asked for.  Where a limit forbids
+ * that, it is spread over no more nodes than it has asked for GPUs. */
+static enum err fit_spread_within_limits(struct core *c, struct requirements *r, enum fit_view view, struct arena *mem,
+					 struct placement *out)
+{
+	enum err e = fit_within_limits(c, r, view, mem, out);
+	struct requirements few;
+	struct placement p;
+
+	if (e != E_ACCOUNTING_POLICY || !r->spread || !r->gres)
+		return e;
+	few = *r;
+	for (uint32_t t = 0; t < r->gres_types; t++)
+		if (r->gres[t].job && r->gres[t].job < few.max_nodes)
+			few.max_nodes = (uint32_t)r->gres[t].job;
+	if (few.max_nodes >= out->node_count)
+		return e;
+	few.want_nodes = few.want_nodes < few.max_nodes ? few.want_nodes : few.max_nodes;
+	few.one_node = few.max_nodes == 1;
+	if (fit_within_limits(c, &few, view, mem, &p) != E_OK)
+		return e;
+	*out = p;
+	r->limit = 0;
+	return E_OK;
+}
+
 /* What is left of a node that is being cleaned spreads a job over more nodes, which may cost more than its limits allow
  * (GPUs for each node).  Those behind it would then use up the limit, so it is tried once more without such nodes. */
 enum err fit_request(struct core *c, struct requirements *r, enum fit_view view, struct arena *mem, struct placement *out)
 {
-	enum err e = fit_within_limits(c, r, view, mem, out);
+	enum err e = fit_spread_within_limits(c, r, view, mem, out);
 	struct requirements clean;
 
 	if (e != E_ACCOUNTING_POLICY || view != FIT_NOW || out->node_count <= r->min_nodes)
