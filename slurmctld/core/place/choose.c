@@ -454,6 +454,16 @@ static uint32_t spread_nodes_of_gres(const struct attempt *a)
 	return nodes < a->c->node_count ? (uint32_t)nodes : a->c->node_count;
 }
 
+/* Under --ntasks-per-node a node gives the CPUs of that many tasks.  Must it leave a task to each later node, because
+ * every task brings devices? */
+static bool spread_leaves_tasks(const struct attempt *a)
+{
+	for (uint32_t k = 0; a->of && a->r->tpn && a->r->tasks_set && k < a->of->count; k++)
+		if (a->of->need[k].task)
+			return true;
+	return false;
+}
+
 /* Over as many nodes as there are tasks, and evenly. */
 static void choose_spread(struct attempt *a)
 {
@@ -488,7 +498,7 @@ static void choose_spread(struct attempt *a)
 			offer_for_part(a, v[k].node, want);
 		if (!r->whole && at->cpus > want)
 			at->cpus = want;
-		a->rem_min = 0;
+		a->rem_min = spread_leaves_tasks(a) ? nodes - k : 0;
 		attempt_take(a, v[k].node);
 	}
 }

@@ -180,6 +180,9 @@ static const struct row by_core[] = {
 	{"-N2 -n2 -c2", "Resources"},
 	{"-N1 -n1", "Priority"},
 	{NULL, NULL},
+	/* A job that is spread has the gres of its tasks, and of no more tasks.  Stock lets this one wait for ever. */
+	{"-p quantum -n2 --ntasks-per-node=2 --tres-per-task=gres/qpu:1 --spread-job --mem=10", "q[1-2] cpus 2 tasks 2 q[1-2]:0:10"},
+	{NULL, NULL},
 	{"-p quantum --gres=qpu:2 -n1 --mem=10", "q1 cpus 1 tasks 1 q1:0:10"},
 	{"-p quantum --gres=qpu:1 -n2 --mem=10", "q2 cpus 2 tasks 2 q2:0-1:10"},
 	{"-p quantum -n4 --mem=10", "q[1-2] cpus 4 tasks 4 q1:1-3:10 q2:2:10"},

@@ -128,6 +128,8 @@ static void job_word(struct job *j, struct opts *o, const char *w, const char *n
 	} else if (flag(w, "--gres=", &v)) {
 		snprintf(text, sizeof(text), "gres/%s", v);
 		job_str_set(j, JS_TRES_PER_NODE, text);
+	} else if (flag(w, "--tres-per-task=", &v)) {
+		job_str_set(j, JS_TRES_PER_TASK, v);
 	} else if (strcmp(w, "--exclusive") == 0) {
 		j->shared = JOB_SHARED_NONE;
 		o->exclusive = true;
