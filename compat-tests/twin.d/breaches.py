@@ -54,6 +54,12 @@ def of_job(seen: Seen, job: str) -> set[str]:
     return {what for what, so in wrong.items() if so}
 
 
+def overdraws(seen: Seen, job: str) -> bool:
+    """Has the job alone more memory on a node than there is?  Nothing excuses that on our side."""
+    return any(number(r"^(\d+)", seen.get((job, f"on {node} Mem"), "")) > number(r"^(\d+)", seen.get((f"node {node}", "RealMemory"), "")) > 0
+               for node in node_names(seen.get((job, "NodeList"), "")))
+
+
 def of_stock_alone(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
     """Does a job differ in what it has, and is stock wrong about it in a way that ours is not?"""
     return bool(re.fullmatch(r"JobState|NodeList|AllocTRES|on \w+ CPUs", key[1])) and of_job(stock, key[0]) > of_job(ours, key[0])

@@ -58,6 +58,7 @@ class Apart(NamedTuple):
     updated: str = ""       # what an update has said of the job
     site: str = ""          # what slurm.conf has, beside the job's own line
     lately: str = ""        # one of the last five lines: ours lets two seconds pass after some
+    more: str = ""          # "stock" or "ours": both values are numbers, and that side has the larger one
 
 
 class Better(NamedTuple):
@@ -89,6 +90,7 @@ TWO = "it waits for two things: stock goes on telling the one that it found firs
 TOGETHER = "the components of a job are beyond a limit together"
 KEEPS = "ours counts what a job has on a node until that is clean; stock gives it back at once, and closes the node"
 STALE = "an update leaves the job the CPUs of its old size: stock never starts it, ours works them out again"
+BEYOND_PARTITION = "stock gives a job more CPUs than MaxCPUsPerNode of the partition"
 FLOATS = r"[Ff]lags=\S*time_float"
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
@@ -427,7 +429,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available|nodes are busy)",
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
     Known(ANY, "^set |reconf|^restart slurmctld", r"^node \S+ Arch$", "", "x86_64", "stock forgets it until the node registers again"),
-    Known(ANY, "--thread-spec=", r"^job \S+ on \S+ CPUs$", r"\d+", r"\d+", "in CPU_IDs stock leaves out the cores that have such threads"),
+    Known(ANY, "--thread-spec=", r"^job \S+ on (b[12]|g[12]) CPUs$", r"1[024]", "16", "in CPU_IDs stock leaves out the cores that have such threads"),
     Known(ANY, "stay.sh", "^command err$", r"srun: error: Unable to create step.*", r"srun: error: Unable to create step.*",
           "a step that may not wait lacks two things, or one for good: either is told"),
     Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command status$", "0", "1",
@@ -594,7 +596,11 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
     Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", r"\S+", r"\S+",
-          "the same of a job without a time limit: the longest of a partition where it has no default"),
+          "the same of a job without a time limit: the longest of a partition where it has no default", "PENDING|UNPLACED"),
+    Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", "365-00:00:00", r"UNLIMITED|[\d:-]+",
+          "its first partition has no default time: stock's backfill gives it a year, ours the time of the one where it runs"),
+    Known(ANY, r"sbatch(?!.* (-t|--time))(?=.* -a ).* -p \w+,", r"^job \S+_\d+ TimeLimit$", r"[\d:-]+", r"UNLIMITED|[\d:-]+",
+          "stock leaves to later tasks the time of the partition where the first has begun", site="DefaultTime=NONE"),
     Known(ANY, PARTS, r"^job \S+ Reason$", f"{WAITS}|PartitionDown", f"{WAITS}|PartitionDown",
           "a job waits for something else in each of its partitions; stock tells what it saw last"),
     Known(ANY, PARTS, r"^job \S+ Reason$", "None|PartitionDown", "BadConstraints",
@@ -1090,7 +1096,8 @@ APART: tuple[Apart, ...] = (
           "time if backfill starts it, and else does not", updated="Deadline="),
     Apart(ANY, " -k ", "JobState", "RUNNING|STOPPED", "FAILED", "the node of its script was set down and has registered again: both kill "
           "the script, and on stock the job keeps its other nodes until its time is over", "reconfigure|^set |^restart |state=resume"),
-    Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket"),
+    Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket",
+          more="stock"),
     Apart(ANY, r"(?=.* -N[2-9])(?!.* -n\d)", "NumCPUs", "2", "[4-9]", "stock counts the CPUs of one task for all nodes together", updated="CPUsPerTask=2"),
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
           "its memory goes by its GPUs, and its partition has no other default: stock takes it for a whole node's, and never starts it"),
@@ -1137,13 +1144,14 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(-G ?|--gpus=)(\w+:)?[5-9]", "Reason", WAITS, "BadConstraints", "no node has so many GPUs: stock lets the job wait for ever", updated="NumNodes=1"),
     Apart(ANY, r"-t 0:30", "JobState", "RUNNING", "TIMEOUT", "stock looks at time limits every 30 s"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "TIMEOUT", "the same", r"TimeLimit=(0|-\d+)$"),
-    Apart(ANY, r"(?=.* -O ).*--mincpus=", "NumCPUs", r"\d+", r"\d+", "with -O stock gives fewer CPUs than --mincpus"),
+    Apart(ANY, r"(?=.* -O ).*--mincpus=", "NumCPUs", r"\d+", r"\d+", "with -O stock gives fewer CPUs than --mincpus", more="ours"),
     Apart(ANY, r" -d afterok:\{j\d+\}_\d", "JobState", "RUNNING", "PENDING",
           "stock starts a job that waits for the success of a task which was cancelled with its array", "scancel"),
     Apart(ANY, r" -p \w+,\w+(?!.*--mem)", r"on \w+ Mem", r"\d+", r"\d+", "stock gives it the default memory of the first partition, "
           "where it does not run"),
-    Apart(ANY, r"sbatch(?!.* -p (gpu|learn|short|shared|gpu,short) )", r"JobState|NodeList|on \w+ CPUs", ANY, ANY,
-          "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer", site="PartitionName=main MaxCPUsPerSocket"),
+    Apart(ANY, r"sbatch(?!.* -p (gpu|learn|short|shared|gpu,short) )", r"JobState|NodeList|on \w+ CPUs", r"RUNNING|[abg]\S+|\d+",
+          r"PENDING|[abg]\S+|\d+|", "stock lets each job have so many CPUs of a socket, as long as the others of the partition have fewer",
+          site="PartitionName=main MaxCPUsPerSocket"),
     Apart(ANY, "conf PartitionName=gpu .*MaxCPUsPerSocket", "NodeList", r"g\d", r"g\[\S+\]", "the same: here such a job takes a second node"),
     Apart(ANY, r"( -c3|--ntasks-per-node=3) .*--mem-per-cpu=5G", "JobState", "PENDING", "|FAILED",
           "three threads are charged as two cores, and no node has their memory: stock takes such a job while nodes are busy, and never starts it"),
@@ -1152,9 +1160,10 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -C '\S*\*\d)(?=.* -n\d)", "JobState", "PENDING", "RUNNING",
           "stock takes the first nodes that have counted features, and waits for ever where these lack the CPUs"),
     Apart(ANY, r"--(core|thread)-spec=", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole nodes: ours gives it the memory of all their CPUs, "
-          "as with --exclusive, stock of those that it asked for"),
+          "as with --exclusive, stock of those that it asked for", more="ours"),
+    Apart(ANY, "--thread-spec=", "env SLURM_CPUS_ON_NODE", r"\d+", r"\d+", "the same of the CPUs", more="ours"),
     Apart(ANY, "--thread-spec=", "JobState|env SLURM_(CPUS_ON_NODE|JOB_CPUS_PER_NODE)", r"PENDING|RUNNING|[\d,]+", r"PENDING|[\d,]*",
-          "on a node with CpuSpecList ours leaves those CPUs to the system, and these threads, too"),
+          "on a node with CpuSpecList ours leaves those CPUs to the system, and these threads, too", site="CpuSpecList="),
     Apart(ANY, "conf MaxMemPerNode=", "Reason", "MaxMemPerLimit", "None",
           "stock holds the memory of the largest node against the limit; the job has less where it runs"),
     Apart(ANY, "conf PartitionName=main ReqResv", "JobState", "PENDING", "RUNNING", "stock does not go on to its other partition"),
@@ -1166,13 +1175,10 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=(down|future)"),
-    Apart(ANY, r"--spread-job(?!.* -N)", "JobState", "PENDING", "RUNNING",
-          "with more tasks than MaxNodes of the partition stock waits for ever"),
+    Apart(ANY, "--spread-job", "Reason", r"PartitionNodeLimit|(QOS|Assoc)\w+Node\w*Limit", "None",
+          "with more tasks than the partition or a limit allows nodes stock waits for ever"),
     Apart(ANY, r"-p short .*-c[3-9] .*--spread-job -N2 -n4", "JobState", "RUNNING|PENDING", "",
           "MaxCPUsPerNode has no room for it on two nodes: stock gives it more nodes than it has asked for"),
-    Apart(ANY, r"^(?!.* (-G ?|--gpus=)[2-9]).*--spread-job|(?=.* (-[Nn]\d|--ntasks|--gpus-per)).*--spread-job", "NodeList", ".+", ".+",
-          "stock takes a node of each weight, if need be more than were asked for, and without a CPU"),
-    Apart(ANY, r"--spread-job", "NodeList", ".+", r".*[,[].*", "the same, where ours has spread the job's GPUs, too"),
     Apart(ANY, r"-p short(?![^:]* -n\d).*--mincpus=", "Partition", "short", ".+", "it does so in one of several partitions, too"),
     Apart(ANY, r"(-G ?|--gpus=)[2-9].* --gpus-per-socket=1", "JobState", "PENDING", "RUNNING", "stock gives one GPU a socket, and waits where these are too few"),
     Apart(ANY, r"(-G ?|--gpus=)[2-9].* --gpus-per-socket=1", "JOB_GRES", r"(gpu:\w+:\d,)+gpu:\w+:0", r"(gpu:\w+:[1-9],?)+",
@@ -1188,7 +1194,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -p \w+,).*--time-min", "Partition", r"\w+", r"\w+", "stock's backfill takes the first partition, with "
           "less time; its other scheduler, as ours, one that gives all: which of them comes first is chance"),
     Apart(ANY, r"(?=.* -c\d)(?!.* -n\d).*--mincpus=", "NumCPUs", r"\d+", r"\d+",
-          "stock gives fewer CPUs than --mincpus where these are no whole number of tasks"),
+          "stock gives fewer CPUs than --mincpus where these are no whole number of tasks", more="ours"),
     Apart(ANY, r"(?=.* -O )(?=.*( -c\d|--cpus-per-gpu))", "JobState", "PENDING", "RUNNING|",
           "with -O and several CPUs a task stock neither starts such a job nor refuses it"),
     Apart(ANY, r"--reservation=\w+,", "Partition", r"\w+", r"\w+",
@@ -1217,7 +1223,9 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-d after:\{j\d+\}( |$)", "JobState", "PENDING|", "RUNNING|", "it waits for the start of an array that was cancelled: "
           "stock has not counted the tasks that never ran", lately="scancel"),
     Apart(ANY, "Alternate=shared", "Partition", "shared,shared", "shared", "the alternate is one of the job's own: ours names it once"),
-    Apart(ANY, r"sbatch(?![^:]* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING|COMPLETED", "|FAILED", "stock gives a job more CPUs than MaxCPUsPerNode of the partition"),
+    Apart(ANY, r"sbatch(?![^:]* -n\d)(?=.* -p short ).*--mincpus=([7-9]|\d\d)", "JobState", "PENDING|RUNNING|COMPLETED", "|FAILED", BEYOND_PARTITION),
+    Apart(ANY, r"sbatch(?![^:]* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING|COMPLETED", "|FAILED", BEYOND_PARTITION, site="MaxCPUsPerNode="),
+    Apart(ANY, r"sbatch(?![^:]* -n\d).*--mincpus=", "JobState", "PENDING|RUNNING|COMPLETED", "|FAILED", BEYOND_PARTITION, lately="maxcpuspernode="),
     Apart(ANY, r"-p main,shared(?![^:]* -n\d).*--mincpus=12", "Partition", "main", "shared", "the same, where another partition would do"),
     Apart(ANY, "conf .*OverSubscribe=FORCE", r"on \w+ CPUs", r"\d+", r"\d+", "stock lays tasks by the free cores of one layer of jobs, ours by all that may be shared"),
     Apart(ANY, r"-p short (?=.*-O ).*--mincpus=12", "JobState", "PENDING|RUNNING", "|FAILED",
@@ -1261,7 +1269,7 @@ APART: tuple[Apart, ...] = (
           "state=down", waits="BeginTime"),
     Apart(ANY, " -k", "NodeList", "", r"\w+", "stock leaves a job without any node when it is made smaller after it has lost one", "NumNodes="),
     Apart(ANY, "conf .*MaxMemPerCPU=", "NumCPUs", r"\d+", r"\d+", "where MaxMemPerCPU raises the CPUs, stock forgets --mincpus",
-          r"^(?!.* -n\d).*--mincpus=.* --mem-per-cpu="),
+          r"^(?!.* -n\d).*--mincpus=.* --mem-per-cpu=", more="ours"),
     Apart(ANY, "conf .*MaxMemPerCPU=", "NumCPUs", "6|9", "8|12", "stock gives some node fewer CPUs than MaxMemPerCPU wants for the job's memory there",
           r" -n\d.* --mem="),
     Apart(ANY, r"-p learn (?!.*job\.sh)", "NodeList", r"g\d", r"g\d",
@@ -1502,6 +1510,17 @@ def spreads(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
         sum(n - 1 for n in cpus(ours)) <= sum(cpus(stock))
 
 
+def spreads_further(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """With --spread-job stock takes a node of each weight, if need be more than were asked for, and without a CPU.  Ours
+    takes some of these: several where the job has several tasks, and GPUs for them."""
+    job = key[0]
+    if key[1] != "NodeList" or (job, "SpreadJob") not in stock:
+        return False
+    there, here = (node_names(seen.get(key, "")) for seen in (stock, ours))
+    single = ours.get((job, "NumTasks")) == "1" or re.search(r"gpu:(\w+:)?1$", ours.get((job, "TresPerJob"), ""))
+    return here < there and len(here) >= (1 if single else 2)
+
+
 def ranked_anew(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """The priority of a QOS has changed, and a job runs here with its new one, or is not passed by a new job.  Stock has the old
     one until PriorityCalcPeriod."""
@@ -1613,6 +1632,11 @@ def site_has(typed: list[str], site: str) -> bool:
     return not site or any(re.match(f"conf .*{site}", line) for line in typed)
 
 
+def has_more(side: str, stock: str, ours: str) -> bool:
+    """Has that side the larger number, or is none named?"""
+    return not side or (int(ours) > int(stock)) == (side == "ours")
+
+
 def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
@@ -1643,7 +1667,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
                site_has(lines, row.site) and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
-               re.fullmatch(row.ours, ours) and re.search(row.last, typed[-1]) and any(re.search(row.typed, line) for line in lines) for row in APART)
+               re.fullmatch(row.ours, ours) and has_more(row.more, stock, ours) and re.search(row.last, typed[-1]) and
+               any(re.search(row.typed, line) for line in lines) for row in APART)
 
 
 def state_of(seen: Seen, job: str) -> str:
