@@ -129,4 +129,30 @@ def dead_in_branch():
     ok(not wait_for(lambda: not silent("c3"), 6), "nor after a reconfigure")
 
 
-main(start, head_hangs, head_pauses, srun_hangs, reboot_behind, dead_in_branch, controller_hangs)
+def head_refuses(nodes=("c1", "c2", "c3"), head="c1"):
+    """With TreeWidth=1 a message goes along one chain, so the head is the controller's or that of a slurmd."""
+    k = new_cluster(nodes=list(nodes), conf={"TreeWidth": "1", "SlurmdTimeout": "300"})
+    sock, own, etc = k.path("munge", "sock"), k.path("munge", head), k.path("etc", k.meta["nodes"][head])
+    os.symlink(sock, own)
+    with open(f"{etc}/other.conf", "w") as f:
+        f.write(slurp(f"{etc}/slurm.conf").replace(sock, own))
+    k.kill(head)
+    k.start_node(head, "-f", "/etc/slurm/other.conf")
+    time.sleep(3)
+    task = site_program("task", f"#!/bin/bash\ncd {shared('', k)}\ntrap 'echo once >>got.$SLURMD_NODENAME' USR1\ntouch up.$SLURMD_NODENAME\n"
+                        "for i in $(seq 600); do sleep .2; done\n", c=k)
+    jid = sbatch(f"-p normal -w {','.join(nodes)} --mem=10 -o /dev/null", wrap=f"srun {task}", c=k)
+    wait_for(lambda: all(os.path.exists(shared(f"up.{n}", k)) for n in nodes), 60)
+    os.unlink(own)
+    run(f"scancel --ctld -s USR1 {jid}", c=k)
+    same(slurp(shared("got.c3", k), 30), "once\n", f"the node behind {head}, which has no munged, gets its signal")
+    ok("NOT_RESPONDING" not in run("scontrol show node c3", c=k).out, "and is not taken for silent")
+    os.symlink(sock, own)
+    k.stop()
+
+
+def forwarder_refuses():
+    head_refuses(head="c2")
+
+
+main(start, head_hangs, head_pauses, srun_hangs, reboot_behind, dead_in_branch, controller_hangs, head_refuses, forwarder_refuses)

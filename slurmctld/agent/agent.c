@@ -488,7 +488,8 @@ void send_finish(struct send *s, enum err e)
 			  s->node[0] < k->node_count ? k->node[s->node[0]]->name : "?",
 			  wire_type_name(s->e->type), err_str(e));
 		if (e == E_COMMUNICATIONS_CONNECTION_ERROR || e == E_UNKNOWN_FORWARD_ADDR ||
-		    e == E_COMMUNICATIONS_CONNECT_TIMEOUT || e == E_COMMUNICATIONS_READ_TIMEOUT) {
+		    e == E_COMMUNICATIONS_READ_TIMEOUT || e == E_COMMUNICATIONS_RECEIVE_ERROR ||
+		    (e == E_COMMUNICATIONS_SEND_ERROR && !s->agent->ending)) {
 			send_without_rest(s);
 			node_event(s, s->node[0], e, NULL, NULL, s->version, false);
 		} else {        /* a silent end shows only that the first node is there */
@@ -569,6 +570,9 @@ void send_answered(struct send *s)
 	rc = code_of(f.header.type, body);
 	if (rc == E_PROTOCOL_AUTHENTICATION_ERROR && next_guess(s))
 		return;
+	/* A node that refuses the credential has not handed the message on. */
+	if (rc == E_PROTOCOL_AUTHENTICATION_ERROR && !f.header.ret_cnt)
+		send_without_rest(s);
 	if (s->count) {
 		node_event(s, s->node[0], rc, type, body, f.header.version, true);
 		if (s->count > 1)

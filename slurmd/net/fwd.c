@@ -140,13 +140,10 @@ static void branches_start(struct req *q, char **names, uint32_t count, uint16_t
 	}
 }
 
-/* The head is lost.  Those behind it may be well: no tree below us for them,
+/* The head hands nothing on.  Those behind it may be well: no tree below us for them,
  * unless they are too many. */
-static void branch_fail(struct branch *b, enum err e)
+static void branch_bypass(struct branch *b)
 {
-	log_debug("forward: %s to %s failed: %s", wire_type_name(b->q->frame.header.type),
-		  b->names[0], err_str(e));
-	ret_failed(b->q, b->names[0], e);
 	if (b->count > 1) {
 		uint16_t width = b->count - 1 <= DIRECT_MAX ? SPLIT_NO_TREE : b->width;
 
@@ -155,7 +152,20 @@ static void branch_fail(struct branch *b, enum err e)
 	branch_end(b);
 }
 
+static void branch_fail(struct branch *b, enum err e)
+{
+	log_debug("forward: %s to %s failed: %s", wire_type_name(b->q->frame.header.type),
+		  b->names[0], err_str(e));
+	ret_failed(b->q, b->names[0], e);
+	branch_bypass(b);
+}
+
 /* ---- the answer -------------------------------------------------------- */
+
+static bool refuses_credential(const struct wire_frame *f, const struct return_code_msg *m)
+{
+	return f->header.type == RESPONSE_SLURM_RC && m->return_code == E_PROTOCOL_AUTHENTICATION_ERROR;
+}
 
 static bool answered_for(const struct req *q, uint32_t from, const char *name)
 {
@@ -184,6 +194,10 @@ static void answer_take(struct branch *b)
 	own.type = f.header.type;
 	own.desc = type->body;
 	ret_add(q, &own);
+	if (!f.header.ret_cnt && refuses_credential(&f, own.body)) {
+		branch_bypass(b);
+		return;
+	}
 	for (uint16_t k = 0; k < f.header.ret_cnt; k++)
 		ret_add(q, &f.header.ret[k]);
 	for (uint32_t k = 1; k < b->count; k++)
