@@ -137,6 +137,27 @@ static uint32_t answer_code(struct dbd *d, const struct wire_type *t, const void
 	return t->number == DBD_ID_RC ? id->return_code : (uint32_t)E_UNEXPECTED_MSG_ERROR;
 }
 
+/* Slurm's service has one code for a bad record and for a database that cannot be written.  The return of a node that
+ * does not exist changes nothing, and is refused only in the second case: then *code becomes E_DB_CONNECTION. */
+static enum err writing_try(struct dbd *d, struct dbd_conn *k, uint32_t *code, struct err_text *why)
+{
+	struct arena mem = { 0 };
+	struct dbd_node_state m;
+	const struct wire_type *t;
+	void *reply;
+	enum err e;
+
+	wire_init(&dbd_node_state_desc, &m);
+	m.hostlist = "(no node)";
+	m.new_state = DBD_NODE_UP;
+	m.event_time = time(NULL);
+	e = dbd_conn_ask(k, DBD_NODE_STATE, &m, &mem, &t, &reply, why);
+	if (!e && answer_code(d, t, reply))
+		*code = E_DB_CONNECTION;
+	arena_fini(&mem);
+	return e;
+}
+
 /* The first record was refused.  As long as the database is away all are: nothing is lost by
  * waiting.  Nor where it is there, and cannot be written: its disk is full, or no majority of controllers
  * accepts the change.  One that a working database keeps refusing is given up, or nothing after it would
@@ -146,6 +167,8 @@ static enum err record_refused(struct dbd *d, struct dbd_conn *k, uint32_t code,
 {
 	enum err e = dbd_load_tres(d, k, why);
 
+	if (!e && code != E_DB_CONNECTION)
+		e = writing_try(d, k, &code, why);
 	if (e)
 		return e;
 	if (!d->refused++ && code == E_DB_CONNECTION)
