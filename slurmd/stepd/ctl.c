@@ -407,8 +407,9 @@ enum err ctl_open(struct step *s, struct err_text *why)
 	mask = umask(0077);
 	rc = bind(ctl.fd, (struct sockaddr *)&a, sizeof a);
 	(void)umask(mask);
-	/* not 0777 as Slurm's own: see who_is() in slurmd/job/steps.c */
-	if (rc < 0 || chmod(ctl.path, 0666) < 0 || listen(ctl.fd, 64) < 0)
+	/* The mode is not 0777 as Slurm's own: see who_is() in slurmd/job/steps.c.  While the step daemon stands still,
+	 * questions that were given up stay in the queue, and a new slurmd finds the step only if there is room. */
+	if (rc < 0 || chmod(ctl.path, 0666) < 0 || listen(ctl.fd, SOMAXCONN) < 0)
 		return err_set(why, spool_error(E_FAIL), "%s: %s", ctl.path, strerror(errno));
 	ctl.ev = event_new(s->base, ctl.fd, EV_READ | EV_PERSIST, on_connect, s);
 	event_add(ctl.ev, NULL);
