@@ -59,6 +59,42 @@ static void reply_rc(struct ctld *c, const struct effect *e, const struct commit
 	arena_fini(&mem);
 }
 
+/* Does the answer grant an allocation or step that only the waiting client can use and end?
+ * Steps of srun --async, which have no credential, need no client. */
+static bool is_grant(const struct effect *e)
+{
+	return e->type == RESPONSE_RESOURCE_ALLOCATION || (e->type == RESPONSE_JOB_STEP_CREATE && e->sign_cred);
+}
+
+/* An allocation or step of which its client never learns is ended in the client's name. */
+static void grant_take_back(struct ctld *c, const struct effect *e, const struct request *r, const char *why)
+{
+	struct core_event ev = { .kind = EV_RPC, .caller = r->caller };
+	struct complete_job_allocation_msg job;
+	struct step_complete_msg step;
+
+	if (e->type == RESPONSE_RESOURCE_ALLOCATION) {
+		wire_init(&complete_job_allocation_msg_desc, &job);
+		job.step_id = ((const struct resource_allocation_response_msg *)e->body)->step_id;
+		job.job_rc = SIGTERM;
+		ev.type = REQUEST_COMPLETE_JOB_ALLOCATION;
+		ev.body = &job;
+		log_info("JobId=%u is taken back: %s", job.step_id.job_id, why);
+	} else {
+		const struct job_step_create_response_msg *made = e->body;
+
+		wire_init(&step_complete_msg_desc, &step);
+		step.step_id = made->step_id;
+		step.range_first = 0;
+		step.range_last = made->step_layout.node_cnt - 1;
+		step.step_rc = SIGKILL;
+		ev.type = REQUEST_STEP_COMPLETE;
+		ev.body = &step;
+		log_info("StepId=%u.%u is taken back: %s", step.step_id.job_id, step.step_id.step_id, why);
+	}
+	commit_run(c, &ev, NULL);
+}
+
 /* An answer with a credential in it is finished by a worker. */
 struct cred_work {
 	struct work work;
@@ -93,6 +129,8 @@ static void cred_done(struct work *w)
 	if (k->rc) {
 		log_error("%s: %s", wire_type_name(k->e->type), k->why.text);
 		conn_reply_rc(k->ctld, k->e->conn, E_INVALID_JOB_CREDENTIAL);
+		if (is_grant(k->e) && k->out->req && !k->ctld->ending)
+			grant_take_back(k->ctld, k->e, k->out->req, "its credential cannot be signed");
 	} else {
 		conn_speak(k->ctld, k->e->conn, k->version);
 		conn_reply(k->ctld, k->e->conn, k->e->type, k->body);
@@ -119,43 +157,6 @@ static void sign_reply(struct ctld *c, const struct effect *e, struct commit *o)
 	pool_submit(c->workers, &k->work);
 }
 
-/* Does the answer grant an allocation or step that only the waiting client can use and end?
- * Steps of srun --async, which have no credential, need no client. */
-static bool is_grant(const struct effect *e)
-{
-	return e->type == RESPONSE_RESOURCE_ALLOCATION || (e->type == RESPONSE_JOB_STEP_CREATE && e->sign_cred);
-}
-
-/* A client that has given up never learns of its allocation or step, so that is ended in the client's name. */
-static void grant_take_back(struct ctld *c, const struct effect *e, const struct request *r)
-{
-	struct core_event ev = { .kind = EV_RPC, .caller = r->caller };
-	struct complete_job_allocation_msg job;
-	struct step_complete_msg step;
-
-	if (e->type == RESPONSE_RESOURCE_ALLOCATION) {
-		wire_init(&complete_job_allocation_msg_desc, &job);
-		job.step_id = ((const struct resource_allocation_response_msg *)e->body)->step_id;
-		job.job_rc = SIGTERM;
-		ev.type = REQUEST_COMPLETE_JOB_ALLOCATION;
-		ev.body = &job;
-		log_info("JobId=%u is taken back: its srun or salloc has not waited for the answer", job.step_id.job_id);
-	} else {
-		const struct job_step_create_response_msg *made = e->body;
-
-		wire_init(&step_complete_msg_desc, &step);
-		step.step_id = made->step_id;
-		step.range_first = 0;
-		step.range_last = made->step_layout.node_cnt - 1;
-		step.step_rc = SIGKILL;
-		ev.type = REQUEST_STEP_COMPLETE;
-		ev.body = &step;
-		log_info("StepId=%u.%u is taken back: its srun has not waited for the answer", step.step_id.job_id, step.step_id.step_id);
-	}
-	conn_close(c, e->conn);
-	commit_run(c, &ev, NULL);
-}
-
 void reply_send(struct ctld *c, const struct effect *e, struct commit *o)
 {
 	if (o->req && e->conn == o->req->conn) {
@@ -167,7 +168,8 @@ void reply_send(struct ctld *c, const struct effect *e, struct commit *o)
 		rpc_count(c, o->req);
 		/* A request that a following controller has numbered may be repeated for this same answer, so its grant stays. */
 		if (is_grant(e) && !o->req->asked.id && conn_hung_up(c, e->conn)) {
-			grant_take_back(c, e, o->req);
+			conn_close(c, e->conn);
+			grant_take_back(c, e, o->req, "its srun or salloc has not waited for the answer");
 			return;
 		}
 	}

@@ -7,6 +7,7 @@ import os
 import resource
 import shutil
 import signal
+import subprocess
 import sys
 import time
 
@@ -162,5 +163,32 @@ def boot_is_free():
     same(run(f"sacct -XnP -j {j} -o start", c=c).out.strip(), job(j, c)["StartTime"], "the time in which its node boots is not a job's")
 
 
+# For LD_PRELOAD: while the file DOWN exists, munged seals nothing as long as the credential of a step.
+NO_SEAL = """
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <munge.h>
+#include <unistd.h>
+munge_err_t munge_encode(char **text, munge_ctx_t ctx, const void *p, int len) {
+    if (len > 100 && !access(DOWN, F_OK))
+        return EMUNGE_SOCKET;
+    return ((__typeof__(munge_encode) *)dlsym(RTLD_NEXT, "munge_encode"))(text, ctx, p, len); }
+"""
+
+
+def not_signed():
+    c = new_cluster(start=False)
+    subprocess.run(["cc", "-shared", "-fPIC", f'-DDOWN="{shared("down", c)}"', "-o", c.path("down.so"), "-xc", "-"],
+                   input=NO_SEAL, text=True, check=True)
+    c.net_up()
+    c.start_munge()
+    c.start_ctld(env={"LD_PRELOAD": c.path("down.so")})
+    c.start(nodes=["c1"], wait=0)
+    wait_nodes({"c1": "idle"}, 30, c)
+    j = sbatch("-p normal -w c1 -o out", wrap="touch down; srun echo first; rm down; srun echo second", c=c)
+    same(wait_end(j, 30, c), "COMPLETED", "a step whose credential could not be signed keeps no CPUs", slurp(shared("out", c)))
+    run(f"scancel {j}", c=c)
+
+
 main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
-     *(stopped_srun, sent_again, given_up, boot_is_free) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
+     *(stopped_srun, sent_again, given_up, boot_is_free, not_signed) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
