@@ -546,13 +546,14 @@ static enum err fit_spread_within_limits(struct core *c, struct requirements *r,
 }
 
 /* What is left of a node that is being cleaned spreads a job over more nodes, which may cost more than its limits allow
- * (GPUs for each node).  Those behind it would then use up the limit, so it is tried once more without such nodes. */
+ * (GPUs for each node).  Those behind it would then use up the limit, so it is tried once more without such nodes.
+ * A job with a range of nodes is not spread while it has no more than it wants: another try would only give it fewer. */
 enum err fit_request(struct core *c, struct requirements *r, enum fit_view view, struct arena *mem, struct placement *out)
 {
 	enum err e = fit_spread_within_limits(c, r, view, mem, out);
 	struct requirements clean;
 
-	if (e != E_ACCOUNTING_POLICY || view != FIT_NOW || out->node_count <= r->min_nodes)
+	if (e != E_ACCOUNTING_POLICY || view != FIT_NOW || out->node_count <= r->want_nodes)
 		return e;
 	clean = *r;
 	clean.closed = closed_while_cleaned(c, r, out);
