@@ -544,7 +544,7 @@ static void cores_mark(struct bitset *set, const struct job_alloc *a, uint32_t n
 
 struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at)
 {
-	bool by_socket = value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE;
+	bool by_socket = value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->tps;
 	struct bitset **used;
 
 	if (!by_socket && !r->blocked_cores)
