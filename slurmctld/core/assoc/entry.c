@@ -278,20 +278,19 @@ static enum err enter_parts(const struct core *c, const struct job *j)
 	return refusal_of(reason);
 }
 
-/* The least of the limits that there are, or NO_VAL.  In a partition with a shorter MaxTime it has that (request_limit_min). */
+/* The least of the limits that there are, or NO_VAL.  The job waits for one of its partitions that allows so much. */
 static uint32_t time_by_limits(const struct core *c, const struct job *j)
 {
-	uint32_t least = INFINITE, most = j->part->default_time_min, longest = 0;
+	uint32_t least = INFINITE, most = j->part->default_time_min;
 	const struct part *p;
 
 	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); ) {
 		uint32_t limit = assoc_usual_minutes(c, j, p);
 
 		least = limit < least ? limit : least;
-		longest = p->max_time_min > longest ? p->max_time_min : longest;
 	}
 	if (most == NO_VAL)
-		most = assoc_lifts(c, j, QOS_PART_TIME) ? INFINITE : longest;
+		most = assoc_lifts(c, j, QOS_PART_TIME) ? INFINITE : part_longest_time(c, job_str(j, JS_PARTITION));
 	if (least == INFINITE)
 		return NO_VAL;
 	/* where less is allowed than it needs, it waits */

@@ -97,7 +97,8 @@ uint32_t request_limit_min(const struct core *c, const struct job *j, const stru
 		return 1;
 	if (t == NO_VAL && p)
 		t = p->default_time_min != NO_VAL ? p->default_time_min : p->max_time_min;
-	else if (j->bitflags & JOB_TIME_USUAL && p && t > p->max_time_min && job_is_pending(j) && !assoc_lifts(c, j, QOS_PART_TIME))
+	else if (j->bitflags & JOB_TIME_USUAL && p && t > p->max_time_min && job_is_pending(j) && !assoc_lifts(c, j, QOS_PART_TIME) &&
+		 t > part_longest_time(c, job_str(j, JS_PARTITION)))
 		t = p->max_time_min;
 	return t == NO_VAL || t == 0 ? INFINITE : t;
 }

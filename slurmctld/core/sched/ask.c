@@ -170,15 +170,14 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 }
 
 /* Fills `full` with the partitions that give a job all the time it asks for, and returns their number.  Returns 0
- * unless other partitions give less and the job would take that (--time-min, or the time of its limits). */
+ * unless other partitions give less and the job would take that (--time-min). */
 static uint32_t parts_of_full_time(const struct core *c, const struct job *j, struct part *const *part,
 				   uint32_t parts, struct part **full)
 {
 	uint32_t n = 0, least = j->rare->time_min_min;
-	bool by_limits = j->bitflags & JOB_TIME_USUAL && j->time_limit_min != NO_VAL && !assoc_lifts(c, j, QOS_PART_TIME);
 
-	for (uint32_t i = 0; i < parts && parts > 1 && (by_limits || (least && least != NO_VAL)); i++)
-		if ((by_limits ? j->time_limit_min : request_limit_min(c, j, part[i])) <= part[i]->max_time_min)
+	for (uint32_t i = 0; i < parts && parts > 1 && least && least != NO_VAL; i++)
+		if (request_limit_min(c, j, part[i]) <= part[i]->max_time_min)
 			full[n++] = part[i];
 	return n < parts ? n : 0;
 }

@@ -197,6 +197,8 @@ bool part_groups_have(const struct part *p, uint32_t uid, uint32_t gid);
 bool part_user_allowed(const struct core *c, const struct part *p, uint32_t uid, uint32_t gid);
 /* The next one of "a,b" that exists, or NULL; *names goes on behind it. */
 struct part *part_next_named(const struct core *c, const char **names);
+/* The highest MaxTime of the partitions "a,b". */
+uint32_t part_longest_time(const struct core *c, const char *names);
 
 /* A daemon of ours speaks every release. */
 bool node_is_ours(const struct node *n);

@@ -394,6 +394,16 @@ struct part *part_next_named(const struct core *c, const char **names)
 	return p;
 }
 
+uint32_t part_longest_time(const struct core *c, const char *names)
+{
+	const struct part *p;
+	uint32_t most = 0;
+
+	while ((p = part_next_named(c, &names)))
+		most = p->max_time_min > most ? p->max_time_min : most;
+	return most;
+}
+
 uint16_t part_cr_type(const struct core *c, const struct part *p)
 {
 	uint16_t all = c->conf->selecttypeparameters;

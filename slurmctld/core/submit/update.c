@@ -271,17 +271,6 @@ static enum err change_node_list(struct core *c, struct job *j, enum job_string 
 
 /* ---- times ------------------------------------------------------------- */
 
-/* The highest MaxTime of its partitions. */
-static uint32_t longest_time(const struct core *c, const struct job *j)
-{
-	const struct part *p;
-	uint32_t most = 0;
-
-	for (const char *names = job_str(j, JS_PARTITION); (p = part_next_named(c, &names)); )
-		most = p->max_time_min > most ? p->max_time_min : most;
-	return most;
-}
-
 static enum err change_limit(struct core *c, struct job *j, const struct change *k)
 {
 	uint32_t want = k->d->time_limit;
@@ -292,7 +281,8 @@ static enum err change_limit(struct core *c, struct job *j, const struct change 
 		return E_JOB_FINISHED;
 	if (want == NO_VAL || want == j->time_limit_min)
 		return E_OK;
-	if (!k->admin && want > j->time_limit_min && !(job_is_pending(j) && longest_time(c, j) >= want))
+	if (!k->admin && want > j->time_limit_min &&
+	    !(job_is_pending(j) && part_longest_time(c, job_str(j, JS_PARTITION)) >= want))
 		return E_ACCESS_DENIED;
 	if (least != NO_VAL && want < least)
 		return E_INVALID_TIME_MIN_LIMIT;
@@ -521,7 +511,7 @@ static bool time_min_too_long(const struct core *c, const struct job *j, const s
 	uint32_t least = d->time_min != NO_VAL ? d->time_min : j->rare->time_min_min;
 
 	return least != NO_VAL && (least > (d->time_limit != NO_VAL ? d->time_limit : j->time_limit_min) ||
-				   (least > longest_time(c, j) && !assoc_lifts(c, j, QOS_PART_TIME)));
+				   (least > part_longest_time(c, job_str(j, JS_PARTITION)) && !assoc_lifts(c, j, QOS_PART_TIME)));
 }
 
 /* Reservation, partition, account and QOS are allowed or not in view of each other: all change, or none. */
