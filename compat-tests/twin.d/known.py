@@ -74,6 +74,7 @@ class Better(NamedTuple):
 
 ANY = r".*"
 OLDER = " with older clients"      # after the release
+WARNED = r"(\n(srun|salloc): warning: [^\n]*)*"    # the client says this by itself; sorted, it follows the refusal
 THEIRS = "ours answers a client as the daemons of its own release do"
 OUR_ENV = "a node daemon of ours gives batch scripts the variables of our controller's release, 26.05"
 GPUS_UPDATED = r"jobid=\S+ (Gres|TresPer\w+)=|JobDefaults="
@@ -94,6 +95,7 @@ BEYOND_PARTITION = "stock gives a job more CPUs than MaxCPUsPerNode of the parti
 FLOATS = r"[Ff]lags=\S*time_float"
 TIME = MOMENT.pattern
 LIMIT = r"(QOS|Assoc|Max)\w+"
+MAX_TIMES = "00:30:00|02:00:00|1-00:00:00|UNLIMITED"
 BOOKLESS = "^conf AccountingStorageType=$"
 ONE_THREAD = r"(--threads-per-core=1|--hint=(nomultithread|\w+_bound))"
 TABLE: tuple[Known, ...] = (
@@ -424,7 +426,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ StartTime$", "Unknown", TIME, "ours ends it like any job that waits", "CANCELLED"),
     Known(ANY, "MinCPUsNode=", r"^job \S+ Priority$", r"\d{4,}", r"\d{4,}",
           "PriorityWeightTRES after this update: stock weighs the memory of the CPUs as they were, and a running job anew"),
-    Known(ANY, "-p learn.*--gpus-per-task", r"^job \S+ CPUs/Task$", "1", "2|4", "stock counts DefCpuPerGPU when it has looked for nodes", "PENDING"),
+    Known(ANY, "-p learn.*--gpus-per-task", r"^job \S+ CPUs/Task$", "1", "2|4", "stock counts DefCpuPerGPU when it has looked for nodes",
+          "PENDING|CANCELLED UNPLACED"),
     Known(ANY, "srun ", "^command err$", r".*Unable to create step.*Unspecified error", r".*Unable to create step.*", "ours says why"),
     Known(ANY, "create reservationname=", "^command err$", r".*(Duplicate reservation name|configuration is not available|nodes are busy)",
           r".*(overlaps with another reservation|nodes are busy)", "it is refused for two reasons: either is told"),
@@ -522,8 +525,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -p \w+,.* -L .* : ", r"^job \S+\+\d+ AllocTRES$", r"cpu=\S+,license\S+", r"cpu=\S+,license\S+", LAST),
     Known(ANY, r"sbatch.*--reservation=", "^command err$", r".*(Problem using reservation|Requested reservation is invalid)",
           ".*Access denied to requested reservation", "it is refused for two reasons: either is told"),
-    Known(ANY, " sbatch ", "^command err$", ".*Immediate execution impossible, insufficient priority",
-          ".*configuration is not available", "no node will ever do: stock finds first that the job is not the next"),
+    Known(ANY, " sbatch ", "^command err$", ".*Immediate execution impossible, insufficient priority" + WARNED,
+          ".*configuration is not available" + WARNED, "no node will ever do: stock finds first that the job is not the next"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
     Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command err$", r"j\d+_\S+: Job has already finished",
@@ -601,6 +604,8 @@ TABLE: tuple[Known, ...] = (
           "its first partition has no default time: stock's backfill gives it a year, ours the time of the one where it runs"),
     Known(ANY, r"sbatch(?!.* (-t|--time))(?=.* -a ).* -p \w+,", r"^job \S+_\d+ TimeLimit$", r"[\d:-]+", r"UNLIMITED|[\d:-]+",
           "stock leaves to later tasks the time of the partition where the first has begun", site="DefaultTime=NONE"),
+    Known(ANY, r"jobid=\S+ Partition=\w+,", r"^job \S+ TimeLimit$", MAX_TIMES, MAX_TIMES, "a job without a time limit waits in several partitions: "
+          "stock shows the MaxTime of the one it looked at last, ours of the first", "UNPLACED", "DefaultTime=NONE"),
     Known(ANY, PARTS, r"^job \S+ Reason$", f"{WAITS}|PartitionDown", f"{WAITS}|PartitionDown",
           "a job waits for something else in each of its partitions; stock tells what it saw last"),
     Known(ANY, PARTS, r"^job \S+ Reason$", "None|PartitionDown", "BadConstraints",
@@ -686,8 +691,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "TresPerTask=gres", r"^job \S+ ReqTRES$", r"(?!.*gres).*", r".*gres/gpu=\d+", "stock counts the GPUs of each task only where the job has named its tasks"),
     Known(ANY, "modify .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}(PENDING|CANCELLED by \d+)\|([^|]*\|){3}\|.*",
           "stock's sacct no longer lists a job whose QOS was taken away"),
-    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy", ".*Immediate execution impossible, insufficient priority",
-          "it cannot start at once for two reasons: either is told"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Requested nodes are busy" + WARNED,
+          ".*Immediate execution impossible, insufficient priority" + WARNED, "it cannot start at once for two reasons: either is told"),
     Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "USER|NO", "NO|NODE|USER", "stock shows that of the partition which it has looked at last"),
     Known(ANY, r" -p \w+,", r"^job \S+ Exclusive$", "NODE", "NO", "a job waits, and stock shows the partition which it has looked at last", "PENDING"),
     Known(ANY, "MpiParams=ports=", r"^job \S+ (JOB_GRES|on \w+ (CPUs|Mem))$", r"\(null\)|\d+", "",
@@ -833,8 +838,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "-t 0:30", "^sacct ", r"(\S+\|){2}RUNNING\|0:0\|.*", r"(\S+\|){2}(TIMEOUT\|0:0|CANCELLED\|0:15)\|.*", "stock looks at time limits every 30 s"),
     Known(ANY, r"jobid=\S+ Licenses=", r"^job \S+ ReqTRES$", r"(?!.*license).*", r".*license/lic=\d",
           "stock leaves the figures as they were where the partition has no room for the job's size", "PENDING"),
-    Known(ANY, r"sbatch.* -p \w+,(?!.*job\.sh)", "^command err$", ".*Immediate execution impossible, insufficient priority", ".*Requested nodes are busy",
-          "it cannot start at once for another reason in each partition: either is told"),
+    Known(ANY, r"sbatch.* -p \w+,(?!.*job\.sh)", "^command err$", ".*Immediate execution impossible, insufficient priority" + WARNED,
+          ".*Requested nodes are busy" + WARNED, "it cannot start at once for another reason in each partition: either is told"),
     Known(ANY, "--kill-on-invalid-dep=yes", r"^job \S+ Reason$", LIMIT, "DependencyNeverSatisfied", "ours tells why the job was cancelled", "CANCELLED"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^job \S+ AllocTRES$", r"billing=\d+", r"\(null\)",
           "stock reads the billing of an earlier run back for a job that has nothing", "UNPLACED"),
@@ -916,8 +921,11 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct \S+ \S+\+\d+\.extern$", r"\bbilling=\d+,", UNBILLED),
     Idle(r"^sacct \S+ \S+\+\d+$", r"\b(billing|mem)=\w+,?|(?<=\|)(\d+-)?\d\d:\d\d:\d\d(?=\|)",
          "the same as for the fields of these jobs: memory, bill, time"),
+    Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "stock reckons the memory anew only in an update that names it or adds CPUs: "
+         "it keeps the sum for the old number of nodes, also when the job runs", r"(?i)numnodes="),
+    Idle(r"^sacct \S+ [^.]+$", r"\bmem=[\w.]+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts", r"(?i)numnodes="),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=\w+,", "stock leaves the memory there as it was until its scheduler looks at the job",
-         r"(?i)(numcpus|reqprocs|numtasks|numnodes|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
+         r"(?i)(numcpus|reqprocs|numtasks|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu)="),
     Idle(r"^sacct ", r"\bmem=\w+,(?=[^|]*(\|[^|]*){6}$)", "the same in the accounts, of a task that begins before its scheduler has looked again",
          r"(?i)(numcpus|numtasks|taskspernode|cpuspertask|mincpusnode|partition|defmempercpu|defmempernode)="),
     Idle(r"^job \S+ ReqTRES$", r"\bmem=[\w.]+,", "26.05 reckons memory that comes with GPUs", r"sbatch.* (-G|--gpus|--gres|--ntasks-per-gpu)",
@@ -942,8 +950,8 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|)billing=[^|]+(?=\|\|)", "stock's accounts keep what a waiting job asked for before an update; "
          "scontrol's ReqTRES is compared", r"jobid=\S+ (NumNodes|Partition|TresPerTask)="),
-    Idle(r"^sacct \S+ [^.]+$", r"gres/gpu=\d+,mem=[\w.]+(?=,node=\d+\|billing)", "stock's accounts keep the GPUs that a job asked for on its old "
-         "number of nodes, and the memory that goes by them", r"jobid=\S+ NumNodes="),
+    Idle(r"^sacct \S+ [^.]+$", r"gres/gpu=\d+,(?=[^|]*(\|[^|]*){6}$)", "stock's accounts keep the GPUs that a job asked for on its old "
+         "number of nodes", r"jobid=\S+ NumNodes="),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
     Idle("^command (out|err)$", ":Coordinator='sub'", "stock dumps who coordinates by UsersAreCoords only after a restart of slurmdbd", "(?i)UsersAreCoords"),
     Idle("^command out$", r"((?<=\|cat\|)|(?<=\|true\|))(CANCELLED\|0:53|FAILED\|1:0)", "stock notes the number of an error as a signal", "srun .*/proc/nosuch"),
@@ -1452,6 +1460,17 @@ def planned_elsewhere(stock: Seen, ours: Seen, found: Differences, key: tuple[st
                0 < int(ours[name, START]) <= int(stock[name, START]) + 120 for (name, field), nodes in ours.items())
 
 
+def passed_for_its_time(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job fits its partition's MaxTime by --time-min alone.  Of stock's schedulers only backfill counts with that, so the
+    other one has given what came free to a job behind it.  Which of them comes first is chance; ours keeps the order."""
+    job = key[0]
+    if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING") or stock.get((job, "TimeMin"), "N/A") == "N/A":
+        return False
+    return stock[job, "TimeLimit"] != ours[job, "TimeLimit"] == stock.get((f"partition {ours[job, 'Partition']}", "MaxTime")) and \
+        any((field, states) == ("JobState", ("RUNNING", "PENDING")) and stock.get((name, SCHEDULER)) == "Main" and behind(stock, name, job)
+            for (name, field), states in found.items())
+
+
 def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Stock has taken a job that it does not start though nothing runs, and nothing is drained or reserved: it never
     will.  Ours starts it, or has refused it."""
@@ -1553,6 +1572,19 @@ def second_factor(typed: list[str], found: Differences, key: tuple[str, str]) ->
         all(any(re.search(words, line) for line in typed) for words in ("LimitFactor=2", "^conf PartitionName=.* QOS="))
 
 
+def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """A job waits for a node that its group has already, which costs nothing under a limit on nodes.  Stock's main scheduler
+    finds no node, counts a new one, tells the limit and goes on to the next job; its backfill plans the job and takes that
+    reason back.  Here the job waits for Resources, and the next behind it."""
+    if key[1] != "Reason" or not any(re.search(r"sacctmgr .*TRES\w*=\S*node=\d", line) for line in typed):
+        return False
+    planned = [name for (name, field), why in stock.items() if field == "Reason" and re.fullmatch(rf"None|(?=\w*Node){LIMIT}", why) and
+               stock.get((name, "JobState")) == "PENDING" and stock.get((name, PLANNED))]
+    if values == ("Resources", "Priority"):
+        return any(behind(stock, key[0], name) for name in planned)
+    return values in (("None", "Resources"), ("None", "Priority")) and key[0] in planned
+
+
 def just_ended(before: Seen, seen: Seen) -> list[str]:
     """The jobs that have just ended."""
     return [name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and seen.get((name, field)) != "RUNNING"]
@@ -1648,6 +1680,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if (key[1] == "JobState" and waits and ours == "RUNNING" or key[1] == "NodeList" and stock and ours) and \
             passes(seen, found, key[0]):
         return True
+    if topped_otherwise(typed, found, key):
+        return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [re.sub("^set ", "conf ", line) for line in typed if f" -J {job} " in line or line.startswith(("conf ", "set "))]
     ends = re.match(r"end |pass |.*(scancel|requeue)", typed[-1])
@@ -1685,6 +1719,14 @@ def topped_together(typed: list[str], seen: Seen) -> bool:
     named = {job for line in typed if "scontrol top " in line for job in re.findall(r"\{(j\d+)", line)}
     records = [re.split("[_+]", name[4:])[0] for name, field in seen if field == "JobState"] if named else []
     return any(records.count(job) > 1 for job in named)
+
+
+def topped_otherwise(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
+    """Tasks of an array have each other's nodes after `scontrol top` has named the array.  Stock lifts only the record that
+    has the array's id, which is the last task; ours lifts all tasks in their order."""
+    array = key[0].split("_")[0]
+    return key[1] == "NodeList" and array != key[0] and any("scontrol top " in line and f"{{{array[4:]}}}" in line for line in typed) and \
+        any(field == "NodeList" and name.startswith(f"{array}_") and nodes[0] == found[key][1] for (name, field), nodes in found.items())
 
 
 def same_but_for(queues: tuple[str, str], submissions: list[str]) -> bool:
@@ -1731,6 +1773,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
     if key[1] in ("Licenses", "env SLURM_JOB_LICENSES") and licenses(values[0]) == licenses(values[1]) and \
             any(re.search(r"(?i)^set |restart|reconf|requeue| away|state=down|preempt|^kill |^boot |=license", line) for line in typed):
         return "stock writes the list in its own way when it has read it again"
+    if counted_as_new(typed, seen, key, values):
+        return "stock's two schedulers disagree on whether a job that waits for a node of its group is beyond a limit on nodes"
     for order in orders:
         if sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason

@@ -126,7 +126,7 @@ modify user alice,bob,root set qos=normal,high,small
 # and their limits as they were at first
 UNLIMITED = """\
 modify account phys,chem set GrpTRES=cpu=-1,mem=-1,node=-1,gres/gpu=-1,license/lic=-1 GrpJobs=-1 GrpSubmitJobs=-1 MaxJobs=-1 MaxSubmitJobs=-1 MaxTRESPerJob=cpu=-1,node=-1,mem=-1,gres/gpu=-1 MaxTRESPerNode=cpu=-1 MaxWall=-1 GrpWall=-1
-modify user alice,bob set GrpTRES=cpu=-1,mem=-1,node=-1,gres/gpu=-1 GrpJobs=-1 GrpSubmitJobs=-1 MaxJobs=-1 MaxSubmitJobs=-1 MaxTRESPerJob=cpu=-1,node=-1,mem=-1,gres/gpu=-1 MaxWall=-1
+modify user alice,bob set GrpTRES=cpu=-1,mem=-1,node=-1,gres/gpu=-1 GrpJobs=-1 GrpSubmitJobs=-1 MaxJobs=-1 MaxSubmitJobs=-1 MaxTRESPerJob=cpu=-1,node=-1,mem=-1,gres/gpu=-1 MaxTRESPerNode=cpu=-1,gres/gpu=-1 MaxWall=-1
 modify qos small,normal,high set GrpTRES=cpu=-1,mem=-1,node=-1,license/lic=-1,gres/gpu=-1 MaxTRESPerUser=cpu=-1,node=-1,gres/gpu=-1 MaxJobsPerUser=-1 MaxSubmitJobsPerUser=-1 MaxTRESPerJob=cpu=-1 MaxWall=-1 GrpJobs=-1 Flags=-1 MinTRESPerJob=cpu=-1 Preempt= PreemptMode=cluster
 modify qos normal set Priority=0
 modify qos small set MaxTRESPerJob=cpu=8 MaxJobsPerUser=3 MaxWall=1:00:00
