@@ -44,7 +44,8 @@ enum err store_fail(struct store *st, int rc, struct err_text *why)
 {
 	int primary = rc & 0xff, e = st->db ? sqlite3_system_errno(st->db) : 0;
 
-	if (e == ENOSPC || e == EDQUOT)
+	/* SQLite sets its errno only with these two results, and keeps it afterwards. */
+	if ((primary == SQLITE_IOERR || primary == SQLITE_CANTOPEN) && (e == ENOSPC || e == EDQUOT))
 		primary = SQLITE_FULL;
 	st->full |= primary == SQLITE_FULL;
 	st->useless |= primary == SQLITE_CONSTRAINT || primary == SQLITE_CORRUPT ||

@@ -42,6 +42,7 @@ enum err step_start(struct request *r)
 	const struct dbd_step_start *m = r->body;
 	int64_t cl = record_cluster(r), inx;
 	struct query q;
+	enum err e;
 
 	if (!cl)
 		return E_FAIL;
@@ -63,8 +64,9 @@ enum err step_start(struct request *r)
 	query_begin(&q, r->db, "DELETE FROM step");
 	step_of_any_size(&q, cl, inx, &m->step_id);
 	query_int(&q, " AND start=0 AND end=0 AND db_index!=", inx);
-	if (query_run(&q))
-		return E_FAIL;
+	e = query_run(&q);
+	if (e)
+		return e;
 	query_begin(&q, r->db, text);
 	query_from(&q, &dbd_step_start_desc, m);
 	query_int(&q, NULL, inx);
