@@ -122,10 +122,16 @@ static void node_holds(const struct job *j, const struct job_share *s, const str
 		holds(SOCKET_GPUS, h->gpus >= count_of(d->tres_per_socket), q);
 	if (d->bitflags & GRES_ENFORCE_BIND && gpus_near)
 		holds(BOUND, (h->cores[0] || !h->near[0]) && (h->cores[1] || !h->near[1]), q);
-	if (d->pn_min_memory != NO_VAL64)
-		holds(MEMORY, s->mem_mb >= (d->pn_min_memory & ~MEM_PER_CPU) * (d->pn_min_memory & MEM_PER_CPU ? s->cpus : 1), q);
+	if (d->pn_min_memory != NO_VAL64) {
+		uint32_t cpus = s->cpus;
+
+		/* With all the memory of a whole node, the CPUs that no task uses may be without any. */
+		if (whole && s->mem_mb == node_memory(n))
+			cpus = s->tasks * (d->cpus_per_task == NO_VAL16 ? 1u : d->cpus_per_task);
+		holds(MEMORY, s->mem_mb >= (d->pn_min_memory & ~MEM_PER_CPU) * (d->pn_min_memory & MEM_PER_CPU ? cpus : 1), q);
+	}
 	holds(MEMORY, s->mem_mb >= (uint64_t)h->gpus * count_of(d->mem_per_tres) &&
-	      (whole || n->mem_alloc_mb + n->mem_spec_limit_mb <= n->real_memory_mb), q);
+	      ((whole && d->pn_min_memory == NO_VAL64) || n->mem_alloc_mb + n->mem_spec_limit_mb <= n->real_memory_mb), q);
 	if (n->conf->core_spec_cnt)
 		holds(SYSTEM_CORES, !bitset_test(j->alloc->cores, s->core_off + n->cores - 1), q);
 	for (uint32_t k = 0; !whole && W.conf->selecttypeparameters & CR_SOCKET && k < n->sockets; k++)
