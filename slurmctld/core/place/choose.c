@@ -616,6 +616,14 @@ static const struct bitset *choose_usable(struct attempt *a)
 	return b;
 }
 
+static bool gres_follow_tasks(const struct offers *of)
+{
+	for (uint32_t k = 0; k < of->count; k++)
+		if (of->need[k].task)
+			return true;
+	return false;
+}
+
 static void gres_restart(struct attempt *a)
 {
 	const struct requirements *r = a->r;
@@ -633,6 +641,10 @@ static void gres_restart(struct attempt *a)
 	if (!r->overcommit && r->cpt > 1)
 		a->tasks_left = r->tpn ? (uint64_t)r->tpn * (uint64_t)a->nodes_left :
 			(uint64_t)a->rem_max / r->cpt;
+	/* The CPUs of a job that overcommits do not count its tasks.  Slurm goes by them all the same, and gives each node the
+	 * GPUs of one task.  So does the first try, unless --ntasks-per-node says how many a node has. */
+	if (r->overcommit && r->tasks_set && a->tasks_left < r->tasks && (r->tpn || !a->first) && gres_follow_tasks(of))
+		a->tasks_left = r->tasks;
 }
 
 /* Nothing is taken: what the whole job wants is left. */

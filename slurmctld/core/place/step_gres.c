@@ -308,6 +308,23 @@ uint32_t step_gres_limit(const struct step_req *q, uint32_t k, uint32_t cpus, bo
 	return cpus;
 }
 
+uint32_t step_gres_tasks(const struct step_req *q, uint32_t k)
+{
+	uint64_t most = UINT32_MAX;
+
+	for (uint32_t t = 0; q->gres && t < q->c->gres_type_count; t++) {
+		const struct gres_need *g = &q->gres[t];
+		uint64_t have;
+
+		if (g->node || !(g->task || (g->job && q->tasks_per_gpu)) || q->c->node[q->alloc->share[k].node]->gres[t].no_consume)
+			continue;
+		have = units_left(q, k, t, false, NULL);
+		have = g->task ? have / g->task : have * q->tasks_per_gpu;
+		most = have < most ? have : most;
+	}
+	return (uint32_t)most;
+}
+
 /* One pass over the nodes that may be used: those with at least so many units, until they are
  * enough.  The most that one of the others has; UINT64_MAX: they are enough. */
 static uint64_t mark_with(const struct step_req *q, uint32_t t, uint64_t least, bool *take,

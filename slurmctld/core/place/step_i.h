@@ -74,6 +74,8 @@ enum err step_gres_parse(struct step_req *q, struct err_text *why);
 void step_gres_all(struct step_req *q);
 /* CPUs usable on node k under the gres asked for; idle: with no other step there. */
 uint32_t step_gres_limit(const struct step_req *q, uint32_t k, uint32_t cpus, bool idle);
+/* Tasks that find their gres on node k, whatever its CPUs; UINT32_MAX: any number. */
+uint32_t step_gres_tasks(const struct step_req *q, uint32_t k);
 /* Of the nodes that may be used leave those that have what is asked for the whole step, and as
  * few as will do; all where they have not. */
 void step_gres_nodes(struct step_req *q);

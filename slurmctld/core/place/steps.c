@@ -657,6 +657,22 @@ static void slots_limit(uint32_t *slots, const struct step *s, uint32_t per_node
 		slots[i] = slots[i] < most ? slots[i] : (uint32_t)most;
 }
 
+/* Tasks that overcommit are laid out by CPUs, too.  Where that gives a node more than it has gres for, and the gres of all
+ * nodes are enough, these become the slots.  False: the layout stays. */
+static bool slots_by_gres(const struct step_req *q, const struct step *s, const uint32_t *share, const uint32_t *order,
+			  const uint16_t *tasks, uint32_t *slots)
+{
+	uint64_t room = 0;
+	bool lacks = false;
+
+	for (uint32_t i = 0; i < s->node_count; i++) {
+		slots[i] = step_gres_tasks(q, share[order[i]]);
+		room += slots[i];
+		lacks |= slots[i] < tasks[i];
+	}
+	return lacks && room >= s->num_tasks;
+}
+
 static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t *share)
 {
 	uint32_t *slots = arena_zalloc(q->mem, (out->node_count + 1) * sizeof(*slots)), **tids;
@@ -665,6 +681,7 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	uint16_t per_core = requirements_set16(q->msg->ntasks_per_core) ? q->msg->ntasks_per_core :
 		q->job->rare->ntasks_per_core;
 	bool is_plane = (out->task_dist & DIST_NODE_MASK) == DIST_PLANE;
+	bool pack = q->c->conf->selecttypeparameters & CONF_SELECT_PACK_NODES;
 	const uint32_t *order = step_node_order(q, share, out->node_count, (out->task_dist & DIST_NODE_MASK) == DIST_BLOCK);
 	uint16_t *tasks = arena_alloc(q->mem, (out->node_count + 1) * sizeof(*tasks));
 
@@ -681,9 +698,9 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	}
 	if (plane && !is_plane)         /* with other distributions the plane is ntasks-per-node */
 		slots_limit(slots, out, plane, q->cpt);
-	layout_count(out->task_dist, plane,
-		     q->c->conf->selecttypeparameters & CONF_SELECT_PACK_NODES,
-		     out->node_count, slots, out->num_tasks, tasks);
+	layout_count(out->task_dist, plane, pack, out->node_count, slots, out->num_tasks, tasks);
+	if (q->overcommit && slots_by_gres(q, out, share, order, tasks, slots))
+		layout_count(out->task_dist, plane, pack, out->node_count, slots, out->num_tasks, tasks);
 	tids = arena_alloc(q->mem, (out->node_count + 1) * sizeof(*tids));
 	step_layout_tasks(out->task_dist, (uint16_t)plane, out->node_count, tasks, out->num_tasks, tids, q->mem);
 	for (uint32_t i = 0; i < out->node_count; i++) {
