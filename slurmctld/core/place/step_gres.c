@@ -9,6 +9,7 @@
 #include "slurmctld/core/place/node_view.h"
 #include "slurmctld/core/place/step_i.h"
 #include "slurmctld/core/place/steps.h"
+#include "wire/frame.h"
 #include "wire/proto/step.h"
 
 static bool counted(const struct gres_need *g)
@@ -112,10 +113,10 @@ static enum err read_need(struct step_req *q, const char *text, size_t at, struc
 	return e;
 }
 
-/* Units of all GPUs together that the step asks for, as far as its numbers are known. */
-static uint64_t gpus_asked(const struct step_req *q)
+/* Units of all GPUs together that the step asks for on so many nodes, as far as its numbers are known. */
+static uint64_t gpus_asked_on(const struct step_req *q, uint64_t nodes)
 {
-	uint64_t sum = 0, nodes = q->min_nodes == INFINITE ? q->n : q->min_nodes;
+	uint64_t sum = 0;
 
 	for (uint32_t t = 0; q->gres && t < q->c->gres_type_count; t++) {
 		const struct gres_need *g = &q->gres[t];
@@ -128,11 +129,25 @@ static uint64_t gpus_asked(const struct step_req *q)
 	return sum;
 }
 
+static uint64_t gpus_asked(const struct step_req *q)
+{
+	return gpus_asked_on(q, q->min_nodes == INFINITE ? q->n : q->min_nodes);
+}
+
+/* The GPUs that bring tasks.  A job with more nodes than the lower end of its range lacks the CPUs for those of all its
+ * nodes.  22.05 counts the GPUs of one node, so the steps of its jobs run all the same. */
+static uint64_t gpus_with_tasks(const struct step_req *q)
+{
+	bool old = !wire_version_in(wire_version_nearest(q->job->start_protocol), SINCE(23_02));
+
+	return old && q->n > q->job->min_nodes ? gpus_asked_on(q, 1) : gpus_asked(q);
+}
+
 /* --ntasks-per-gpu: as many tasks as the GPUs have, or GPUs for the tasks. */
 static enum err tasks_by_gpu(struct step_req *q)
 {
 	uint32_t per = q->msg->ntasks_per_tres, bare = UINT32_MAX;
-	uint64_t gpus = gpus_asked(q);
+	uint64_t gpus = gpus_with_tasks(q);
 
 	if (!per || per == NO_VAL16)
 		return E_OK;
