@@ -986,6 +986,8 @@ BETTER: tuple[Better, ...] = (
            r"root# scontrol update partitionname=\1 \2=", "without a database ours takes any name, as 24.11 does"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task)(?=.* -n[357] ).*--ntasks-per-node=[24]", "Requested node configuration is not available", r"\1",
            "with GPUs for each task the last node may not have fewer tasks on stock"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*--spread-job)(?=.*--gpus-per-task).*--ntasks-per-node=[2-9]", "Requested nodes are busy", r"\1",
+           "stock never starts a job that is spread and has GPUs for several tasks a node"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus=a100:1,v100:1)(?=.* -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks need"),
     Better(ANY, r"sbatch -J (\w+) (?=.*-w a2 ).*-C '\[ib\*1&big\*1\]'", "Requested node configuration is not available", r"\1",

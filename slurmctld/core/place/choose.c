@@ -464,6 +464,17 @@ static bool spread_leaves_tasks(const struct attempt *a)
 	return false;
 }
 
+/* srun starts --ntasks-per-node on each node that it gets, and the job has gres for the tasks of its least nodes alone. */
+static bool spread_lacks_gres(const struct attempt *a)
+{
+	const struct requirements *r = a->r;
+
+	for (uint32_t k = 0; a->of && !r->whole && !r->job->batch && k < a->of->count; k++)
+		if (a->of->need[k].task && r->tasks == r->tpn * r->min_nodes)
+			return true;
+	return false;
+}
+
 /* Over as many nodes as there are tasks, and evenly. */
 static void choose_spread(struct attempt *a)
 {
@@ -480,7 +491,7 @@ static void choose_spread(struct attempt *a)
 		nodes = r->want_nodes;
 	if (nodes < spread_nodes_of_gres(a))
 		nodes = spread_nodes_of_gres(a);
-	if (nodes < r->min_nodes)
+	if (nodes < r->min_nodes || spread_lacks_gres(a))
 		nodes = r->min_nodes;
 	if (nodes > r->max_nodes)
 		nodes = r->max_nodes;

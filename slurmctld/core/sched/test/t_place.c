@@ -222,6 +222,7 @@ static void check(const struct row *r)
 	enum err e;
 	char *t;
 
+	j->batch = true;
 	e = sched_possible(W.c, j, j->part, &why);
 	if (e) {
 		ok(refused_so(r->result, e), "%s: refused, %s", r->args, why.text);
