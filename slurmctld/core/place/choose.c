@@ -454,14 +454,19 @@ static uint32_t spread_nodes_of_gres(const struct attempt *a)
 	return nodes < a->c->node_count ? (uint32_t)nodes : a->c->node_count;
 }
 
+static bool gres_follow_tasks(const struct offers *of)
+{
+	for (uint32_t k = 0; of && k < of->count; k++)
+		if (of->need[k].task)
+			return true;
+	return false;
+}
+
 /* Under --ntasks-per-node a node gives the CPUs of that many tasks.  Must it leave a task to each later node, because
  * every task brings devices? */
 static bool spread_leaves_tasks(const struct attempt *a)
 {
-	for (uint32_t k = 0; a->of && a->r->tpn && a->r->tasks_set && k < a->of->count; k++)
-		if (a->of->need[k].task)
-			return true;
-	return false;
+	return a->r->tpn && a->r->tasks_set && gres_follow_tasks(a->of);
 }
 
 /* srun starts --ntasks-per-node on each node that it gets, and the job has gres for the tasks of its least nodes alone. */
@@ -469,10 +474,7 @@ static bool spread_lacks_gres(const struct attempt *a)
 {
 	const struct requirements *r = a->r;
 
-	for (uint32_t k = 0; a->of && !r->whole && !r->job->batch && k < a->of->count; k++)
-		if (a->of->need[k].task && r->tasks == r->tpn * r->min_nodes)
-			return true;
-	return false;
+	return !r->whole && !r->job->batch && r->tasks == r->tpn * r->min_nodes && gres_follow_tasks(a->of);
 }
 
 /* Over as many nodes as there are tasks, and evenly. */
@@ -625,14 +627,6 @@ static const struct bitset *choose_usable(struct attempt *a)
 		if (a->cand[i].cpus)
 			bitset_set(b, i);
 	return b;
-}
-
-static bool gres_follow_tasks(const struct offers *of)
-{
-	for (uint32_t k = 0; k < of->count; k++)
-		if (of->need[k].task)
-			return true;
-	return false;
 }
 
 static void gres_restart(struct attempt *a)
