@@ -3,9 +3,11 @@
 """A leader that has stood still and was replaced tells the accounting service nothing any more."""
 # own
 # once
-# takes 60
+# takes 100
+import contextlib
 import os
 import signal
+import sqlite3
 import sys
 import time
 
@@ -53,6 +55,43 @@ def wakes():
         same(record(c, j), told, "and has the job as that one told it")
 
 
+def external():
+    """The service of AccountingStorageExternalHost restarts while a leader stands still."""
+    if STOCK:
+        return skip("a leader that was replaced", "stock has none")
+    g = slgroup.Group(2, members=3, **sldbd.ACCT, AccountingStoragePort="7829", AccountingStorageExternalHost=f"{ADDR['a']}:6819")
+    c = g.c
+    dbd = sldbd.Dbd(c, "ours")
+    c.install()
+    dbd.start_dbd()
+    g.start_engine()
+    g.found("slurmctld")
+    for n in g.names:
+        g.start(n)
+
+    def known():
+        with contextlib.closing(sqlite3.connect(c.path("log", "slurm_acct_db.sqlite"), timeout=30)) as db:
+            return [host for host, in db.execute("SELECT control_host FROM cluster")]
+    ok(g.wait_leader() and g.wait_answer(), "a controller leads")
+    for turn in range(3):
+        ok(g.wait_copies(), "the other has the state")
+        old = g.leader()
+        pid = c.pid(old)
+        os.kill(pid, signal.SIGSTOP)
+        try:
+            c.kill("slurmdbd")
+            dbd.start_dbd()
+            host = ADDR[slcluster.CTLDS[g.wait_leader(but=old)]]
+            ok(wait_for(lambda: known() == [host], 30, .3), "the new leader registers")
+            time.sleep(5)
+        finally:
+            os.kill(pid, signal.SIGCONT)
+        ok(g.wait_follower(old), "the old one follows")
+        time.sleep(1)
+        same(known(), [host], f"the external service still knows the new leader ({turn})")
+    c.stop()
+
+
 def registered(c):
     return run("sacctmgr -nP show cluster format=controlhost", c=c).out.strip()
 
@@ -61,4 +100,4 @@ def record(c, j):
     return run(f"sacct -nPX -j {j} -o state,start,nodelist", c=c).out.strip()
 
 
-main(wakes)
+main(wakes, external)

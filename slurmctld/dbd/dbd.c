@@ -917,7 +917,7 @@ struct dbd *dbd_new(struct ctld *c)
 	e = thread_start(&d->thread, "ctld-dbd", dbd_main, d);
 	if (e)
 		log_fatal("cannot start a thread: %s", strerror(e));
-	d->external = external_start(c->conf, c->auth_global);
+	d->external = external_start(c->conf, c->auth_global, c->replicate ? &c->replicate->fence : NULL);
 	return d;
 }
 

@@ -29,6 +29,7 @@ struct foreign_service {
 struct external {
 	struct conf *conf;
 	struct auth *auth;
+	struct fence *fence;    /* NULL: no other controller takes the lead unasked */
 	struct arena mem;
 	struct foreign_service *first;
 	pthread_t thread;
@@ -38,6 +39,12 @@ struct external {
 static bool readable(int fd, int ms)
 {
 	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, ms) > 0;
+}
+
+/* A leader that was replaced would take the new one's place at the service, and leave that place empty as it ends. */
+static bool may_register(const struct external *x)
+{
+	return !x->fence || (!fence_doubt(x->fence, fence_now()) && !fence_silence(x->fence, fence_now()));
 }
 
 static enum err introduce(const struct external *x, struct foreign_service *s, struct err_text *why)
@@ -52,6 +59,8 @@ static enum err introduce(const struct external *x, struct foreign_service *s, s
 
 	if (e)
 		return e;
+	if (!may_register(x))
+		return err_set(why, E_FAIL, "another controller may lead by now");
 	dbd_conn_registration(x->conf, &m);
 	m.flags |= CLUSTER_FLAG_EXTERNAL;
 	s->conn.answer_ms = PATIENCE_MS;
@@ -95,7 +104,7 @@ static void *external_main(void *arg)
 	return NULL;
 }
 
-struct external *external_start(struct conf *conf, struct auth *auth)
+struct external *external_start(struct conf *conf, struct auth *auth, struct fence *fence)
 {
 	struct external *x;
 	char *rest = NULL;
@@ -105,6 +114,7 @@ struct external *external_start(struct conf *conf, struct auth *auth)
 	x = mem_zalloc(sizeof *x);
 	x->conf = conf_ref(conf);
 	x->auth = auth;
+	x->fence = fence;
 	for (char *w = strtok_r(arena_strdup(&x->mem, conf->accountingstorageexternalhost), ",", &rest); w; w = strtok_r(NULL, ",", &rest)) {
 		struct foreign_service *s = arena_zalloc(&x->mem, sizeof *s);
 

@@ -7,11 +7,13 @@
 
 #include "auth/auth.h"
 #include "conf/conf.h"
+#include "slurmctld/engine/fence.h"
 
 struct external;
 
-/* Registers, in a thread, and does so again whenever a connection has broken.  NULL: conf names no such service. */
-struct external *external_start(struct conf *conf, struct auth *auth);
+/* Registers, in a thread, and does so again whenever a connection has broken.  NULL: conf names no such service.
+ * With a fence, which may be NULL, it does that only while this controller is sure to lead. */
+struct external *external_start(struct conf *conf, struct auth *auth, struct fence *fence);
 /* The services forget our address as the connections close.  NULL is a no-op. */
 void external_stop(struct external *x);
 

@@ -17,7 +17,7 @@
 
 struct fence {
 	_Atomic int64_t quiet_until, open_until;        /* fence_now's */
-	_Atomic int64_t silent_since;   /* the engine answers the journal no more; 0: it does */
+	_Atomic int64_t silent_since;   /* the engine answers the journal no more, or names another; 0: it does */
 	_Atomic int64_t pulse;          /* when this process was last seen to run */
 	_Atomic int64_t stood, woke;    /* the beginning and end of its last standstill */
 };
