@@ -23,13 +23,16 @@
 #include "daemon/process.h"
 #include "daemon/program.h"
 #include "daemon/thread_ids.h"
+#include "slurmctld/engine/replicate.h"
 #include "slurmctld/journal/commit.h"
+#include "slurmctld/journal/journal.h"
 #include "wire/base/log.h"
 #include "wire/base/people.h"
 
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
 /* At our end, for records of JobCompLoc, mail and programs whose file (SLURM_RESUME_FILE) goes with us. */
 #define END_WAIT_USEC 5000000
+#define FENCE_USEC 5000                 /* between two looks whether an entry was accepted */
 /* Threads: one for each enum run_kind, and some for the triggers of users, by their uids. */
 #define USER_THREADS 4
 #define THREADS (RUN_KINDS + USER_THREADS)
@@ -79,6 +82,8 @@ struct programs {
 	struct ctld *ctld;
 	struct program *first;          /* running */
 	struct lane lane[LANES];
+	struct program *held, **held_last;      /* wait for the fence, in their order */
+	struct watch fence_timer;
 	struct pool *thread[THREADS];   /* NULL until it is needed */
 	struct program *queued;         /* the thread has not answered for them */
 	struct early { pid_t pid; int status; } *early;         /* ends of children whose pids are not known yet */
@@ -415,6 +420,39 @@ static void programs_queue(struct programs *p, struct program *k)
 	}
 }
 
+/* These act on nodes and jobs, which a new leader may use otherwise by now.  Mail and records stay true. */
+static bool is_order(const struct program *k)
+{
+	return k->kind == RUN_POWER || k->kind == RUN_PROLOG || k->kind == RUN_EPILOG;
+}
+
+/* Start all that were held, unless another controller leads. */
+static void held_release(struct programs *p)
+{
+	for (struct program *k; (k = p->held);) {
+		p->held = k->next;
+		if (p->ctld->lost)
+			program_free(k);
+		else
+			programs_submit(p, k);
+	}
+	p->held_last = &p->held;
+}
+
+/* Orders are started only shortly after the engine has accepted an entry, as messages to nodes leave (engine/fence.h). */
+static void on_fence(void *arg, short what)
+{
+	struct programs *p = arg;
+
+	(void)what;
+	if (fence_now() < atomic_load(&p->ctld->replicate->fence.open_until)) {
+		held_release(p);
+		return;
+	}
+	journal_touch(p->ctld->journal);
+	watch_wait(&p->fence_timer, 0, FENCE_USEC);
+}
+
 void programs_start(struct programs *p, const struct effect *e)
 {
 	struct program *k;
@@ -446,11 +484,20 @@ void programs_start(struct programs *p, const struct effect *e)
 	k->file = arena_strdup(&k->mem, e->file);
 	k->file_var = arena_strdup(&k->mem, e->file_var);
 	watch_init(&k->timer, p->ctld->loop, -1, on_timeout, k);
-	programs_queue(p, k);
+	if (!p->ctld->replicate || !is_order(k)) {
+		programs_queue(p, k);
+		return;
+	}
+	*p->held_last = k;
+	p->held_last = &k->next;
+	on_fence(p, 0);
 }
 
 void programs_kill(struct programs *p, uint32_t job_id)
 {
+	for (struct program *k = p->held; k; k = k->next)
+		if (k->job_id == job_id && k->kind == RUN_PROLOG)
+			program_kill(k);
 	for (struct program *k = p->queued; k; k = k->next)
 		if (k->job_id == job_id && k->kind == RUN_PROLOG)
 			program_kill(k);
@@ -498,6 +545,8 @@ struct programs *programs_new(struct ctld *c)
 	struct programs *p = mem_zalloc(sizeof *p);
 
 	p->ctld = c;
+	p->held_last = &p->held;
+	watch_init(&p->fence_timer, c->loop, -1, on_fence, p);
 	for (size_t i = 0; i < LANES; i++)
 		p->lane[i] = (struct lane){ .is = &lane_kinds[i], .last = &p->lane[i].first };
 	return p;
@@ -572,6 +621,8 @@ void programs_stop(struct programs *p)
 
 	if (!p)
 		return;
+	watch_stop(&p->fence_timer);
+	held_release(p);
 	for (struct program **at = &p->queued; *at;)
 		if (start_await(*at, until))
 			at = &(*at)->next;
