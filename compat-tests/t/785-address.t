@@ -5,6 +5,7 @@
 import os
 import signal
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slcluster  # noqa: E402
@@ -39,4 +40,23 @@ def moves() -> None:
     ok(wait_for(lambda: g.has_address(host), 60) and submits(g), "it moves back when the other ends", g.log(leader))
 
 
-main(moves)
+def in_order() -> None:
+    """A controller that begins as a follower and leads at once: the program that leaves the address is the slower one."""
+    if STOCK:
+        return skip("an address that moves", "stock has no controllers without a shared disk")
+    g = Moving()
+    off = g.c.path("sbin", "address-off")
+    with open(off, "r+") as f:
+        text = f.read().replace("\n", "\nsleep 2\n", 1)
+        f.seek(0)
+        f.write(text)
+    g.start_engine()
+    g.found("slurmctld")
+    g.start("slurmctld")
+    ok(g.wait_leader(), "a controller leads")
+    time.sleep(4)
+    ok(wait_for(lambda: g.has_address("a"), 10), "it has the address when both programs have ended", g.log("slurmctld"))
+    g.c.stop()
+
+
+main(moves, in_order)

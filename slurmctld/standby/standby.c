@@ -26,6 +26,7 @@
 #define ASK_AGAIN_SEC 10        /* for control, while it is not given */
 #define CONTROL_SEC 30          /* the others write their state first */
 #define SAY_AGAIN_SEC 60
+#define PROG_SEC 30             /* so long after its start a program keeps the next one waiting */
 #define BEAT_MAX_SEC 30
 /* "Unable to takeover, heartbeat file is missing"; another word before 23.11 */
 #define NO_HEARTBEAT ((enum err)2041)
@@ -73,6 +74,8 @@ uint32_t standby_index(const struct conf *conf)
 
 pid_t standby_run_prog(const struct conf *conf, bool on)
 {
+	static pid_t last;
+	static int64_t last_until;
 	const char *path = on ? conf->slurmctldprimaryonprog : conf->slurmctldprimaryoffprog;
 	const char *type = on ? "SlurmctldPrimaryOnProg" : "SlurmctldPrimaryOffProg";
 	pid_t pid;
@@ -84,12 +87,17 @@ pid_t standby_run_prog(const struct conf *conf, bool on)
 		log_error("Invalid %s: %s: %m", type, path);
 		return 0;
 	}
+	/* One undoes what the other does: an address would be left after it was taken. */
+	if (clock_mono_usec() < last_until)
+		program_await(last, last_until);
 	e = program_start(path, NULL, &pid);
+	last = e ? 0 : pid;
+	last_until = clock_mono_usec() + PROG_SEC * INT64_C(1000000);
 	if (e)
 		log_error("%s: %s: %s", type, path, strerror(e));
 	else
 		log_info("%s started: %s pid=%d", type, path, (int)pid);
-	return e ? 0 : pid;
+	return last;
 }
 
 /* ---- taking control ---------------------------------------------------- */
