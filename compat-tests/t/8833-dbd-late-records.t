@@ -3,7 +3,7 @@
 """The accounting service is busy or away, so that the controller's records come late or twice."""
 # own
 # once
-# takes 70
+# takes 90
 import os
 import shutil
 import signal
@@ -115,6 +115,28 @@ def nodes_missed():
     c.stop()
 
 
+def open_events(c):
+    rows = [x.split("|") for x in run("sacctmgr -nP show event All_Time format=nodename,end", c=c).out.splitlines()]
+    return sorted(name for name, end in rows if name and end == "Unknown")
+
+
+def came_and_went():
+    """A node is created and deleted while the accounting service is away."""
+    if STOCK:
+        return skip("a node that came and went", "stock keeps its event open")
+    c, dbd = site(MaxNodeCount="20")
+    all_sent(c)
+    c.kill("slurmdbd")
+    check("scontrol create nodename=d1 cpus=4 state=cloud", c=c)
+    time.sleep(1.1)
+    check("scontrol delete nodename=d1", c=c)
+    dbd.start_dbd()
+    dbd.wait()
+    all_sent(c)
+    same(open_events(c), [], "the node is not down for ever")
+    c.stop()
+
+
 def hours_counted_again():
     """Records that have waited for the accounting service change hours that it has counted at its start."""
     if STOCK:
@@ -173,4 +195,4 @@ def answer_lost():
     c.stop()
 
 
-main(comes_again, told_twice, nodes_missed, hours_counted_again, answer_lost)
+main(comes_again, told_twice, nodes_missed, came_and_went, hours_counted_again, answer_lost)

@@ -10,6 +10,7 @@
 #include "slurmctld/core/place/modes.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/node_names.h"
+#include "slurmctld/core/state/record.h"
 #include "slurmctld/core/state/resv.h"
 
 /* ---- before: work that cannot go on ------------------------------------ */
@@ -72,6 +73,7 @@ static void node_retire(struct core *c, struct node *n, struct conf *old)
 	if (!n->keep) {
 		n->keep = conf_ref(old);
 		core_row_gone(c, TAB_NODE, name_key(n->name));
+		record_node_gone(c, n);
 	}
 	n->resume_after = n->ask_at = n->last_busy = n->power_time = n->reboot_time = n->slurmd_start_time = n->boot_time = 0;
 	n->leaving = false;

@@ -779,6 +779,21 @@ void record_node(struct core *c, const struct node *n)
 	arena_reset(&c->record_mem);
 }
 
+void record_node_gone(struct core *c, struct node *n)
+{
+	struct dbd_node_state m;
+
+	if (!c->records || !n->record_lost)
+		return;
+	n->record_lost = false;
+	wire_init(&dbd_node_state_desc, &m);
+	m.hostlist = n->name;
+	m.new_state = DBD_NODE_UP;
+	m.event_time = c->now;
+	record_put(c, DBD_NODE_STATE, &m);
+	arena_reset(&c->record_mem);
+}
+
 /* ---- all --------------------------------------------------------------- */
 
 void record_nodes(struct core *c, bool those_up_too)

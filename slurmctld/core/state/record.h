@@ -60,6 +60,8 @@ void record_own_steps_over(struct core *c, struct job *j);
 
 /* The node can no longer be used, or can again, or has another size. */
 void record_node(struct core *c, const struct node *n);
+/* The node is configured no more, and so it is not down any longer. */
+void record_node_gone(struct core *c, struct node *n);
 /* Tell the accounts a node's InstanceId and InstanceType, if it has one of them. */
 void record_instance(struct core *c, const struct node *n);
 
