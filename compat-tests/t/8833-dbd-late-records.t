@@ -123,7 +123,7 @@ def open_events(c):
 def came_and_went():
     """A node is created and deleted while the accounting service is away."""
     if STOCK:
-        return skip("a node that came and went", "stock keeps its event open")
+        return skip("a node that came and went", "the test runs our slurmdbd")
     c, dbd = site(MaxNodeCount="20")
     all_sent(c)
     c.kill("slurmdbd")
@@ -134,6 +134,28 @@ def came_and_went():
     dbd.wait()
     all_sent(c)
     same(open_events(c), [], "the node is not down for ever")
+    c.stop()
+
+
+def nodes_wanted_in_vain():
+    """The answer with which the accounting service asks for all nodes is lost."""
+    if STOCK:
+        return skip("an answer that is lost", "the test runs our slurmdbd")
+    c, _ = site(MaxNodeCount="20")
+    check("scontrol update nodename=c2 state=down reason=broken", c=c)
+    ok(wait_for(lambda: open_events(c) == ["c2"], 30, .3), "a node is down")
+    time.sleep(1.1)
+    pid = c.pid("slurmdbd")
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        check("scontrol create nodename=z1 cpus=4 state=cloud", c=c)
+        time.sleep(1)
+        c.kill("slurmctld", signal.SIGKILL)
+    finally:
+        os.kill(pid, signal.SIGCONT)
+    ok(wait_for(lambda: "z1" in run("sacctmgr -nP show event All_Time format=clusternodes", c=c).out, 15, .3), "the cluster has grown")
+    c.start_ctld()
+    ok(wait_for(lambda: "c2" in open_events(c), 15, .3), "the node is still down", open_events(c))
     c.stop()
 
 
@@ -195,4 +217,4 @@ def answer_lost():
     c.stop()
 
 
-main(comes_again, told_twice, nodes_missed, came_and_went, hours_counted_again, answer_lost)
+main(comes_again, told_twice, nodes_missed, came_and_went, nodes_wanted_in_vain, hours_counted_again, answer_lost)

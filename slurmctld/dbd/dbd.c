@@ -91,8 +91,10 @@ static void ask_for_all(struct dbd *d, bool everything);
 
 static enum err rc_judge(struct dbd *d, uint16_t type, uint32_t rc, const char *comment)
 {
-	if (rc == RC_FIRST_REG || rc == RC_CHANGED || rc == RC_CHANGED + 1)
+	if (rc == RC_FIRST_REG || rc == RC_CHANGED || rc == RC_CHANGED + 1) {
+		log_info("slurmdbd wants to be told of %s", rc == RC_FIRST_REG ? "all jobs and nodes" : "all nodes");
 		ask_for_all(d, rc == RC_FIRST_REG);
+	}
 	if (!rc || rc & RC_CLUSTER_ID || rc == RC_FIRST_REG || rc == RC_CHANGED ||
 	    rc == RC_CHANGED + 1)
 		return E_OK;
@@ -166,6 +168,10 @@ static enum err send_tres(struct dbd *d, struct dbd_conn *k, struct err_text *wh
 	free((char *)(uintptr_t)m.cluster_nodes);
 	free((char *)(uintptr_t)text);
 	arena_fini(&mem);
+	/* A change ends the events of all nodes, and only one answer says so.  It may have gone to the controller before us. */
+	if (!e && !d->nodes_told)
+		ask_for_all(d, false);
+	d->nodes_told = !e;
 	if (!e)
 		d->tres_sent = gen;
 	return e;
@@ -194,7 +200,7 @@ static void ask_for_all(struct dbd *d, bool everything)
 {
 	struct all_work *a = mem_zalloc(sizeof *a);
 
-	log_info("slurmdbd wants to be told of %s", everything ? "all jobs and nodes" : "all nodes");
+	d->nodes_told = true;
 	a->work.done = all_done;
 	a->dbd = d;
 	a->everything = everything;

@@ -48,6 +48,7 @@ struct dbd {
 	struct conf *conf;              /* the thread's own reference */
 	/* the thread's: */
 	unsigned tres_sent;
+	bool nodes_told;                /* no answer that asks for all nodes can have been lost */
 	int64_t read_usec;              /* what reading the accounts took last */
 	enum wire_version version;
 	bool complained;
