@@ -62,6 +62,16 @@ static void shape_take(struct job *j, const struct gres_shape *s)
 		j->min_cpus = (uint32_t)of_tasks;
 }
 
+/* An update of gres counts anew the CPUs of a job that has named those of a task: an earlier CPUsPerTask may have left it too many. */
+static void cpus_follow_tasks(const struct job *j, struct gres_shape *s)
+{
+	uint64_t cpus = (uint64_t)s->num_tasks * value_or16(s->cpus_per_task, 1);
+	bool named = j->cpus_per_task > 1 || j->bitflags & JOB_CPUS_SET;
+
+	if (named && !s->min_cpus && s->num_tasks >= s->min_nodes && j->rare->overcommit != 1 && cpus < NO_VAL)
+		s->min_cpus = (uint32_t)cpus;
+}
+
 /* Units of each type that a text names; heap. */
 static uint64_t *units_of(const struct core *c, const char *text)
 {
@@ -191,6 +201,8 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 		free(sum);
 		return rc;
 	}
+	if (update_asks_gres(d))
+		cpus_follow_tasks(j, &s);
 	shape_take(j, &s);
 	if (j->min_cpus != cpus)
 		update_note_who(j, k, JOB_LIFT_CPUS);
