@@ -524,6 +524,36 @@ static enum err heed_refusal(const struct core *c, const struct sched_group *g, 
 	return g->refused_gen == c->placer->holders_gen ? E_ACCOUNTING_POLICY : err;
 }
 
+static bool no_node_suits(const struct core *c, const struct requirements *r)
+{
+	bitset_foreach(i, r->cand) {
+		bool has_features = !r->alt_count;
+
+		for (uint32_t a = 0; a < r->alt_count && !has_features; a++)
+			has_features = bitset_test(r->alt[a], i);
+		if (has_features && !node_lacks(r->job, c->node[i]))
+			return false;
+	}
+	return true;
+}
+
+/* The group waits for licenses.  Is no node as it wants them anyway?  Asked once until nodes change. */
+static bool waits_in_vain(struct core *c, struct sched_group *g, struct err_text *desc)
+{
+	const struct job *j = group_head(g)->job;
+	struct requirements r;
+	bool by_device;
+
+	if (g->fits_gen == c->sched->node_gen || g->queue->part_all != 1 || job_str(j, JS_RESERVATION))
+		return false;
+	placer_reset(c);
+	if (request_build(c, j, g->queue->part[0], &r, desc) ||
+	    (no_node_suits(c, &r) && !sched_unavailable(c, &r, false, NULL, &by_device) && fit_is_hopeless(c, &r)))
+		return true;
+	g->fits_gen = c->sched->node_gen;
+	return false;
+}
+
 /* Try the best job of a group.  True: it has left that, as a rule because it started. */
 static bool main_try(struct core *c, const struct sched_ops *ops, struct effects *out,
 		     struct sched_group *g)
@@ -549,6 +579,8 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	if (err == E_OK || !group_of_job(j))
 		return true;
 	err = heed_refusal(c, group_of_job(j), err, &t);
+	if (t.reason == WAIT_LICENSES && waits_in_vain(c, group_of_job(j), &desc))
+		t.reason = FAIL_BAD_CONSTRAINTS;
 	if (t.reason == WAIT_RESOURCES && is_behind(c, q, j))
 		note_head(c, ops, j->queued, WAIT_PRIORITY, NULL, false);
 	else
