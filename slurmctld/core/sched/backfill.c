@@ -24,6 +24,7 @@
 #define PREEMPTS_MAX  32        /* jobs for which others may have to go, in one round */
 #define MOVES_MAX     2         /* jobs for which the promises may move, in one round */
 #define MOVE_LOOKS    8         /* jobs without a promise for which a move is considered, in one round */
+#define IMMINENT_MAX  4         /* jobs of a partition that only wait for cleaning and leave the next one first, in one round */
 #define ESTIMATE_USEC 5000000   /* between rounds on a full cluster */
 
 static struct backfill *bf_get(struct sched *s)
@@ -169,11 +170,20 @@ static void promise_note(struct core *c, struct backfill *b, const struct sched_
 	free(nodes);
 }
 
+/* A job that only waits for nodes to be cleaned has as good as started, and the next one is the first.  Else jobs that end
+ * together would lose the node that is clean first to somebody behind that one.  With preemption the next one has others give way
+ * instead. */
 static void parts_count(const struct core *c, struct backfill *b, const struct part_queue *q,
-			const struct job *j)
+			const struct job *j, int64_t start)
 {
-	for (uint32_t i = 0; i < q->part_count && !job_str(j, JS_RESERVATION); i++)
-		b->of_part[q->part[i]->index].promised += gives_place(c, q, j, i);
+	bool imminent = start <= c->now + 1 && !preempt_enabled(c);
+
+	for (uint32_t i = 0; i < q->part_count && !job_str(j, JS_RESERVATION); i++) {
+		struct part_round *own = &b->of_part[q->part[i]->index];
+
+		if (gives_place(c, q, j, i) && (!imminent || own->imminent++ >= IMMINENT_MAX))
+			own->promised++;
+	}
 }
 
 static void attempt_count(struct backfill *b, const struct part_queue *q, const struct job *j)
@@ -350,7 +360,7 @@ static enum outcome bf_try_het(struct core *c, struct backfill *b, const struct 
 	for (uint32_t i = 0; i < h.count; i++)
 		promise_note(c, b, ops, h.job[i], &key, &h.pl[i], start,
 			     plan_limit_sec(c, h.job[i], h.pl[i].part));
-	parts_count(c, b, q, e->job);
+	parts_count(c, b, q, e->job, start);
 	return BF_PROMISED;
 }
 
@@ -452,7 +462,7 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	if (!preempt_enabled(c) && !b->plan.refused)    /* else somebody may give way to the next of its kind, or no limit stops that */
 		misses_add(c, &b->misses, e->group, j);
 	promise_note(c, b, ops, j, &e->tree.key, &a.place, a.start, a.limit_sec);
-	parts_count(c, b, q, j);
+	parts_count(c, b, q, j, a.start);
 	/* the other tasks of an array are behind the first */
 	return j->array && make_room(c, b, ops, out, e) == BF_STARTED ? BF_STARTED : BF_PROMISED;
 }
@@ -788,7 +798,7 @@ static void qos_visit_step(struct core *c, struct backfill *b, const struct sche
 			promise_void(c);
 	} else {
 		promise_note(c, b, ops, v->job, &v->key, &a.place, a.start, a.limit_sec);
-		parts_count(c, b, &v->queue, v->job);
+		parts_count(c, b, &v->queue, v->job, a.start);
 	}
 }
 

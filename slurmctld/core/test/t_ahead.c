@@ -50,6 +50,30 @@ static void before_suspending(void)
 	world_end(&W);
 }
 
+/* Two jobs end together, and the node of one is clean first. */
+static void behind_one_about_to_start(void)
+{
+	uint32_t slow, quick, first, second, behind;
+
+	world_begin(&W, SITE "SelectTypeParameters=CR_Core_Memory\nNodeName=n[1-4] CPUs=4 RealMemory=1000\nPartitionName=all Nodes=ALL\n");
+	register_all(&W);
+	slow = put(asking("all", 12, 100, 30));
+	quick = put(asking("all", 4, 100, 30));
+	first = put(asking("all", 8, 100, 60));
+	second = put(asking("all", 8, 100, 60));
+	behind = put(asking("all", 1, 100, 60));
+	batch_complete(&W, slow, 0);
+	batch_complete(&W, quick, 0);
+	clean(&W, quick);
+	tick(&W, 6);
+	sched(&W);
+	ok(state_of(&W, behind) == JOB_PENDING, "the second job is not passed while the first only waits for clean nodes");
+	clean(&W, slow);
+	sched(&W);
+	ok(state_of(&W, first) == JOB_RUNNING && state_of(&W, second) == JOB_RUNNING, "both start when these are clean");
+	world_end(&W);
+}
+
 static void whole_sockets(void)
 {
 	struct job_desc_msg *d;
@@ -204,6 +228,7 @@ int main(void)
 	other_partition_has_room();
 	each_by_its_priority();
 	before_suspending();
+	behind_one_about_to_start();
 	whole_sockets();
 	return tap_done();
 }
