@@ -598,6 +598,7 @@ TABLE: tuple[Known, ...] = (
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
+    Known(ANY, PARTS, r"^job \S+ Partition$", r"\w+", r"\w+", "the same where referee.fails_when_idle() has cancelled it", "CANCELLED UNPLACED"),
     Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", r"\S+", r"\S+",
           "the same of a job without a time limit: the longest of a partition where it has no default", "PENDING|UNPLACED"),
     Known(ANY, r"sbatch(?!.* (-t|--time)).* -p \w+,", r"^job \S+ TimeLimit$", "365-00:00:00", r"UNLIMITED|[\d:-]+",
@@ -636,6 +637,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* :", r"^sacct \S+ \S+\+0$", "", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "the same"),
     Known(ANY, "release |^set ", r"^sacct ", "", r"\S+_\[\S*%\d+\]\|\S+\|(PENDING|CANCELLED by \d+)\|.*",
           "tasks that wait for their throttle are no longer eligible on stock after a release or a reconfigure, and sacct leaves them out"),
+    Known(ANY, GPUS_UPDATED, r"^sacct \S+ \S+_\[", "", r"\S+_\[\S*%\d+\]\|\S+\|(PENDING|CANCELLED by \d+)\|.*", "when a throttle lets the next "
+          "task go, stock tells the accounts before it has dropped that reason: the tasks stay ineligible there until one starts, and sacct leaves them out"),
     Known(ANY, r"jobid=\S+ NumNodes=", "^command err$", "Job is no longer pending execution.*", "Requested operation not supported.*",
           "a running job can have neither more nodes nor the tasks that would come with them: either is told"),
     Known(ANY, "delete user", "^command err$", ".*can not remove the default account.*", r".*Job\(s\) active.*",
@@ -813,7 +816,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "(?i)allow(accounts|groups)=", r"^job \S+ Reason$", f"Resources|Priority|{KEPT}", r"AccountNotAllowed|uid_\S+",
           "its account or group may not use the partition any more: stock goes on telling what it found before"),
     Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ Reason$", "PartitionTimeLimit", "QOSMaxWallDurationPerJobLimit", TWO),
-    Known(ANY, r" -a \S+%", r"^job j\d+ Reason$", "JobArrayTaskLimit", "Priority", "a task has ended, and stock has not come as far as to the next", "BEHIND"),
+    Known(ANY, r" -a \S+%", r"^job j\d+(_\d+)? Reason$", "JobArrayTaskLimit", "Priority", "a task has ended, and stock has not come as far as to the next", "BEHIND"),
     Known(ANY, "TimeLimit=UNLIMITED", r"^sacct \S+ [^.]+$", r"(\S+\|){4}\d\d:\d\d:00\|.*", r"(\S+\|){4}UNLIMITED\|.*",
           "stock's accounts keep the time limit that was lifted"),
     Known(ANY, "update reservationname=", r"^reservation \S+ TRES$", r".*license/lic=0", r".*license/lic=[1-9]",
@@ -1443,6 +1446,19 @@ def overtakes(typed: list[str], stock: Seen, ours: Seen, found: Differences, key
         any(field == "Reason" and re.fullmatch(KEPT, why) and int(ours.get((name, START), "0")) for (name, field), why in stock.items())
 
 
+def passes_an_array(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """As passes(), where the job that is passed is an array: stock keeps nodes for each of its tasks, and shows only those of
+    the last.  The array is not the first of its partition, so ours promises it nothing; nobody else begins later here."""
+    job = key[0].split("_")[0]
+    if key[1] != "JobState" or found[key] not in (("PENDING", "RUNNING"), ("", "RUNNING")) or ours.get((key[0], SCHEDULER)) != "Backfill" or \
+            "Priority" not in (stock.get((key[0], "Reason")), stock.get((job, "Reason"))):
+        return False
+    arrays = {f"job {name}" for line in typed if " -a " in line for name in re.findall(r" -J (j\d+)", line)}
+    passed = {name for name in arrays if stock.get((name, "Reason")) == ours.get((name, "Reason")) == "Priority" and
+              stock.get((name, PLANNED)) and behind(stock, job, name)}
+    return bool(passed) and delays_nobody({k: v for k, v in stock.items() if k[0] not in passed}, ours, job)
+
+
 def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Stock's backfill has started a job that waits for its turn here, where ours keeps a promise to one ahead of it.
     That one is for several partitions, and stock plans it in its first, ours where it begins first; or it wants those
@@ -1475,6 +1491,24 @@ def passed_for_its_time(stock: Seen, ours: Seen, found: Differences, key: tuple[
     return stock[job, "TimeLimit"] != ours[job, "TimeLimit"] == stock.get((f"partition {ours[job, 'Partition']}", "MaxTime")) and \
         any((field, states) == ("JobState", ("RUNNING", "PENDING")) and stock.get((name, SCHEDULER)) == "Main" and behind(stock, name, job)
             for (name, field), states in found.items())
+
+
+def takes_memory_of_component(typed: list[str], stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """One side has started a job on a node that lacks the memory for it on the other, by no more than components hold there
+    in excess: stock has given these the default memory of another of their partitions (LAST)."""
+    if key[1] not in ("JobState", "NodeList"):
+        return False
+    several = {f"job {job}" for line in typed if re.search(SEVERAL, line) for job in re.findall(r" -J (j\d+)", line)}
+
+    def lacks(one: Seen, other: Seen, node: str) -> bool:
+        mem, free = f"on {node} Mem", int(other[f"node {node}", "RealMemory"]) - int(other[f"node {node}", "AllocMem"])
+        excess = sum(int(other.get((name, field), mb)) - int(mb) for (name, field), mb in one.items()
+                     if field == mem and name.split("+")[0] in several and one[name, "JobState"] == "RUNNING")
+        free += sum(int(mb) for (name, field), mb in other.items()      # what its own components have taken instead
+                    if field == mem and name.split("+")[0] == key[0].split("+")[0] and other[name, "JobState"] == "RUNNING")
+        return free < int(one.get((key[0], mem), "0")) <= free + excess
+    return bool(several) and any(lacks(one, other, node) for one, other in ((stock, ours), (ours, stock)) if one.get((key[0], "JobState")) == "RUNNING"
+                                 for node in node_names(one[key[0], "NodeList"]) - node_names(other.get((key[0], "NodeList"), "")))
 
 
 def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
