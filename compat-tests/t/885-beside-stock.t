@@ -225,4 +225,23 @@ def beside():
         same(ours, stock, line)
 
 
-main(beside)
+def smaller():
+    """A job that has become smaller is updated: that belongs to the record of its new size."""
+    for release in ("22.05", STOCK_DBD):
+        if STOCK or not sldbd.available(release):
+            skip("an update after a change of size", "it takes our controller and a stock service")
+            continue
+        c = new_cluster(daemons="ours", conf=sldbd.ACCT, start=False, part_lines="PartitionName=all Default=YES Nodes=ALL\n")
+        sldbd.accounted(c, release)
+        jid = sbatch("-N2 -w c1,c3 -t 10 -J old -o /dev/null", wrap="sleep 100", c=c)
+        wait_state(jid, "RUNNING", 30, c)
+        run(f"scontrol update jobid={jid} nodelist=c1", c=c, cwd=shared("", c))
+        check(f"scontrol update jobid={jid} timelimit=20 jobname=new", c=c)
+        told = lambda: sorted(run("sacct -anDXP -E now+1hour -o state,jobname,timelimit,nodelist", c=c, rel=release).out.split())  # noqa: E731
+        want = ["RESIZING|old|00:10:00|c[1,3]", "RUNNING|new|00:20:00|c1"]
+        wait_for(lambda: told() == want, 15, .3)
+        same(told(), want, f"each size has its own record in the service of {release}")
+        c.stop()
+
+
+main(beside, smaller)

@@ -260,7 +260,8 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	/* these do not wait for room */
 	if (j->reason == WAIT_ARRAY_TASK_LIMIT || (job_is_pending(j) && resv_is_to_come(c, j)))
 		m->eligible_time = INFINITE;
-	m->submit_time = j->submit_time;
+	/* Only the first record of a new size has the time of submission: Slurm's service takes a later one with it for the old size's. */
+	m->submit_time = j->state & JOB_RESIZING ? j->submit_time : record_submit(j);
 	m->start_time = job_is_pending(j) ? 0 : j->run->resize_time ? j->run->resize_time : j->start_time;
 	m->job_state = j->state;
 	m->state_reason_prev = j->reason_prev;
