@@ -3,7 +3,7 @@
 """The database behind a stock slurmdbd can be read but not written for a while: no record is lost."""
 # own
 # once
-# takes 60
+# takes 100
 import os
 import subprocess
 import sys
@@ -14,31 +14,55 @@ import sldbd  # noqa: E402
 from sltest import REL, main, new_cluster, run, same, sbatch, skip, wait_end, wait_for  # noqa: E402
 
 
-def read_only():
-    if not sldbd.available(REL):
-        return skip("a database that cannot be written", "no slurmdbd of this release")
+def site():
     c = new_cluster(start=False, conf=sldbd.ACCT)
     dbd = sldbd.accounted(c, REL, nodes=["c1"])
     sldbd.registered(c, REL)
+    return c, dbd
 
-    def sql(text):
-        subprocess.run(["mariadb", "--no-defaults", f"--socket={dbd.sock}", "-uroot", "-e", text], check=True)
 
-    def told():
-        return run("sacct -anXP -o jobid,state,user,jobname", c=c).out.split()
+def sql(dbd, text):
+    subprocess.run(["mariadb", "--no-defaults", f"--socket={dbd.sock}", "-uroot", "-e", text], check=True)
 
-    def ran():
-        jid = sbatch("-p normal -w c1 -J kept -o none", wrap="true", c=c, user="alice")
-        wait_end(jid, 60, c)
-        return f"{jid}|COMPLETED|alice|kept"
-    want = [ran()]
-    wait_for(lambda: told() == want, 30)
-    sql("set global read_only=1")
-    want += [ran(), ran()]
+
+def told(c):
+    return run("sacct -anXP -o jobid,state,user,jobname", c=c).out.split()
+
+
+def ran(c):
+    jid = sbatch("-p normal -w c1 -J kept -o none", wrap="true", c=c, user="alice")
+    wait_end(jid, 60, c)
+    return f"{jid}|COMPLETED|alice|kept"
+
+
+def read_only():
+    if not sldbd.available(REL):
+        return skip("a database that cannot be written", "no slurmdbd of this release")
+    c, dbd = site()
+    want = [ran(c)]
+    wait_for(lambda: told(c) == want, 30)
+    sql(dbd, "set global read_only=1")
+    want += [ran(c), ran(c)]
     time.sleep(20)
-    sql("set global read_only=0")
-    wait_for(lambda: told() == want, 60)
-    same(told(), want, "jobs that ran while the database was read-only are in the accounts")
+    sql(dbd, "set global read_only=0")
+    wait_for(lambda: told(c) == want, 60)
+    same(told(c), want, "jobs that ran while the database was read-only are in the accounts")
+    c.stop()
 
 
-main(read_only)
+def no_room():
+    """The table of jobs takes no more rows while the others can be written, as on a full disk."""
+    if not sldbd.available(REL):
+        return skip("a table that is full", "no slurmdbd of this release")
+    c, dbd = site()
+    sql(dbd, "create trigger slurm_acct_db.no_room before insert on slurm_acct_db.linux_job_table for each row "
+             "signal sqlstate 'HY000' set mysql_errno=1114, message_text='The table is full'")
+    want = [ran(c), ran(c)]
+    time.sleep(15)
+    sql(dbd, "drop trigger slurm_acct_db.no_room")
+    wait_for(lambda: told(c) == want, 40)
+    same(told(c), want, "jobs that ran while their table was full are in the accounts")
+    c.stop()
+
+
+main(read_only, no_room)

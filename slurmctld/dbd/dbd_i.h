@@ -60,6 +60,7 @@ struct dbd {
 	struct uids uids;
 	struct outbox_record *sending;  /* taken, not acknowledged yet; in order */
 	unsigned refused;               /* how often the first of them was */
+	int64_t refused_since;          /* monotonic: since when, by a database that can be written */
 	struct outbox *box;
 	int64_t begun;                  /* monotonic */
 	int64_t refreshed;              /* the main thread's: when it last had the accounts read unasked */

@@ -14,6 +14,7 @@
 #include "wire/proto/misc.h"
 
 #define REFUSED_MAX 5
+#define REFUSED_JOB_USEC INT64_C(900000000)     /* so long a refused record of a job or a step is offered again */
 
 /* A record in the service's own words; false: its release has no such record, or the row is
  * damaged. */
@@ -158,6 +159,16 @@ static enum err writing_try(struct dbd *d, struct dbd_conn *k, uint32_t *code, s
 	return e;
 }
 
+/* On a full disk Slurm's database takes what needs no room, such as the question of writing_try(), and refuses the
+ * rows of jobs and steps with the code of a bad record. */
+static bool may_lack_room(const struct outbox_record *r, uint32_t code)
+{
+	unsigned type = r->len >= 4 ? (unsigned)(r->bytes[2] << 8 | r->bytes[3]) : 0;
+
+	return code == (uint32_t)E_FAIL &&
+	       (type == DBD_JOB_START || type == DBD_JOB_COMPLETE || type == DBD_STEP_START || type == DBD_STEP_COMPLETE);
+}
+
 /* The first record was refused.  As long as the database is away all are: nothing is lost by
  * waiting.  Nor where it is there, and cannot be written: its disk is full, or no majority of controllers
  * accepts the change.  One that a working database keeps refusing is given up, or nothing after it would
@@ -166,14 +177,19 @@ static enum err record_refused(struct dbd *d, struct dbd_conn *k, uint32_t code,
 			       struct err_text *why)
 {
 	enum err e = dbd_load_tres(d, k, why);
+	bool waits;
 
 	if (!e && code != E_DB_CONNECTION)
 		e = writing_try(d, k, &code, why);
 	if (e)
 		return e;
-	if (!d->refused++ && code == E_DB_CONNECTION)
+	if (!d->refused || code == E_DB_CONNECTION)
+		d->refused_since = clock_mono_usec();
+	waits = code == E_DB_CONNECTION ||
+		(may_lack_room(d->sending, code) && clock_mono_usec() - d->refused_since < REFUSED_JOB_USEC);
+	if (!d->refused++ && waits)
 		log_error("slurmdbd cannot write now: the records wait");
-	if (code == E_DB_CONNECTION)
+	if (waits)
 		d->refused = 1;
 	if (d->refused < REFUSED_MAX) {
 		dbd_wait(d, -1, 1);
