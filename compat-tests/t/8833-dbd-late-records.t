@@ -3,11 +3,12 @@
 """The accounting service is busy or away, so that the controller's records come late or twice."""
 # own
 # once
-# takes 90
+# takes 110
 import os
 import shutil
 import signal
 import sqlite3
+import subprocess
 import sys
 import time
 
@@ -217,4 +218,32 @@ def answer_lost():
     c.stop()
 
 
-main(comes_again, told_twice, nodes_missed, came_and_went, nodes_wanted_in_vain, hours_counted_again, answer_lost)
+def upgraded():
+    """A stock service that numbers jobs itself is upgraded to one that does not, while jobs run and wait."""
+    old, new = "22.05", "24.11"
+    if STOCK or not sldbd.available(old) or not sldbd.available(new):
+        return skip("an upgrade of the service", "it takes our controller and two stock services")
+    c = new_cluster(start=False, part_lines="PartitionName=all Default=YES Nodes=ALL\n", conf=sldbd.ACCT)
+    dbd = sldbd.accounted(c, old, nodes=["c1"])
+    early, late, held = (sbatch(f"-w c1 --mem=10 -o /dev/null {o}", wrap="sleep 200", c=c) for o in ("", "", "-H"))
+
+    def told():
+        out = run(f"sacct -anDP -j {early},{late},{held} -o state", c=c, rel=dbd.release).out
+        return [x.split()[0] for x in out.splitlines()]
+    ok(wait_for(lambda: told().count("RUNNING") == 4, 30, .3), "two jobs run")
+    c.kill("slurmdbd")
+    check(f"scancel {early}", c=c)
+    # 24.11 converts the database of 23.02, which is not here; that of 22.05 is near enough.
+    subprocess.run(["mariadb", "--no-defaults", f"--socket={dbd.sock}", "-uroot", "-e",
+                    "update slurm_acct_db.convert_version_table set version=13"], check=True)
+    dbd.release = new
+    dbd.start_dbd()
+    dbd.wait()
+    all_sent(c)
+    check(f"scancel {late} {held}", c=c)
+    wait_for(lambda: told() == ["CANCELLED"] * 5, 20, .3)
+    same(told(), ["CANCELLED"] * 5, "jobs and steps from before the upgrade have their ends")
+    c.stop()
+
+
+main(comes_again, told_twice, nodes_missed, came_and_went, nodes_wanted_in_vain, hours_counted_again, answer_lost, upgraded)

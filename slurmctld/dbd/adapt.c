@@ -14,6 +14,7 @@
 #include "wire/base/strbuf.h"
 #include "wire/proto/base.h"
 #include "wire/proto/dbd.h"
+#include "wire/proto/dbd_list.h"
 
 /* Until 23.11 the service numbers jobs itself, and finds one that comes without a number by its id
  * and the time of its submission. */
@@ -78,8 +79,34 @@ void dbd_names_nodes(struct dbd_names *n, const char *hostlist)
 	n->node_count = count;
 }
 
+bool dbd_numbers_jobs(enum wire_version v)
+{
+	return wire_version_in(v, NUMBERS_JOBS);
+}
+
+static int old_compare(const void *a, const void *b)
+{
+	const struct dbd_old_job *x = a, *y = b;
+
+	if (x->job_id != y->job_id)
+		return x->job_id < y->job_id ? -1 : 1;
+	return x->submit < y->submit ? -1 : x->submit > y->submit;
+}
+
+void dbd_names_jobs(struct dbd_names *n, const struct slurmdb_job_rec *list, uint32_t count)
+{
+	free(n->old);
+	n->old = mem_alloc(count * sizeof(*n->old) + 1);
+	n->old_count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		if (list[i].db_index <= UINT32_MAX)
+			n->old[n->old_count++] = (struct dbd_old_job){ list[i].jobid, list[i].submit, list[i].db_index };
+	qsort(n->old, n->old_count, sizeof(*n->old), old_compare);
+}
+
 void dbd_names_fini(struct dbd_names *n)
 {
+	free(n->old);
 	arena_fini(&n->tres_mem);
 	arena_fini(&n->node_mem);
 }
@@ -183,10 +210,18 @@ static void adapt_usage(const struct dbd_names *n, struct jobacctinfo *a)
 
 /* ---- records ----------------------------------------------------------- */
 
+/* The number by which a service that speaks v finds a job that has the number ours here. */
+static uint64_t job_index(const struct dbd_names *n, enum wire_version v, uint64_t ours, uint32_t job_id, int64_t submit)
+{
+	const struct dbd_old_job key = { job_id, submit, 0 };
+	const struct dbd_old_job *old = n->old_count ? bsearch(&key, n->old, n->old_count, sizeof(key), old_compare) : NULL;
+
+	return dbd_numbers_jobs(v) ? 0 : old ? old->db_index : ours;
+}
+
 void dbd_adapt(const struct dbd_names *n, uint16_t type, void *body, enum wire_version v,
 	       struct arena *mem)
 {
-	bool theirs = wire_version_in(v, NUMBERS_JOBS);
 	struct dbd_job_start *js = body;
 	struct dbd_job_complete *jc = body;
 	struct dbd_step_start *ss = body;
@@ -200,24 +235,25 @@ void dbd_adapt(const struct dbd_names *n, uint16_t type, void *body, enum wire_v
 		js->tres_alloc_str = dbd_adapt_tres(n, js->tres_alloc_str, mem);
 		js->tres_req_str = dbd_adapt_tres(n, js->tres_req_str, mem);
 		js->node_inx = node_places(n, js->nodes, mem);
-		js->db_index = theirs ? 0 : js->db_index;
+		js->db_index = job_index(n, v, js->db_index, js->job_id,
+					 js->job_state & JOB_RESIZING ? js->eligible_time : js->submit_time);
 		break;
 	case DBD_JOB_COMPLETE:
 		jc->tres_alloc_str = dbd_adapt_tres(n, jc->tres_alloc_str, mem);
-		jc->db_index = theirs ? 0 : jc->db_index;
+		jc->db_index = job_index(n, v, jc->db_index, jc->job_id, jc->submit_time);
 		break;
 	case DBD_STEP_START:
 		ss->tres_alloc_str = dbd_adapt_tres(n, ss->tres_alloc_str, mem);
 		ss->node_inx = node_places(n, ss->nodes, mem);
-		ss->db_index = theirs ? 0 : ss->db_index;
+		ss->db_index = job_index(n, v, ss->db_index, ss->step_id.job_id, ss->job_submit_time);
 		break;
 	case DBD_STEP_COMPLETE:
 		sc->job_tres_alloc_str = dbd_adapt_tres(n, sc->job_tres_alloc_str, mem);
-		sc->db_index = theirs ? 0 : sc->db_index;
+		sc->db_index = job_index(n, v, sc->db_index, sc->step_id.job_id, sc->job_submit_time);
 		adapt_usage(n, &sc->jobacct);
 		break;
 	case DBD_JOB_SUSPEND:
-		su->db_index = theirs ? 0 : su->db_index;
+		su->db_index = job_index(n, v, su->db_index, su->job_id, su->submit_time);
 		break;
 	case DBD_ADD_RESV:
 	case DBD_MODIFY_RESV:

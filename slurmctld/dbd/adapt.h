@@ -9,11 +9,19 @@
 
 struct bitset;
 struct core;
+struct slurmdb_job_rec;
 struct slurmdb_tres_rec;
 
 struct dbd_node_place {
 	const char *name;
 	uint32_t place;                 /* in the cluster's host list, as the service has it */
+};
+
+/* A job that the service numbered itself, before it was upgraded. */
+struct dbd_old_job {
+	uint32_t job_id;
+	int64_t submit;
+	uint64_t db_index;
 };
 
 /* What the service calls things.  Zero-initialised: nothing is known yet. */
@@ -23,6 +31,8 @@ struct dbd_names {
 	uint32_t tres_count;
 	struct dbd_node_place *node;    /* by name */
 	uint32_t node_count;
+	struct dbd_old_job *old;        /* by id and time of submission */
+	uint32_t old_count;
 };
 
 /* Resources as the service lists them; copied. */
@@ -33,6 +43,10 @@ uint32_t dbd_names_tres_id(const struct dbd_names *n, const char *name, size_t l
 void dbd_names_nodes(struct dbd_names *n, const char *hostlist);
 /* The nodes that the service is told of: sets their bits, and returns their list. */
 const char *dbd_cluster_nodes(const struct core *c, struct bitset *set, struct arena *mem);
+/* Does a service of this release number jobs itself? */
+bool dbd_numbers_jobs(enum wire_version v);
+/* Keeps those of the service's jobs that have such a number. */
+void dbd_names_jobs(struct dbd_names *n, const struct slurmdb_job_rec *list, uint32_t count);
 void dbd_names_fini(struct dbd_names *n);
 
 /* "1=4,gres/gpu=2" becomes "1=4,1001=2", in mem; what the service does not count is left out. */

@@ -464,6 +464,8 @@ static void dbd_serve(struct dbd *d, struct dbd_conn *k)
 		e = tell_tres(d, k, &why);
 	if (!e)
 		e = load_accounts(d, k, &why);
+	if (!e)
+		e = dbd_load_old_jobs(d, k, &why);
 	outbox_connected(d->box, !e);
 	while (!e && still_leads(d) && dbd_wants(d, &again, &tres)) {
 		if (!d->sending)

@@ -83,6 +83,8 @@ struct change {
 bool dbd_wait(struct dbd *d, int fd, int sec);
 /* Learn the numbers that the service has for resources. */
 enum err dbd_load_tres(struct dbd *d, struct dbd_conn *k, struct err_text *why);
+/* Learn the numbers that the service gave to unfinished jobs before it was upgraded. */
+enum err dbd_load_old_jobs(struct dbd *d, struct dbd_conn *k, struct err_text *why);
 /* Send the first records of d->sending; those that were acknowledged are taken out of it. */
 enum err dbd_send(struct dbd *d, struct dbd_conn *k, struct err_text *why);
 
