@@ -127,6 +127,7 @@ struct differences {
 	const struct load *load;        /* beside what is in use there */
 	struct gres_kept **gres;        /* reserved for others */
 	struct bitset **cores;
+	struct node **devices;          /* see placer.load_devices */
 	const struct bitset *first;     /* of its FLEX reservation; NULL: none */
 	const struct bitset *counted;   /* see requirements */
 	bool jobs;                      /* whose jobs run there matters */
@@ -148,6 +149,7 @@ static struct differences differences_of(const struct core *c, const struct requ
 		d.load = view == FIT_LOAD ? s->load : NULL;
 		if (view == FIT_LOAD && s->load_cores)  /* the nodes with reserved cores are among these */
 			d.cores = s->load_cores;
+		d.devices = view == FIT_LOAD ? s->load_devices : NULL;
 		if (!r->any_gres)       /* twins may differ in their gres */
 			d.alike = s->twins;
 		else if (s->trial_lifted || bitset_next(c->touched, 0) != UINT32_MAX)
@@ -187,6 +189,7 @@ static bool sees_alike(const struct core *c, const struct differences *d, uint32
 {
 	return (!d->load || loads_alike(&d->load[i - 1], &d->load[i], d->types)) &&
 		(!d->cores || (!d->cores[i - 1] && !d->cores[i])) &&
+		(!d->devices || (!d->devices[i - 1] && !d->devices[i])) &&
 		(!d->gres || (!d->gres[i - 1] && !d->gres[i])) &&
 		(!d->jobs || !(c->node[i]->run_jobs + c->node[i]->comp_jobs + c->node[i - 1]->run_jobs));
 }

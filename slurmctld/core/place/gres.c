@@ -32,13 +32,14 @@ bool gres_may_split(const struct core *c, const struct node *n, uint32_t t)
 uint64_t gres_open(const struct core *c, const struct node *n, uint32_t t,
 		   const struct gres_view *v)
 {
+	const struct node *known = v->live ? n : v->later;
 	uint64_t open = 0;
 
 	if (n->gres[t].away && !c->placer->devices_back)
 		return 0;
-	if (v->live)
-		open = node_gres_open(c, n, t);
-	for (uint32_t i = 0; !v->live && n->devices && i < n->devices->place_count; i++)
+	if (known)
+		open = node_gres_open(c, known, t);
+	for (uint32_t i = 0; !known && n->devices && i < n->devices->place_count; i++)
 		open |= n->devices->place[i].type == t ? n->devices->place[i].devs : 0;
 	return open & ~(v->closed ? v->closed[t] : 0);
 }
@@ -46,7 +47,11 @@ uint64_t gres_open(const struct core *c, const struct node *n, uint32_t t,
 uint64_t gres_parts(const struct gres_place *p, const struct gres_view *v)
 {
 	uint64_t used = v->live ? p->parts_used : 0;
+	const struct node_devices *d = v->later ? v->later->devices : NULL;
 
+	for (uint32_t i = 0; d && i < d->place_count; i++)
+		if (d->place[i].type == p->type && d->place[i].devs == p->devs)
+			used = d->place[i].parts_used;
 	return p->parts > used ? p->parts - used : 0;
 }
 
@@ -79,7 +84,7 @@ uint64_t gres_type_free(const struct core *c, const struct node *n, uint32_t k,
 		return 0;
 	if (g->shared)
 		cap = parts_max(c, n, k, v);
-	else if (!v->live || bits_count(g->devs) < g->total)
+	else if (!(v->live || v->later) || bits_count(g->devs) < g->total)
 		return left;
 	else
 		cap = bits_count(gres_open(c, n, k, v));

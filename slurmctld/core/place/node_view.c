@@ -163,6 +163,7 @@ static void view_all(struct core *c, const struct requirements *r, const struct 
 		v->mem_used = l->mem;
 		v->jobs = l->jobs;
 		v->gres.used = l->gres;
+		v->gres.later = s->load_devices ? s->load_devices[n->index] : NULL;
 		if (s->trial_lifted)
 			view_lifted(c, r, n, l, v);
 		else if (s->load_cores && s->load_cores[n->index])

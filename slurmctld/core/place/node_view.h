@@ -12,6 +12,7 @@ struct gres_view {
 	const uint64_t *used;           /* units; NULL: the node's own counts */
 	const uint64_t *closed;         /* devices that are reserved for others; NULL none */
 	bool live;                      /* what is given away now counts, device by device */
+	const struct node *later;       /* in a plan: a copy of the node with the devices in use at that time; NULL: not known */
 };
 
 /* What is in use on one node, as one request sees it. */

@@ -156,7 +156,7 @@ static void offer_places(const struct core *c, const struct offers *of, const st
 			x->tasks = split ? x->tasks + tasks : most64(x->tasks, tasks);
 		}
 		x->of_one = shared && !gres_may_split(c, n, p->type);
-		if (x->of_one && v->live)
+		if (x->of_one && (v->live || v->later))
 			x->most = most64(x->most, units);
 		if (x->of_one)
 			units = least64(units, x->units);

@@ -189,6 +189,7 @@ struct placer {
 	uint32_t cand_size;
 	struct load *load;              /* per node: view FIT_LOAD */
 	struct bitset **load_cores;     /* per node: which cores the jobs of that load have; NULL where that is not known */
+	struct node **load_devices;     /* per node: a copy in which the jobs of that load alone have devices; NULL where that is not known */
 	struct load *extra;             /* per node: reserved for others (backfill) */
 	bool extra_counts;              /* ... and this question respects it */
 	bool licenses_aside;            /* it only asks when its nodes come */

@@ -167,12 +167,14 @@ static enum err request_in(struct core *c, struct plan *p, struct requirements *
 	profile_loads_for(c, &p->prof, r, at);
 	c->placer->load = p->prof.load;
 	c->placer->load_cores = profile_cores_at(c, &p->prof, r, at);
+	c->placer->load_devices = profile_devices_at(c, &p->prof, r, at);
 	c->placer->coming = c->placer->usable;
 	c->placer->busy_first = p->busy_first;
 	e = fit_request(c, r, FIT_LOAD, &p->place, out);
 	c->placer->busy_first = false;
 	c->placer->load = NULL;
 	c->placer->load_cores = NULL;
+	c->placer->load_devices = NULL;
 	arena_back(&c->placer->mem, before);
 	return e;
 }

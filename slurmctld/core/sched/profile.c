@@ -222,7 +222,7 @@ static void memory_ends(const struct core *c, struct profile *p, const struct jo
 		bool counted = !job_is_running(j) && node_jobs_there(c->node[s->node]) > c->node[s->node]->comp_jobs;
 
 		event_add(p, s->node, &(struct profile_event){
-			.at = end, .jobs = -counted, .mem = -(int64_t)s->mem_mb, .gres = s->gres, .sign = -1 });
+			.at = end, .jobs = -counted, .mem = -(int64_t)s->mem_mb, .gres = s->gres, .share = s, .sign = -1 });
 	}
 	time_note(p, end);
 }
@@ -283,7 +283,7 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 		if (!events_repeat(p, &last, s->node, cpus, mem, gres))
 			event_add(p, s->node, &(struct profile_event){
 				.at = end, .cpus = -(int32_t)cpus, .jobs = -1,
-				.mem = -(int64_t)mem, .gres = gres, .job = j, .sign = -1, .of_sharer = j->alloc->shares});
+				.mem = -(int64_t)mem, .gres = gres, .share = s, .job = j, .sign = -1, .of_sharer = j->alloc->shares});
 	}
 	for (uint32_t i = alone ? bitset_next(alone, 0) : UINT32_MAX; i != UINT32_MAX;
 	     i = bitset_next(alone, i + 1))
@@ -561,6 +561,51 @@ struct bitset **profile_cores_at(struct core *c, const struct profile *p, const 
 				cores_mark(used[n], p->ev[i].job->alloc, n, p->ev[i].at > at);
 	}
 	return used;
+}
+
+static void *scratch_copy(struct core *c, const void *from, size_t size)
+{
+	return memcpy(arena_alloc(&c->placer->mem, size), from, size);
+}
+
+/* Counts say neither that a GPU and its shards exclude each other, nor on how many GPUs the free shards lie. */
+static bool has_parts(const struct core *c, const struct node *n)
+{
+	for (uint32_t t = 0; t < c->gres_type_count; t++)
+		if (n->gres[t].shared)
+			return true;
+	return false;
+}
+
+static struct node *devices_at(struct core *c, const struct profile *p, uint32_t node, int64_t at)
+{
+	struct node *n = scratch_copy(c, c->node[node], sizeof(*n));
+
+	n->gres = scratch_copy(c, n->gres, c->gres_type_count * sizeof(*n->gres));
+	n->devices = scratch_copy(c, n->devices, sizeof(*n->devices));
+	n->devices->place = scratch_copy(c, n->devices->place, n->devices->place_count * sizeof(*n->devices->place));
+	for (uint32_t i = p->head[node]; i && p->ev[i].at <= at; i = p->ev[i].next)
+		for (uint32_t t = 0; p->ev[i].share && p->ev[i].gres && t < c->gres_type_count; t++)
+			node_gres_use(c, n, t, p->ev[i].share, false);
+	return n;
+}
+
+struct node **profile_devices_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at)
+{
+	struct node **later = NULL;
+
+	if (!r->any_gres)
+		return NULL;
+	bitset_foreach(i, r->cand) {
+		const struct node *n = c->node[i];
+
+		if (!p->load[i].jobs || !n->devices || !n->devices->place_count || !has_parts(c, n))
+			continue;
+		if (!later)
+			later = arena_zalloc(&c->placer->mem, (c->node_count + 1) * sizeof(*later));
+		later[i] = devices_at(c, p, i, at);
+	}
+	return later;
 }
 
 void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at)

@@ -15,6 +15,7 @@ struct profile_event {
 	uint32_t rest, rest_in;         /* copied from promise_node and promise; rest counts times sign */
 	int64_t mem;
 	const uint64_t *gres;           /* times sign, per type; or NULL */
+	const struct job_share *share;  /* of a job that ends: which devices those are */
 	const struct job *job;          /* that ends; NULL for a promise */
 	int32_t sign;
 	bool promised;
@@ -104,6 +105,9 @@ void profile_loads_for(struct core *c, struct profile *p, const struct requireme
 /* By node, in scratch space: the cores that are still in use at that time, where reserved cores, MaxCPUsPerSocket or what the
  * job asks of sockets make it matter to the request which they are.  NULL where it does not. */
 struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at);
+/* By node, in scratch space: a copy of the node with the devices that are still in use at that time, where it matters to the
+ * request which they are.  NULL where it does not. */
+struct node **profile_devices_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at);
 /* Does a promise of the node begin before that time? */
 bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before);
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,
