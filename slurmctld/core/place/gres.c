@@ -165,20 +165,22 @@ static uint64_t divided(const struct node *n, uint32_t t)
 	return devs;
 }
 
+/* Is it a type of parts, or of GPUs among those devices? */
+static bool is_divided(const struct core *c, const struct node *n, uint32_t t, uint64_t devs)
+{
+	return n->gres[t].shared || (n->gres[t].devs & devs && streq(c->gres_name[t], "gpu"));
+}
+
 void gres_add_twins(const struct core *c, const struct node *n, const uint64_t *units, uint64_t *load)
 {
-	for (uint32_t part = 0; part < c->gres_type_count; part++) {
-		uint64_t devs = divided(n, part);
-		bool kept = !units[part];
+	uint64_t devs = 0;
 
-		for (uint32_t whole = 0; devs && whole < c->gres_type_count; whole++) {
-			if (!(n->gres[whole].devs & devs) || !same_devices(c, part, whole))
-				continue;
-			load[part] += units[whole] * (n->gres[part].total / bits_count(devs));
-			load[whole] += !kept;
-			kept = true;
-		}
-	}
+	for (uint32_t t = 0; t < c->gres_type_count; t++)
+		devs |= divided(n, t);
+	for (uint32_t t = 0; devs && t < c->gres_type_count; t++)
+		for (uint32_t k = 0; units[t] && is_divided(c, n, t, devs) && k < c->gres_type_count; k++)
+			if (is_divided(c, n, k, devs))
+				load[k] = n->gres[k].total;
 }
 
 void gres_close(const struct core *c, uint32_t t, uint64_t devs, uint64_t *closed)

@@ -80,7 +80,8 @@ bool gres_near(const struct node *n, const struct gres_place *p, uint32_t socket
 /* Is it to have no devices but those near its cores? */
 bool gres_bound(const struct core *c, const struct job *j);
 
-/* Adds to a load what these units keep from others: the shards of GPUs, and one GPU for shards. */
+/* Adds to a load what these units keep from others.  Shards, or GPUs that have some, keep all of both: counts would not
+ * stop another job from taking a shard of the very GPU that is needed. */
 void gres_add_twins(const struct core *c, const struct node *n, const uint64_t *units, uint64_t *load);
 /* So many units of t's type, of those that are not in use. */
 void gres_take(const struct core *c, const struct node *n, uint32_t t, uint64_t want,
