@@ -542,19 +542,36 @@ static void cores_mark(struct bitset *set, const struct job_alloc *a, uint32_t n
 			(used ? bitset_set : bitset_clear)(set, k);
 }
 
+/* Do the cores that the request can have there depend on its devices, or on those of others? */
+static bool cores_follow_devices(const struct core *c, const struct requirements *r, const struct node *n)
+{
+	if (!n->devices || r->whole || (r->share && n->sharing_jobs))
+		return false;
+	if (n->conf->restricted_cores_per_gpu)
+		return true;
+	if (!r->any_gres || !(gres_bound(c, r->job) || job_str(r->job, JS_TRES_PER_SOCKET)))
+		return false;
+	for (uint32_t i = 0; i < n->devices->place_count; i++)
+		if (gres_has_sockets(n, &n->devices->place[i]))
+			return true;
+	return false;
+}
+
 struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at)
 {
 	bool by_socket = value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->tps;
-	struct bitset **used;
+	struct bitset **used = NULL;
 
-	if (!by_socket && !r->blocked_cores)
+	if (!by_socket && !r->blocked_cores && !c->gres_type_count)
 		return NULL;
-	used = arena_zalloc(&c->placer->mem, (c->node_count + 1) * sizeof(*used));
 	bitset_foreach(n, r->cand) {
+		bool partly = p->load[n].cpus && p->load[n].cpus < c->node[n]->cpus;
 		const struct bitset *now = c->node[n]->cores_used;
 
-		if (!(r->blocked_cores && r->blocked_cores[n]) && !(by_socket && p->load[n].cpus && p->load[n].cpus < c->node[n]->cpus))
+		if (!(r->blocked_cores && r->blocked_cores[n]) && !(partly && (by_socket || cores_follow_devices(c, r, c->node[n]))))
 			continue;
+		if (!used)
+			used = arena_zalloc(&c->placer->mem, (c->node_count + 1) * sizeof(*used));
 		used[n] = memcpy(arena_alloc(&c->placer->mem, bitset_sizeof(now->bits)), now, bitset_sizeof(now->bits));
 		for (uint32_t i = p->head[n]; i; i = p->ev[i].next)     /* by time: those that stay come last */
 			if (p->ev[i].job)
@@ -599,7 +616,7 @@ struct node **profile_devices_at(struct core *c, const struct profile *p, const 
 	bitset_foreach(i, r->cand) {
 		const struct node *n = c->node[i];
 
-		if (!p->load[i].jobs || !n->devices || !n->devices->place_count || !has_parts(c, n))
+		if (!p->load[i].jobs || !n->devices || !n->devices->place_count || !(has_parts(c, n) || cores_follow_devices(c, r, n)))
 			continue;
 		if (!later)
 			later = arena_zalloc(&c->placer->mem, (c->node_count + 1) * sizeof(*later));

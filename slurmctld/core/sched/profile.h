@@ -102,8 +102,8 @@ void profile_loads(struct core *c, struct profile *p, const struct part *part, c
 /* Add to p->load what the jobs that still run at that time close to this request beyond their own CPUs: the rest of
  * a node that is for one user or label, and what is beyond MaxCPUsPerNode of its partition. */
 void profile_loads_for(struct core *c, struct profile *p, const struct requirements *r, int64_t at);
-/* By node, in scratch space: the cores that are still in use at that time, where reserved cores, MaxCPUsPerSocket or what the
- * job asks of sockets make it matter to the request which they are.  NULL where it does not. */
+/* By node, in scratch space: the cores that are still in use at that time, where reserved cores, MaxCPUsPerSocket, devices or
+ * what the job asks of sockets make it matter to the request which they are.  NULL where it does not. */
 struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at);
 /* By node, in scratch space: a copy of the node with the devices that are still in use at that time, where it matters to the
  * request which they are.  NULL where it does not. */
