@@ -680,7 +680,7 @@ static bool wants_whole_promise(const struct core *c, const struct job *j, const
 
 	if (j->shared == JOB_SHARED_USER || (c->conf->mcsplugin && mcs_keeps_nodes(c, j)) || modes_named(c, job_str(j, JS_FEATURES)))
 		return true;
-	if ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 ||
+	if ((tasks && tasks < NO_VAL16) || value_or16(j->rare->cores_per_socket, 0) > 1 || value_or16(j->rare->sockets_per_node, 0) > 1 ||
 	    (devices && (gres_bound(c, j) || job_str(j, JS_TRES_PER_SOCKET))))
 		return true;
 	return p && (p->flags & PART_FLAG_EXCLUSIVE_USER || value_or(p->max_cpus_per_socket, INFINITE) != INFINITE);
