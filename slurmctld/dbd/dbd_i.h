@@ -60,7 +60,9 @@ struct dbd {
 	struct uids uids;
 	struct outbox_record *sending;  /* taken, not acknowledged yet; in order */
 	unsigned refused;               /* how often the first of them was */
-	int64_t refused_since;          /* monotonic: since when, by a database that can be written */
+	int64_t refused_since;          /* monotonic: since when a database that can be written refuses that record */
+	int64_t impatient_until;        /* monotonic: until then no record waits for room in the database */
+	unsigned old_jobs_failures;     /* how often in a row the service has not told its unfinished jobs */
 	struct outbox *box;
 	int64_t begun;                  /* monotonic */
 	int64_t refreshed;              /* the main thread's: when it last had the accounts read unasked */

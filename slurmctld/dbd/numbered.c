@@ -13,6 +13,7 @@
 #include "wire/proto/dbd_list.h"
 
 #define NUMBERED "slurm_acct_db.numbered"       /* in StateSaveLocation: the service has numbered jobs itself */
+#define FAILURES_MAX 5
 #define JOBS_UNFINISHED 0x0bu   /* slurmdb_job_cond.flags: all records of jobs that have no end, without steps */
 
 static enum err ask_old_jobs(struct dbd *d, struct dbd_conn *k, const char *cluster, struct err_text *why)
@@ -55,8 +56,11 @@ enum err dbd_load_old_jobs(struct dbd *d, struct dbd_conn *k, struct err_text *w
 
 		if (fd < 0 || close(fd))
 			log_error("%s: %m", mark);
+	} else if (d->old_jobs_failures >= FAILURES_MAX) {       /* other records must not wait for ever */
+		log_error("slurmdbd does not tell its unfinished jobs: those from before its upgrade may get no end (see %s)", mark);
 	} else if (!access(mark, F_OK)) {
 		e = ask_old_jobs(d, k, conf->clustername, why);
+		d->old_jobs_failures = e ? d->old_jobs_failures + 1 : 0;
 		if (!e && !d->names.old_count && unlink(mark))
 			log_error("%s: %m", mark);
 	}

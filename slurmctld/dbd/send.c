@@ -15,6 +15,7 @@
 
 #define REFUSED_MAX 5
 #define REFUSED_JOB_USEC INT64_C(900000000)     /* so long a refused record of a job or a step is offered again */
+#define IMPATIENT_USEC INT64_C(3600000000)      /* so long no record is, after one has waited in vain */
 
 /* A record in the service's own words; false: its release has no such record, or the row is
  * damaged. */
@@ -160,12 +161,13 @@ static enum err writing_try(struct dbd *d, struct dbd_conn *k, uint32_t *code, s
 }
 
 /* On a full disk Slurm's database takes what needs no room, such as the question of writing_try(), and refuses the
- * rows of jobs and steps with the code of a bad record. */
-static bool may_lack_room(const struct outbox_record *r, uint32_t code)
+ * rows of jobs and steps with the code of a bad record.  Many records that are really bad must not each hold up the others. */
+static bool may_lack_room(const struct dbd *d, uint32_t code)
 {
+	const struct outbox_record *r = d->sending;
 	unsigned type = r->len >= 4 ? (unsigned)(r->bytes[2] << 8 | r->bytes[3]) : 0;
 
-	return code == (uint32_t)E_FAIL &&
+	return code == (uint32_t)E_FAIL && !d->inside && clock_mono_usec() >= d->impatient_until &&
 	       (type == DBD_JOB_START || type == DBD_JOB_COMPLETE || type == DBD_STEP_START || type == DBD_STEP_COMPLETE);
 }
 
@@ -186,7 +188,7 @@ static enum err record_refused(struct dbd *d, struct dbd_conn *k, uint32_t code,
 	if (!d->refused || code == E_DB_CONNECTION)
 		d->refused_since = clock_mono_usec();
 	waits = code == E_DB_CONNECTION ||
-		(may_lack_room(d->sending, code) && clock_mono_usec() - d->refused_since < REFUSED_JOB_USEC);
+		(may_lack_room(d, code) && clock_mono_usec() - d->refused_since < REFUSED_JOB_USEC);
 	if (!d->refused++ && waits)
 		log_error("slurmdbd cannot write now: the records wait");
 	if (waits)
@@ -197,6 +199,8 @@ static enum err record_refused(struct dbd *d, struct dbd_conn *k, uint32_t code,
 	}
 	log_error("slurmdbd refuses record %llu: %s; it is left out",
 		  (unsigned long long)d->sending->number, err_str((int)code));
+	if (may_lack_room(d, code))
+		d->impatient_until = clock_mono_usec() + IMPATIENT_USEC;
 	record_over(d);
 	return E_OK;
 }
