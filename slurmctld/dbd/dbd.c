@@ -440,7 +440,7 @@ static bool still_leads(struct dbd *d)
 {
 	struct fence *f = d->ctld->replicate && !d->home ? &d->ctld->replicate->fence : NULL;
 
-	while (f && (fence_doubt(f, fence_now()) || fence_silence(f, fence_now()))) {
+	while (f && fence_is_unsure(f)) {
 		if (is_ending(d))
 			return false;
 		poll(NULL, 0, DOUBT_MSEC);

@@ -44,7 +44,7 @@ static bool readable(int fd, int ms)
 /* A leader that was replaced would take the new one's place at the service, and leave that place empty as it ends. */
 static bool may_register(const struct external *x)
 {
-	return !x->fence || (!fence_doubt(x->fence, fence_now()) && !fence_silence(x->fence, fence_now()));
+	return !x->fence || !fence_is_unsure(x->fence);
 }
 
 static enum err introduce(const struct external *x, struct foreign_service *s, struct err_text *why)

@@ -76,3 +76,8 @@ int64_t fence_doubt(struct fence *f, int64_t now)
 	fence_pulse(f, now);
 	return is_in_doubt(f, now) ? now - atomic_load(&f->stood) : 0;
 }
+
+bool fence_is_unsure(struct fence *f)
+{
+	return fence_doubt(f, fence_now()) || fence_silence(f, fence_now());
+}

@@ -42,5 +42,7 @@ void fence_pulse(struct fence *f, int64_t now);
 /* A pulse, and how long ago a standstill began after which no entry was accepted yet.  0: there is none, or it
  * has been over for FENCE_DOUBT_MSEC. */
 int64_t fence_doubt(struct fence *f, int64_t now);
+/* May another controller lead by now, because this one has stood still or does not hear the engine? */
+bool fence_is_unsure(struct fence *f);
 
 #endif

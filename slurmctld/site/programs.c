@@ -426,15 +426,19 @@ static bool is_order(const struct program *k)
 	return k->kind == RUN_POWER || k->kind == RUN_PROLOG || k->kind == RUN_EPILOG;
 }
 
-/* Start all that were held, unless another controller leads. */
+/* Start all that were held, unless another controller may lead. */
 static void held_release(struct programs *p)
 {
 	for (struct program *k; (k = p->held);) {
+		struct fence *f = &p->ctld->replicate->fence;
+
 		p->held = k->next;
-		if (p->ctld->lost)
+		if (p->ctld->lost || (p->ctld->ending && fence_is_unsure(f))) {
+			log_error("%s %s is not run: another controller may lead by now", k->argv[0], k->argv[1] ? k->argv[1] : "");
 			program_free(k);
-		else
+		} else {
 			programs_submit(p, k);
+		}
 	}
 	p->held_last = &p->held;
 }
