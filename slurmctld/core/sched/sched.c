@@ -297,6 +297,7 @@ static bool magnet_draws_only_others(const struct core *c, const struct job *j)
 	return any;
 }
 
+#define VAIN_LOOKS_MAX 16       /* groups of which a pass asks whether they wait for licenses in vain */
 #define SPARED_MOST 100         /* jobs of a queue that leave those behind them one of its partitions, in one pass */
 
 /* After a job that must wait no other of its partition may pass it here
@@ -537,14 +538,16 @@ static bool no_node_suits(const struct core *c, const struct requirements *r)
 	return true;
 }
 
-/* The group waits for licenses.  Is no node as it wants them anyway?  Asked once until nodes change. */
+/* The group waits for licenses.  Is no node as it wants them anyway?  Asked once until nodes change, and of a few
+ * groups in each pass: the question may look at all nodes. */
 static bool waits_in_vain(struct core *c, struct sched_group *g, struct err_text *desc)
 {
 	const struct job *j = group_head(g)->job;
 	struct requirements r;
 	bool by_device;
 
-	if (g->fits_gen == c->sched->node_gen || g->queue->part_all != 1 || job_str(j, JS_RESERVATION))
+	if (g->fits_gen == c->sched->node_gen || g->queue->part_all != 1 || job_str(j, JS_RESERVATION) ||
+	    c->sched->vain_looks++ >= VAIN_LOOKS_MAX)
 		return false;
 	placer_reset(c);
 	if (request_build(c, j, g->queue->part[0], &r, desc) ||
@@ -664,6 +667,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	turns.count = 0;
 	s->main_left = false;
 	s->pass++;
+	s->vain_looks = 0;
 	queue_rewind(s);
 	bitset_clear_all(c->placer->closed_nodes);
 	c->placer->blocked = NULL;

@@ -163,6 +163,7 @@ struct sched {
 	uint32_t cpus, nodes, cpus_gen; /* of all nodes, when core->node_gen was that */
 	uint32_t basic_last;            /* lowest priority given (priority/basic) */
 	uint32_t pass;                  /* counts main passes */
+	uint32_t vain_looks;            /* how often this pass has asked waits_in_vain() */
 	uint32_t starts;                /* and jobs that run since */
 	struct sched_group **first;     /* behind.c: whose best job has its turn; NULL: gone */
 	uint32_t first_count, first_told, first_size;   /* first_told: before this pass */
