@@ -31,14 +31,20 @@ def looked_at(c: Any, jid: str) -> dict[str, Any]:
     return json.loads(h.getresponse().read())
 
 
-def stands_still() -> None:
-    if "ours" not in DAEMONS:
-        return skip("a job that is looked at", "stock has no page")
-    c = new_cluster(nodes=["c1"], conf={"SlurmctldParameters": "http_port=9090,http_open"})
+def stopped_job(c: Any) -> tuple[str, int]:
+    """A job, and its slurmstepd, which is stopped."""
     jid = sbatch("-p normal -w c1 -o none", c=c, user="alice", wrap="exec sleep 900")
     wait_state(jid, "RUNNING", 30, c)
     stepd = wait_for(lambda: processes(rf"slurmstepd: \[{jid}\.batch\]", c), 30)[0]
     os.kill(stepd, signal.SIGSTOP)
+    return jid, stepd
+
+
+def stands_still() -> None:
+    if "ours" not in DAEMONS:
+        return skip("a job that is looked at", "stock has no page")
+    c = new_cluster(nodes=["c1"], conf={"SlurmctldParameters": "http_port=9090,http_open"})
+    jid, stepd = stopped_job(c)
     try:
         ok(wait_for(lambda: "used" in looked_at(c, jid), 90, .2), "a look at the job ends without an answer")
         state = fields(run("scontrol -o show node c1", c=c).out)["State"]
@@ -53,10 +59,7 @@ def asked_often() -> None:
     if "ours" not in DAEMONS:
         return skip("a restart beside a step that stands still", "stock's slurmd waits for it")
     c = new_cluster(nodes=["c1"], conf={"BatchStartTimeout": "2"})
-    jid = sbatch("-p normal -w c1 -o none", c=c, user="alice", wrap="exec sleep 900")
-    wait_state(jid, "RUNNING", 30, c)
-    stepd = wait_for(lambda: processes(rf"slurmstepd: \[{jid}\.batch\]", c), 30)[0]
-    os.kill(stepd, signal.SIGSTOP)
+    jid, stepd = stopped_job(c)
     try:
         for _ in range(100):    # as questions of slurmd that were given up
             with socket.socket(socket.AF_UNIX) as s:

@@ -660,15 +660,16 @@ static void slots_limit(uint32_t *slots, const struct step *s, uint32_t per_node
 /* Tasks that overcommit are laid out by CPUs, too.  Where that gives a node more than it has gres for, and the gres of all
  * nodes are enough, these become the slots.  False: the layout stays. */
 static bool slots_by_gres(const struct step_req *q, const struct step *s, const uint32_t *share, const uint32_t *order,
-			  const uint16_t *tasks, uint32_t *slots)
+			  const uint16_t *tasks, uint32_t *slots, uint32_t per_node)
 {
 	uint64_t room = 0;
 	bool lacks = false;
 
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		slots[i] = step_gres_tasks(q, share[order[i]]);
-		room += slots[i];
 		lacks |= slots[i] < tasks[i];
+		slots[i] = slots[i] < per_node ? slots[i] : per_node;
+		room += slots[i];
 	}
 	return lacks && room >= s->num_tasks;
 }
@@ -699,7 +700,7 @@ static enum err fill_tasks(struct step_req *q, struct step *out, const uint32_t 
 	if (plane && !is_plane)         /* with other distributions the plane is ntasks-per-node */
 		slots_limit(slots, out, plane, q->cpt);
 	layout_count(out->task_dist, plane, pack, out->node_count, slots, out->num_tasks, tasks);
-	if (q->overcommit && slots_by_gres(q, out, share, order, tasks, slots))
+	if (q->overcommit && slots_by_gres(q, out, share, order, tasks, slots, plane && !is_plane ? plane : UINT32_MAX))
 		layout_count(out->task_dist, plane, pack, out->node_count, slots, out->num_tasks, tasks);
 	tids = arena_alloc(q->mem, (out->node_count + 1) * sizeof(*tids));
 	step_layout_tasks(out->task_dist, (uint16_t)plane, out->node_count, tasks, out->num_tasks, tids, q->mem);
