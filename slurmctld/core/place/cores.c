@@ -410,9 +410,9 @@ static uint32_t pick_tasks(const struct requirements *r, const struct core_view 
 /* --ntasks-per-socket: the first sockets that are not needed, with no more tasks on any, are left
  * to others. */
 static struct bitset *sockets_spared(const struct requirements *r, const struct core_view *v,
-				     const struct node *n, uint32_t cores)
+				     const struct node *n, uint32_t cpus)
 {
-	uint32_t per = core_cpus(r, n), most = r->tps * r->cpt, total = 0, cpus = cores * per;
+	uint32_t per = core_cpus(r, n), most = cpus_taken(r, per, r->tps * r->cpt), total = 0;
 	uint32_t *count = mem_alloc(n->sockets * sizeof(*count));
 	struct bitset *spared = bitset_new(n->sockets);
 
@@ -434,10 +434,11 @@ static struct bitset *sockets_spared(const struct requirements *r, const struct 
 
 /* Cyclic: a core of each socket in turn. */
 static uint32_t pick_cyclic(const struct requirements *r, const struct core_view *v,
-			    const struct node *n, uint32_t cores, struct bitset *taken, uint32_t off)
+			    const struct node *n, uint32_t cpus, struct bitset *taken, uint32_t off)
 {
+	uint32_t tpc = core_cpus(r, n), cores = (cpus + tpc - 1) / tpc;
 	uint32_t got = r->cpt > 1 && !r->tps ? pick_tasks(r, v, n, cores, taken, off) : 0;
-	struct bitset *spared = r->tps ? sockets_spared(r, v, n, cores) : NULL;
+	struct bitset *spared = r->tps ? sockets_spared(r, v, n, cpus) : NULL;
 	uint32_t before;
 
 	do {
@@ -465,7 +466,7 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 	struct requirements by_tasks;
 	struct bitset *used;
 
-	if ((r->tps && !r->tpn) || r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn))
+	if (r->overcommit || !v->used || r->any_gres || (r->cpt < 2 && !r->tpn && !r->tps))
 		return NULL;
 	by_tasks = *r;          /* MaxCPUsPerNode and memory say how many it gets, and must not push a task over the edge of a socket */
 	by_tasks.max_cpus_node = INFINITE;
@@ -531,16 +532,16 @@ static bool spreads_over_sockets(const struct requirements *r, const struct node
 
 /* open: the view without the cores that the job's tasks cannot use. */
 static uint32_t pick_sockets(const struct requirements *r, const struct core_view *v, const struct core_view *open,
-			     const struct node *n, uint32_t cores, struct bitset *taken, uint32_t off)
+			     const struct node *n, uint32_t cpus, struct bitset *taken, uint32_t off)
 {
-	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, got = 0;
-	uint32_t each = socket_for_tasks(r, core_cpus(r, n), cps);
+	uint32_t cps = n->cores_per_socket ? n->cores_per_socket : 1, tpc = core_cpus(r, n), got = 0;
+	uint32_t cores = (cpus + tpc - 1) / tpc, each = socket_for_tasks(r, tpc, cps);
 
 	if (v->bound && cores > 1)      /* the sockets that its offer has left are those of its devices */
 		return pick_block(v, n, cores * cps, taken, off);
 	if (!spreads_over_sockets(r, n, v))
 		return pick_block(v, n, r->any_gres ? cores : (cores + each - 1) / each * cps, taken, off);      /* allot.c fills up */
-	pick_cyclic(r, open, n, cores, taken, off);
+	pick_cyclic(r, open, n, cpus, taken, off);
 	for (uint32_t first = off; first < off + n->cores; first += cps) {
 		if (bitset_next(taken, first) >= first + cps)
 			continue;
@@ -553,7 +554,7 @@ static uint32_t pick_sockets(const struct requirements *r, const struct core_vie
 uint32_t cores_pick(const struct requirements *r, const struct node *n, const struct core_view *v,
 		    uint32_t cpus, struct bitset *taken, uint32_t off)
 {
-	uint32_t tpc = core_cpus(r, n), cores = (cpus_taken(r, tpc, cpus) + tpc - 1) / tpc, charged;
+	uint32_t tpc = core_cpus(r, n), want = cpus_taken(r, tpc, cpus), cores = (want + tpc - 1) / tpc, charged;
 	struct core_view first = *v;
 	struct bitset *beyond;
 
@@ -568,9 +569,9 @@ uint32_t cores_pick(const struct requirements *r, const struct node *n, const st
 	if (beyond)
 		first.used = beyond;
 	if (r->cr_type & CR_SOCKET)
-		cores = pick_sockets(r, v, &first, n, cores, taken, off);
+		cores = pick_sockets(r, v, &first, n, want, taken, off);
 	else if (r->cyclic)
-		cores = pick_cyclic(r, &first, n, cores, taken, off);
+		cores = pick_cyclic(r, &first, n, want, taken, off);
 	else
 		cores = pick_block(&first, n, cores, taken, off);
 	bitset_free(beyond);
