@@ -26,6 +26,16 @@ def devices(seen: Seen, job: str) -> set[tuple[str, int]]:
             for ids in re.findall(r"gpu:[\w:]+\(IDX:([\d,-]+)", seen.get((job, f"on {node} GRES"), "")) for index in numbers(ids)}
 
 
+def most_in_partition(seen: Seen, job: str) -> int:
+    """The most CPUs that the running jobs of the job's partition have together on one of its nodes; 0 where they may share cores."""
+    part = seen[job, "Partition"]
+    if seen.get((f"partition {part}", "OverSubscribe")) != "NO":
+        return 0
+    had = [cpus_by_node(seen, name) for (name, field), state in seen.items()
+           if (field, state) == ("JobState", "RUNNING") and seen[name, "Partition"] == part]
+    return max((sum(each.get(node, 0) for each in had) for node in cpus_by_node(seen, job)), default=0)
+
+
 def of_job(seen: Seen, job: str) -> set[str]:
     """What is wrong with the job."""
     def of(field: str, pattern: str = r"^(\d+)", name: str = job) -> int:
@@ -50,6 +60,8 @@ def of_job(seen: Seen, job: str) -> set[str]:
         any(of("CPUAlloc", name=node) > of("CPUTot", name=node) for node in nodes),
         "more memory than a node has": any(of("AllocMem", name=node) > of("RealMemory", name=node) for node in nodes),
         "more CPUs than MaxCPUsPerNode": 0 < limit < max(each.values(), default=0) - 1,     # one may come with a core
+        "more CPUs than MaxCPUsPerNode has left": 0 < limit < most_in_partition(seen, job) - 1 and
+        of("MinCPUsNode") > 1 and not of("env SLURM_NTASKS"),       # stock holds --mincpus against the free CPUs alone
     }
     return {what for what, so in wrong.items() if so}
 

@@ -953,6 +953,8 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|)billing=[^|]+(?=\|\|)", "stock's accounts keep what a waiting job asked for before an update; "
          "scontrol's ReqTRES is compared", r"jobid=\S+ (NumNodes|Partition|TresPerTask)="),
+    Idle(r"^sacct \S+ [^.]+$", r"billing=\d+,(?=[^|]*gres/gpu=[^|]*(\|[^|]*){6}$)", "stock's accounts bill the request of a job for the GPUs "
+         "of its old number of nodes; what it has is billed alike", r"jobid=\S+ NumNodes=", site="TRESBillingWeights=.*GRES/gpu"),
     Idle(r"^sacct \S+ [^.]+$", r"gres/gpu=\d+,(?=[^|]*(\|[^|]*){6}$)", "stock's accounts keep the GPUs that a job asked for on its old "
          "number of nodes", r"jobid=\S+ NumNodes="),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
@@ -1082,6 +1084,8 @@ BETTER: tuple[Better, ...] = (
            "the step asks for no memory of its own: stock tells of memory whenever it cannot lay out the tasks"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.*(--gres|--gpus|-G))", "Insufficient GRES available in allocation", r"\1",
            "the step inherits its job's GPUs, and fits: stock puts tasks on nodes that have too few of them"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.*(--gres|--gpus-per|-G)).*--gpus=0", "Insufficient GRES available in allocation", r"\1",
+           "the same: with --gpus=0 srun still sends the job's GPUs for each task", job=r"(?=.*--cpus-per-gpu=).*--gpus-per-task="),
     Better(ANY, r"sbatch -J (\w+) (?=.*(--gpus-per-task|--ntasks-per-gpu)).*=plane=", "Requested node configuration is not available", r"\1",
            "stock wants room for whole planes on each node"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d)(?=.* -c\d).* -w", "Requested nodes are busy|Cancelled pending job step", r"\1",
@@ -1265,6 +1269,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -N[2-9])(?=.* -c\d)(?!.* -n\d)", "NumCPUs", r"\d\d", r"\d+", STALE, r"jobid=\S+ NumNodes="),
     Apart(ANY, r"(?=.* -n\d).* (-G|--gpus|--gres)", "NumCPUs|ReqTRES", r"(cpu=)?4\b.*", r"(cpu=)?[1-3]\b.*", STALE, r"jobid=\S+ MinCPUsNode=4"),
     Apart(ANY, "--ntasks-per-node=", "MinCPUsNode", r"\d+", r"\d+", STALE, r"jobid=\S+ (CPUsPerTask|TasksPerNode)="),
+    Apart(ANY, r"(?=.* -c[2-9])(?!.* -n\d)", "NumCPUs", r"\d+", r"\d+", STALE, r"^root# .*jobid=\S+ TasksPerNode=[2-9]",
+          waited=r"JobHeld\w+|PartitionTimeLimit", updated="TasksPerNode=", more="ours"),
     Apart(ANY, "--ntasks-per-gpu=", "NumTasks|NumCPUs|ReqTRES", r"\S+", r"\S+", "at this update stock forgets --ntasks-per-gpu: the job gets "
           "too few CPUs, or no GPU", updated="(NumTasks|NumNodes|Gres|TresPerJob)="),
     Apart(ANY, "--gpus-per-task=", "NumTasks|NumCPUs", r"\d+", r"\d+", "stock takes this update and gives the job its old GPUs; here the tasks follow",
@@ -1457,6 +1463,22 @@ def passes_an_array(typed: list[str], stock: Seen, ours: Seen, found: Difference
     passed = {name for name in arrays if stock.get((name, "Reason")) == ours.get((name, "Reason")) == "Priority" and
               stock.get((name, PLANNED)) and behind(stock, job, name)}
     return bool(passed) and delays_nobody({k: v for k, v in stock.items() if k[0] not in passed}, ours, job)
+
+
+def opened_by_backfill(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job runs on both sides, behind one that waits in its partition and in another.  Stock's main scheduler closes the
+    other partition's nodes, lets the job pass, and starts it on the rest.  Ours leaves it to backfill, which may choose
+    from the closed nodes, too, where that delays nobody."""
+    job, part = key[0], ours.get((key[0], "Partition"))
+    if key[1] != "NodeList" or not all(found[key]) or (stock.get((job, SCHEDULER)), ours.get((job, SCHEDULER))) != ("Main", "Backfill") or \
+            stock.get((job, "Partition")) != part:
+        return False
+    ahead = [stock[name, "Partition"].split(",") for (name, field), why in stock.items()
+             if field == "Reason" and re.fullmatch(KEPT, why) and ours.get((name, field)) == "Resources" and behind(ours, job, name)]
+    closed = {node for parts in ahead if part in parts for other in parts if other != part
+              for node in node_names(stock[f"partition {other}", "Nodes"])}
+    there, here = map(node_names, found[key])
+    return bool(here - there) and here - there <= closed and delays_nobody(stock, ours, job.split("_")[0])
 
 
 def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
