@@ -210,7 +210,7 @@ static void adapt_usage(const struct dbd_names *n, struct jobacctinfo *a)
 
 /* ---- records ----------------------------------------------------------- */
 
-/* The number by which a service that speaks v finds a job that has the number ours here. */
+/* The number by which a service that speaks v finds a job; `ours` is the controller's number for it. */
 static uint64_t job_index(const struct dbd_names *n, enum wire_version v, uint64_t ours, uint32_t job_id, int64_t submit)
 {
 	const struct dbd_old_job key = { job_id, submit, 0 };

@@ -48,7 +48,7 @@ struct dbd {
 	struct conf *conf;              /* the thread's own reference */
 	/* the thread's: */
 	unsigned tres_sent;
-	bool nodes_told;                /* no answer that asks for all nodes can have been lost */
+	bool nodes_told;                /* the service has been told the nodes' states since the last answer that may be lost */
 	int64_t read_usec;              /* what reading the accounts took last */
 	enum wire_version version;
 	bool complained;

@@ -27,7 +27,7 @@ static enum err ask_old_jobs(struct dbd *d, struct dbd_conn *k, const char *clus
 	wire_init(&slurmdb_job_cond_desc, &q);
 	q.cluster_list = &cluster;
 	q.cluster_list_count = 1;
-	q.db_flags = 1;         /* not chosen by them */
+	q.db_flags = 1;         /* jobs are not selected by their flags */
 	q.flags = JOBS_UNFINISHED;
 	e = dbd_conn_ask(k, DBD_GET_JOBS_COND, &q, &mem, &t, &reply, why);
 	if (!e && t->number != DBD_GOT_JOBS)

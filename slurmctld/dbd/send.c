@@ -15,7 +15,7 @@
 
 #define REFUSED_MAX 5
 #define REFUSED_JOB_USEC INT64_C(900000000)     /* so long a refused record of a job or a step is offered again */
-#define IMPATIENT_USEC INT64_C(3600000000)      /* so long no record is, after one has waited in vain */
+#define IMPATIENT_USEC INT64_C(3600000000)      /* after a record has waited in vain, none waits for this long */
 
 /* A record in the service's own words; false: its release has no such record, or the row is
  * damaged. */

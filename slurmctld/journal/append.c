@@ -126,7 +126,7 @@ enum engine_result append_try(struct append *a, struct err_text *why)
 	e.bytes = a->bytes.base;
 	e.len = a->bytes.len;
 	r = engine_append_with(a->engine, &a->r->term, &e, &kept, ENGINE_MSEC, why);
-	fence_silent(&a->r->fence, r == ENGINE_SILENT || r == ENGINE_LOST);     /* for threads that go on until the end */
+	fence_silent(&a->r->fence, r == ENGINE_SILENT || r == ENGINE_LOST);     /* other threads must see a lost lead, too */
 	if (r == ENGINE_DONE) {
 		fence_entry(&a->r->fence, sent);
 		atomic_store(&a->r->last, e.number);

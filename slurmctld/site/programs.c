@@ -82,7 +82,7 @@ struct programs {
 	struct ctld *ctld;
 	struct program *first;          /* running */
 	struct lane lane[LANES];
-	struct program *held, **held_last;      /* wait for the fence, in their order */
+	struct program *held, **held_last;      /* programs that wait for the fence, in their order */
 	struct watch fence_timer;
 	struct pool *thread[THREADS];   /* NULL until it is needed */
 	struct program *queued;         /* the thread has not answered for them */
@@ -420,13 +420,13 @@ static void programs_queue(struct programs *p, struct program *k)
 	}
 }
 
-/* These act on nodes and jobs, which a new leader may use otherwise by now.  Mail and records stay true. */
+/* Power programs, prologs and epilogs act on nodes and jobs, which a new leader may use otherwise by now.  Mail and records stay true. */
 static bool is_order(const struct program *k)
 {
 	return k->kind == RUN_POWER || k->kind == RUN_PROLOG || k->kind == RUN_EPILOG;
 }
 
-/* Start all that were held, unless another controller may lead. */
+/* Start the programs that were held, unless another controller may lead. */
 static void held_release(struct programs *p)
 {
 	for (struct program *k; (k = p->held);) {

@@ -87,7 +87,7 @@ pid_t standby_run_prog(const struct conf *conf, bool on)
 		log_error("Invalid %s: %s: %m", type, path);
 		return 0;
 	}
-	/* One undoes what the other does: an address would be left after it was taken. */
+	/* The two programs undo each other: a slow SlurmctldPrimaryOffProg would remove the address of a new leader. */
 	if (clock_mono_usec() < last_until)
 		program_await(last, last_until);
 	e = program_start(path, NULL, &pid);

@@ -140,7 +140,7 @@ static void branches_start(struct req *q, char **names, uint32_t count, uint16_t
 	}
 }
 
-/* The head hands nothing on.  Those behind it may be well: no tree below us for them,
+/* The head hands nothing on.  The nodes behind it may be well: they are told directly,
  * unless they are too many. */
 static void branch_bypass(struct branch *b)
 {

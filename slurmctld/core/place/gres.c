@@ -165,7 +165,7 @@ static uint64_t divided(const struct node *n, uint32_t t)
 	return devs;
 }
 
-/* Is it a type of parts, or of GPUs among those devices? */
+/* Is t a shared type such as shard, or a type of GPUs with a device in devs? */
 static bool is_divided(const struct core *c, const struct node *n, uint32_t t, uint64_t devs)
 {
 	return n->gres[t].shared || (n->gres[t].devs & devs && streq(c->gres_name[t], "gpu"));

@@ -66,7 +66,7 @@ struct backfill {
 	uint32_t starts;                /* of this round */
 	struct part_round {
 		uint32_t promised;      /* to jobs without a reservation */
-		uint32_t imminent;      /* promises of the next second, the first few of which do not count there */
+		uint32_t imminent;      /* promises for the next second; the first IMMINENT_MAX are not counted in `promised` */
 		uint32_t attempts;
 		uint32_t stopped_qos;   /* assoc_limit_stop: a job waits for a group limit of this QOS, or 0 ... */
 		struct sched_key stopped_at;    /* ... at this place */

@@ -15,7 +15,7 @@ struct profile_event {
 	uint32_t rest, rest_in;         /* copied from promise_node and promise; rest counts times sign */
 	int64_t mem;
 	const uint64_t *gres;           /* times sign, per type; or NULL */
-	const struct job_share *share;  /* of a job that ends: which devices those are */
+	const struct job_share *share;  /* the share of a job that ends, which names its devices */
 	const struct job *job;          /* that ends; NULL for a promise */
 	int32_t sign;
 	bool promised;

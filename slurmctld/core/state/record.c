@@ -614,7 +614,7 @@ static uint64_t batch_cpus(const struct core *c, const struct job *j, const stru
 	uint32_t used = 0, cores = 0;
 	bool fewer = j->rare->threads_per_core && j->rare->threads_per_core < node_tpc(c->node[s->node]);
 
-	if (j->rare->core_spec != NO_VAL16 && j->rare->core_spec & CORE_SPEC_THREAD && !fewer)  /* those are the system's */
+	if (j->rare->core_spec != NO_VAL16 && j->rare->core_spec & CORE_SPEC_THREAD && !fewer)  /* the job leaves those threads to the system */
 		return s->cpus;
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		used += j->alloc->share[i].cpus;
