@@ -230,11 +230,20 @@ static enum err node_told_late(struct request *r, int64_t cl, const struct dbd_n
 	return query_run(&q);
 }
 
+/* The node's last event ends at the time of the record. */
+static enum err node_event_end(struct request *r, int64_t cl, const struct dbd_node_state *m)
+{
+	enum err e = node_told_late(r, cl, m);
+
+	return e ? e : node_up(r, cl, m);
+}
+
 static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_state *m,
 			  const char *reason)
 {
 	bool same = false, restarted = false;
 	struct query q;
+	enum err e;
 
 	query_begin(&q, r->db,
 		    "SELECT state, reason, period_start FROM event WHERE period_end=0 AND cl=");
@@ -255,8 +264,9 @@ static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_s
 		query_int(&q, " AND period_start=", m->event_time);
 		return query_run(&q);
 	}
-	node_told_late(r, cl, m);
-	node_up(r, cl, m);
+	e = node_event_end(r, cl, m);
+	if (e)
+		return e;
 	query_begin(
 	    &q, r->db,
 	    "INSERT INTO event (cl, node_name, period_start, state, tres_str, reason_uid,"
@@ -323,10 +333,8 @@ enum err node_state(struct request *r)
 	if (m->new_state == DBD_NODE_UPDATE)
 		return node_update(r, cl, m);
 	roll_again(r, cl, m->event_time);
-	if (m->new_state == DBD_NODE_UP || !m->tres_str) {
-		e = node_told_late(r, cl, m);
-		return e ? e : node_up(r, cl, m);
-	}
+	if (m->new_state == DBD_NODE_UP || !m->tres_str)
+		return node_event_end(r, cl, m);
 	if (m->new_state == DBD_NODE_DOWN) {
 		e = node_down(r, cl, m, m->reason ? m->reason : "");
 		return e ? e : node_left_since(r, cl, m);
