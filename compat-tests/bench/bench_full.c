@@ -8,6 +8,7 @@
 #include <signal.h>
 
 #include "compat-tests/bench/cluster.h"
+#include "slurmctld/core/test/devices.h"
 #include "slurmctld/core/test/network.h"
 #include "wire/proto/step.h"
 
@@ -26,6 +27,23 @@ static const char *numbered(const char *before, uint32_t n)
 static void gpu(struct job_desc_msg *d, uint32_t i)
 {
 	*(i % 2 ? &d->tres_per_node : &d->tres_per_job) = "gres/gpu:1";
+}
+
+static void on_one_socket(struct job_desc_msg *d, uint32_t i)
+{
+	(void)i;
+	d->cores_per_socket = 8;
+}
+
+/* Each socket has two of the node's GPUs. */
+static void near_gpu(struct job_desc_msg *d, uint32_t i)
+{
+	static const struct record halves[] = { { "gpu", NULL, 2, "0-15", CONF_GRES_FILE }, { "gpu", NULL, 2, "16-31", CONF_GRES_FILE } };
+
+	for (uint32_t n = 0; !i && n < W.c->node_count; n++)
+		register_with(&W, W.c->node[n]->name, halves, 2);
+	gpu(d, i);
+	d->bitflags |= GRES_ENFORCE_BIND;
 }
 
 static void own_nodes(struct job_desc_msg *d, uint32_t i)
@@ -189,6 +207,8 @@ static const struct kind {
 } kinds[] = {
 	{ "plain", NULL, "", 1 },
 	{ "gpu", gpu, "", 1 },
+	{ "sockets", on_one_socket, "", 1 },
+	{ "near", near_gpu, "", 1 },
 	{ "user", own_nodes, "", 1 },
 	{ "mcs", labelled, "MCSPlugin=mcs/label\nMCSParameters=ondemand,select\n", 1 },
 	{ "nodelist", named_node, "", 1 },

@@ -5,7 +5,8 @@
 #include "slurmctld/core/sched/sched_i.h"
 
 #define WORK_EACH_SECOND 16384          /* jobs that are looked at */
-#define PLACEMENT_COST 256              /* a look at all nodes counts as so many jobs, and each node that it takes as one more */
+#define PLACEMENT_COST 256              /* a placement counts as so many jobs, and each node that it takes as one more */
+#define NODES_AS_ONE_JOB 8              /* the nodes that a placement looks at count, too */
 
 static void width_find(struct core *c, struct widths *w, struct job *j)
 {
@@ -16,7 +17,7 @@ static void width_find(struct core *c, struct widths *w, struct job *j)
 		return;
 	if (answer->request != request || job_str(j, JS_RESERVATION)) {         /* a reservation changes without its partition */
 		*answer = (struct width){ request, sched_size_when_empty(c, j).nodes };
-		w->spent += PLACEMENT_COST + answer->nodes;
+		w->spent += PLACEMENT_COST + answer->nodes + c->node_count / NODES_AS_ONE_JOB;
 	}
 	if (answer->nodes != j->wait->width.nodes)
 		job_touch(c, j);

@@ -81,6 +81,23 @@ static void long_queue_takes_seconds(void)
 	world_end(&W);
 }
 
+static void large_cluster_sizes_fewer_at_once(void)
+{
+	uint32_t id[50], known = 0;
+
+	begin("NodeName=m[1-8000] Sockets=2 CoresPerSocket=4 RealMemory=8000\n");
+	for (uint32_t i = 0; i < 50; i++)
+		id[i] = submit(&W, later(2 + i));
+	sched(&W);
+	for (uint32_t i = 0; i < 50; i++)
+		known += width_of(id[i]) != 0;
+	ok(known >= 10 && known <= 16, "each request takes a look at 8,000 nodes, so few are sized in one second: %u", known);
+	for (uint32_t second = 0; second < 5; second++)
+		tick(&W, 1);
+	ok(width_of(id[0]) == 1 && widths_due(W.c) == NEVER, "the others follow");
+	world_end(&W);
+}
+
 static void switches_wait_for_the_turn(void)
 {
 	struct job_desc_msg *d;
@@ -119,6 +136,7 @@ int main(void)
 {
 	follows_the_request();
 	long_queue_takes_seconds();
+	large_cluster_sizes_fewer_at_once();
 	switches_wait_for_the_turn();
 	gres_of_sockets();
 	return tap_done();

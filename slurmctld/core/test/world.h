@@ -173,6 +173,7 @@ static void world_begin_with(struct world *w, struct conf *conf)
 	w->now = 1000000;
 	w->uid = 1000;
 	w->conf = conf;
+	w->rowless = conf->node_count > ROWS;   /* the rows of so many nodes would not fit */
 	core_begin(w);
 }
 
