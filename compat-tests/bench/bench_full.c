@@ -59,7 +59,7 @@ static void labelled(struct job_desc_msg *d, uint32_t i)
 
 static void named_node(struct job_desc_msg *d, uint32_t i)
 {
-	d->req_nodes = numbered("n", 1 + i % W.c->node_count);
+	d->req_nodes = numbered("n", 1 + i % (W.c->node_count - 1));
 }
 
 static void not_a_node(struct job_desc_msg *d, uint32_t i)
@@ -267,6 +267,19 @@ static void submit_some(const struct kind *k, uint32_t from, uint32_t to)
 	free(d);
 }
 
+/* No large cluster has all its nodes: the last one is drained. */
+static void begin_kind(const struct kind *k, uint32_t nodes)
+{
+	struct update_node_msg m;
+
+	begin(nodes, k->conf);
+	wire_init(&update_node_msg_desc, &m);
+	m.node_names = numbered("n", nodes);
+	m.node_state = NODE_STATE_DRAIN;
+	m.reason = "fan";
+	rpc_as(&W, 0, REQUEST_UPDATE_NODE, &m);
+}
+
 /* Milliseconds since it was last asked. */
 static double lap(void)
 {
@@ -333,7 +346,7 @@ static void measure_storm(const struct kind *k, const struct storm *s, uint32_t 
 {
 	uint32_t orders = 0, last;
 
-	begin(nodes, k->conf);
+	begin_kind(k, nodes);
 	submit_some(k, 0, 5 * nodes);
 	passes();
 	tick(&W, 10);
@@ -354,7 +367,7 @@ static void measure_storm(const struct kind *k, const struct storm *s, uint32_t 
 
 static void measure(const struct kind *k, uint32_t nodes)
 {
-	begin(nodes, k->conf);
+	begin_kind(k, nodes);
 	lap();
 	submit_some(k, 0, 4 * nodes);
 	printf("%-18s %8.0f", k->name, lap());

@@ -21,17 +21,16 @@ static bool node_down(const struct node *n)
 /* Nodes that would be candidates were they not down.  Number of the others. */
 static uint32_t down_nodes(struct core *c, const struct requirements *r, struct bitset *down)
 {
-	uint32_t up = 0;
+	uint32_t up = bitset_count(r->cand);
 
 	fit_prepare(c);
-	if (bitset_subset(r->cand, c->placer->usable))   /* the common case, and quick */
-		return bitset_count(r->cand);
-
-	bitset_foreach(i, r->cand) {
+	bitset_copy(down, r->cand);
+	bitset_and_not(down, c->placer->usable);        /* most nodes need no look */
+	bitset_foreach(i, down) {
 		if (node_down(c->node[i]))
-			bitset_set(down, i);
+			up--;
 		else
-			up++;
+			bitset_clear(down, i);
 	}
 	if (r->must)
 		bitset_and(down, r->must);
