@@ -270,14 +270,8 @@ static void submit_some(const struct kind *k, uint32_t from, uint32_t to)
 /* No large cluster has all its nodes: the last one is drained. */
 static void begin_kind(const struct kind *k, uint32_t nodes)
 {
-	struct update_node_msg m;
-
 	begin(nodes, k->conf);
-	wire_init(&update_node_msg_desc, &m);
-	m.node_names = numbered("n", nodes);
-	m.node_state = NODE_STATE_DRAIN;
-	m.reason = "fan";
-	rpc_as(&W, 0, REQUEST_UPDATE_NODE, &m);
+	drain(numbered("n", nodes));
 }
 
 /* Milliseconds since it was last asked. */

@@ -12,7 +12,7 @@
 
 static struct world W;
 
-static void begin(uint32_t nodes, const char *more)
+__attribute__((unused)) static void begin(uint32_t nodes, const char *more)
 {
 	char *text = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\n"
 		"SelectType=select/cons_tres\nSelectTypeParameters=CR_Core_Memory\n"
@@ -27,7 +27,7 @@ static void begin(uint32_t nodes, const char *more)
 	register_all(&W);
 }
 
-static void passes(void)
+__attribute__((unused)) static void passes(void)
 {
 	struct core_event ev = { .kind = EV_SCHED };
 
@@ -72,7 +72,7 @@ __attribute__((unused)) static void run_out(void)
 		printf("# %u jobs are left\n", W.c->job_count);
 }
 
-static struct job_desc_msg *like(uint32_t i)
+__attribute__((unused)) static struct job_desc_msg *like(uint32_t i)
 {
 	struct job_desc_msg *d = desc(&W, true);
 
@@ -94,6 +94,17 @@ __attribute__((unused)) static void reserve(const char *name, const char *nodes,
 	world_reserve(&W, name, nodes, NULL, 0, start);
 	if (reply_rc(&W) != -999 && W.c->next_resv_id < 2)
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
+}
+
+__attribute__((unused)) static void drain(const char *nodes)
+{
+	struct update_node_msg m;
+
+	wire_init(&update_node_msg_desc, &m);
+	m.node_names = nodes;
+	m.node_state = NODE_STATE_DRAIN;
+	m.reason = "fan";
+	rpc_as(&W, 0, REQUEST_UPDATE_NODE, &m);
 }
 
 /* Users from uid 1000 on, each with these limits. */
