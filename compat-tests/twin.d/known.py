@@ -554,8 +554,6 @@ TABLE: tuple[Known, ...] = (
           "UNPLACED"),
     Known(ANY, r"--time-min", r"^job \S+ TimeLimit$", r"00:[25]9:00", "01:00:00|00:30:00", "stock's backfill takes a minute from such a job, "
           "its other scheduler does not"),
-    Known(ANY, r"(?i)dependency=\w", r"^sacct ", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "",
-          "stock does not tell the accounts that a job which now waits for another is no longer eligible"),
     Known(ANY, r"(?i)dependency=\w+:\{(j\d+)_", "^command err$", r"\S+: Job dependency problem", r"\S+: Circular job dependency\n.*",
           "ours also refuses the other tasks, which would wait for one that waits for them"),
     Known(ANY, "scancel", r"^job \S+ ArrayTaskId$", "4294967294", ANY,

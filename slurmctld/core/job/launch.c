@@ -388,6 +388,7 @@ static void start_times(struct core *c, struct job *j, uint32_t limit_min, bool 
 				(int64_t)j->time_limit_min * 60);
 	if (!j->eligible_time || j->eligible_time > c->now)
 		j->eligible_time = c->now;
+	j->bitflags &= ~JOB_DEPENDS_LATER;
 	job_run(j)->tot_sus_sec = job_run(j)->pre_sus_sec = job_run(j)->suspend_time = 0;
 	j->last_sched_eval = c->now;
 	j->time_last_active = c->now;

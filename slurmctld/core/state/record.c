@@ -233,6 +233,14 @@ static void start_names(struct core *c, const struct job *j, struct dbd_job_star
 	m->env_hash = job_str(j, JS_ENV_HASH);
 }
 
+/* A job that gets a dependency by an update stays eligible in the accounts, as in stock: plain sacct would leave it out. */
+static int64_t eligible_told(const struct job *j)
+{
+	if (j->eligible_time || !(j->bitflags & JOB_DEPENDS_LATER) || !j->priority)
+		return j->eligible_time;
+	return j->rare->begin_time > j->submit_time ? j->rare->begin_time : j->submit_time;
+}
+
 static void start_fill(struct core *c, const struct job *j, struct dbd_job_start *m)
 {
 	wire_init(&dbd_job_start_desc, m);
@@ -256,7 +264,7 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	m->db_flags = job_is_pending(j) ? 0 : j->run->db_flags & DB_STARTED_MASK;
 	m->db_index = record_index(j);
 	m->sluid = j->sluid;
-	m->eligible_time = j->run->resize_time ? j->run->resize_time : j->eligible_time;
+	m->eligible_time = j->run->resize_time ? j->run->resize_time : eligible_told(j);
 	/* these do not wait for room */
 	if (j->reason == WAIT_ARRAY_TASK_LIMIT || (job_is_pending(j) && resv_is_to_come(c, j)))
 		m->eligible_time = INFINITE;

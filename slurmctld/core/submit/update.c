@@ -470,7 +470,7 @@ enum err update_depend(struct core *c, struct job *j, const struct change *k)
 		job_reason(c, j, j->rare->begin_time > c->now && !job_str(j, JS_DEPENDENCY) ?
 			   WAIT_TIME : WAIT_NO_REASON, NULL);
 	if (job_str(j, JS_DEPENDENCY)) {
-		j->bitflags |= JOB_DEPENDENT;
+		j->bitflags |= JOB_DEPENDENT | (j->eligible_time ? JOB_DEPENDS_LATER : 0);
 		j->eligible_time = 0;
 	} else if (!j->eligible_time && j->priority) {
 		j->eligible_time = j->rare->begin_time > c->now ? j->rare->begin_time : c->now;

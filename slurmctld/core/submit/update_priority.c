@@ -12,6 +12,7 @@ static void update_hold(struct core *c, struct job *j, const struct change *k)
 
 	if (j->priority)
 		j->bitflags |= JOB_HELD_LATER;
+	j->bitflags &= ~JOB_DEPENDS_LATER;
 	j->priority = 0;
 	j->direct_prio = false;
 	if (job_is_pending(j) && j->eligible_time <= c->now)

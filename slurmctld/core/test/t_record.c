@@ -252,6 +252,49 @@ static void test_units(struct world *w)
 	free(v);
 }
 
+/* What the accounts are told of a job's eligibility by an update of its dependency or priority; -1: nothing. */
+static int64_t eligible_after(struct world *w, uint32_t id, const char *dependency, uint32_t priority)
+{
+	struct job_desc_msg *d = desc(w, false);
+	const struct dbd_job_start *s;
+
+	d->script = NULL;
+	d->step_id.job_id = id;
+	d->min_nodes = d->min_cpus = d->num_tasks = d->user_id = d->group_id = NO_VAL;
+	d->time_limit = job_find(w->c, id)->time_limit_min == 77 ? 78 : 77;     /* so there is something to tell */
+	d->dependency = dependency;
+	d->priority = priority;
+	rpc_as(w, 0, REQUEST_UPDATE_JOB, d);
+	s = record(w, DBD_JOB_START, 0);
+	return s ? s->eligible_time : -1;
+}
+
+static void test_later_dependency(void)
+{
+	struct job_desc_msg *d;
+	uint32_t id, other;
+	struct world w;
+	int64_t came;
+
+	world_begin(&w, conf_text);
+	submit(&w, desc(&w, true));
+	id = submit(&w, desc(&w, true));
+	came = job_find(w.c, id)->submit_time;
+	d = desc(&w, true);
+	d->dependency = "afterok:1";
+	other = submit(&w, d);
+	tick(&w, 10);
+	ok(eligible_after(&w, id, "afterok:1", NO_VAL) == came && !job_find(w.c, id)->eligible_time,
+	   "a job that gets a dependency stays eligible, in the accounts alone");
+	ok(!eligible_after(&w, other, "afterany:1", NO_VAL), "a job that came with a dependency does not become eligible by another");
+	world_restart(&w);
+	ok(eligible_after(&w, id, "afterany:1", NO_VAL) == came, "the first stays eligible after a restart and a further dependency");
+	ok(eligible_after(&w, id, "", NO_VAL) == w.c->now, "without the dependency it is eligible from now on");
+	eligible_after(&w, id, "afterok:1", NO_VAL);
+	ok(!eligible_after(&w, id, NULL, 0) && !eligible_after(&w, id, NULL, INFINITE), "a hold ends that, also beyond its release");
+	world_end(&w);
+}
+
 int main(void)
 {
 	struct world w;
@@ -270,6 +313,7 @@ int main(void)
 	test_node_fail(&w);
 	world_end(&w);
 	test_cancel_after_restart();
+	test_later_dependency();
 	arena_fini(&mem);
 	return tap_done();
 }
