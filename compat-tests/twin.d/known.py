@@ -423,6 +423,8 @@ TABLE: tuple[Known, ...] = (
           "stock refuses this to a user after it has counted the job anew", "PENDING"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
     Known(ANY, " -L ", r"^job \S+ Reason$", f"Priority|{KEPT}", "Licenses", TWO),
+    Known(ANY, " -L ", r"^job \S+ Reason$", "Licenses", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
+          "it waits for licenses and names a node that is down: stock's two schedulers tell one each", site="bf_licenses"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ StartTime$", "Unknown", TIME, "ours ends it like any job that waits", "CANCELLED"),
     Known(ANY, "MinCPUsNode=", r"^job \S+ Priority$", r"\d{4,}", r"\d{4,}",
           "PriorityWeightTRES after this update: stock weighs the memory of the CPUs as they were, and a running job anew"),

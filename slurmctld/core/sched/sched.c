@@ -201,6 +201,12 @@ static bool reason_is_of_nodes(uint32_t reason)
 	return reason_follows_nodes(reason) || reason == FAIL_BAD_CONSTRAINTS;
 }
 
+/* Has reason_beside_licenses() told the group of nodes that are down, and does that still hold? */
+static bool group_lacks_nodes(const struct core *c, const struct sched_group *g)
+{
+	return g->common == WAIT_NODE_NOT_AVAIL && g->down_gen == c->sched->node_gen;
+}
+
 void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_group *g,
 		     uint32_t wait)
 {
@@ -211,7 +217,7 @@ void group_note_wait(struct core *c, const struct sched_ops *ops, struct sched_g
 	/* The main pass knew better, unless others have used up a limit since. */
 	if (g->pass == c->sched->pass && (!wait || g->starts == c->sched->starts))
 		return;
-	if (wait == g->common || (!wait && reason_is_of_nodes(g->common)))
+	if (wait == g->common || (!wait && reason_is_of_nodes(g->common)) || (wait == WAIT_LICENSES && group_lacks_nodes(c, g)))
 		return;
 	g->lead = NULL;
 	g->common = wait;
@@ -538,23 +544,35 @@ static bool no_node_suits(const struct core *c, const struct requirements *r)
 	return true;
 }
 
-/* The group waits for licenses.  Is no node as it wants them anyway?  Asked once until nodes change, and of a few
- * groups in each pass: the question may look at all nodes. */
-static bool waits_in_vain(struct core *c, struct sched_group *g, struct err_text *desc)
+/* The group waits for licenses.  Its reason is another one if no node is as it wants them anyway, or if nodes that it names
+ * are down.  Asked once until nodes change, and of a few groups in each pass: the question may look at all nodes. */
+static uint32_t reason_beside_licenses(struct core *c, struct sched_group *g, struct err_text *desc)
 {
 	const struct job *j = group_head(g)->job;
 	struct requirements r;
+	uint32_t reason;
 	bool by_device;
 
+	if (group_lacks_nodes(c, g)) {
+		err_set(desc, E_OK, "%s", g->desc ? g->desc : "");
+		return WAIT_NODE_NOT_AVAIL;
+	}
 	if (g->fits_gen == c->sched->node_gen || g->queue->part_all != 1 || job_str(j, JS_RESERVATION) ||
 	    c->sched->vain_looks++ >= VAIN_LOOKS_MAX)
-		return false;
+		return WAIT_LICENSES;
 	placer_reset(c);
-	if (request_build(c, j, g->queue->part[0], &r, desc) ||
-	    (no_node_suits(c, &r) && !sched_unavailable(c, &r, false, NULL, &by_device) && fit_is_hopeless(c, &r)))
-		return true;
+	if (request_build(c, j, g->queue->part[0], &r, desc))
+		return FAIL_BAD_CONSTRAINTS;
+	reason = sched_unavailable(c, &r, true, desc, &by_device);
+	if (reason == WAIT_NODE_NOT_AVAIL && r.must) {
+		g->down_gen = c->sched->node_gen;
+		return reason;
+	}
+	desc->text[0] = '\0';
+	if (!reason && no_node_suits(c, &r) && fit_is_hopeless(c, &r))
+		return FAIL_BAD_CONSTRAINTS;
 	g->fits_gen = c->sched->node_gen;
-	return false;
+	return WAIT_LICENSES;
 }
 
 /* Try the best job of a group.  True: it has left that, as a rule because it started. */
@@ -582,8 +600,8 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	if (err == E_OK || !group_of_job(j))
 		return true;
 	err = heed_refusal(c, group_of_job(j), err, &t);
-	if (t.reason == WAIT_LICENSES && waits_in_vain(c, group_of_job(j), &desc))
-		t.reason = FAIL_BAD_CONSTRAINTS;
+	if (t.reason == WAIT_LICENSES)
+		t.reason = reason_beside_licenses(c, group_of_job(j), &desc);
 	if (t.reason == WAIT_RESOURCES && is_behind(c, q, j))
 		note_head(c, ops, j->queued, WAIT_PRIORITY, NULL, false);
 	else
@@ -715,7 +733,7 @@ static void group_check(struct core *c, struct sched_group *g)
 	struct err_text desc = {0};
 	bool by_device;
 
-	if (g->node_gen == s->node_gen)
+	if (g->node_gen == s->node_gen || group_lacks_nodes(c, g))
 		return;
 	g->node_gen = s->node_gen;
 	for (uint32_t i = 0; i < g->queue->part_count; i++) {

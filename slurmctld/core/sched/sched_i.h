@@ -103,6 +103,7 @@ struct sched_group {
 	char *desc;                     /* its words, or NULL */
 	uint32_t node_gen;              /* looked at for nodes that are down */
 	uint32_t fits_gen;              /* node_gen when the group last waited for licenses and was found possible */
+	uint32_t down_gen;              /* node_gen when the group last waited for licenses and was found to name nodes that are down */
 	uint32_t refused;               /* the limit that the nodes which backfill found for it would break, or 0 */
 	uint32_t refused_gen;           /* placer->holders_gen when `refused` was set */
 	uint32_t pass;                  /* the main pass that told its reason last */

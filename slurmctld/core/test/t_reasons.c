@@ -229,12 +229,37 @@ static void busy_in_one(void)
 	world_end(&W);
 }
 
+/* Licenses that come free would not help jobs whose node is drained. */
+static void licenses_and_node(void)
+{
+	const struct job *j[2];
+
+	world_begin(&W, conf_text);
+	register_all(&W);
+	j[0] = job_find(W.c, submit_with(1 << LICENSES));
+	j[1] = job_find(W.c, submit_with(0));
+	sched(&W);
+	node(NODE_STATE_DRAIN);
+	for (int i = 0; i < 3; i++) {
+		sched(&W);
+		ok(j[0]->reason == WAIT_NODE_NOT_AVAIL && j[1]->reason == WAIT_NODE_NOT_AVAIL &&
+		   streq(job_str(j[1], JS_STATE_DESC), "ReqNodeNotAvail, UnavailableNodes:c1"),
+		   "a drained node is named before licenses: %s", job_reason_text(j[1]->reason));
+		tick(&W, 31);
+	}
+	take_away(DRAINED, 0, 0);
+	sched(&W);
+	ok(j[0]->reason == WAIT_LICENSES && j[1]->reason == WAIT_LICENSES, "the licenses are named when the node is back");
+	world_end(&W);
+}
+
 int main(void)
 {
 	uint32_t bad = 0;
 
 	kept_nodes();
 	busy_in_one();
+	licenses_and_node();
 
 	for (uint32_t o = 0; o < OBSTACLES; o++) {
 		const char *why = try_set(1u << o);
