@@ -50,7 +50,7 @@ struct trial {
 	bool licenses;                  /* it waits for some that others have */
 	bool shared_or_stopped;         /* some job shares its cores, or has given them up */
 	bool preferred;                 /* only the nodes of --prefer count */
-	struct bitset *coming;          /* the usable nodes less those that hang in an Epilog; NULL: none does */
+	struct bitset *coming;          /* the usable nodes less those that hang in an Epilog or whose slurmd leaves; NULL: all */
 	struct claim *claim;
 	uint32_t claims;
 	struct candidate *v;
@@ -265,7 +265,8 @@ static bool hangs(struct core *c, const struct job *j)
 	return due <= c->now;
 }
 
-static void close_hung_nodes(struct trial *t, const struct job *j)
+/* The trial's own set of nodes, from which some are to be taken. */
+static struct bitset *coming_of(struct trial *t)
 {
 	struct core *c = t->c;
 
@@ -274,7 +275,15 @@ static void close_hung_nodes(struct trial *t, const struct job *j)
 		bitset_init(t->coming, c->node_count);
 		bitset_copy(t->coming, c->placer->usable);
 	}
-	bitset_and_not(t->coming, j->alloc->completing);
+	return t->coming;
+}
+
+/* A job may wait for a node whose slurmd is about to end, but nobody gives way for that node: no new slurmd may come. */
+static void close_leaving_nodes(struct trial *t)
+{
+	bitset_foreach(i, t->c->placer->usable)
+		if (t->c->node[i]->leaving)
+			bitset_clear(coming_of(t), i);
 }
 
 /* Those who were stopped keep their licenses. */
@@ -524,7 +533,7 @@ static void trial_loads(struct trial *t)
 			continue;
 		if (hangs(c, e->job)) {
 			if (c->conf->epilog.count && e->job->alloc->completing)
-				close_hung_nodes(t, e->job);
+				bitset_and_not(coming_of(t), e->job->alloc->completing);
 			continue;
 		}
 		profile_weigh(c, t->p, e->job, true, false);
@@ -610,6 +619,8 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 		return PREEMPT_NONE;
 	if (!fits_already(&t)) {
 		candidates_find(&t);
+		if (t.all)
+			close_leaving_nodes(&t);
 		n = t.all ? enough_anywhere(&t) : 0;
 		if (!n)
 			return PREEMPT_NONE;

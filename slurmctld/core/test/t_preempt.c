@@ -3,6 +3,7 @@
  * Preemption: who makes room, how, and what becomes of them. */
 #include "slurmctld/core/test/world.h"
 
+#include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/sched/preempt.h"
 #include "wire/proto/job.h"
 
@@ -651,6 +652,48 @@ static void no_more_than_needed(void)
 	among_many("a CPU and two licenses", 1, 1, NO_VAL16, "lic:2", 2);
 }
 
+/* No job starts on a node whose slurmd is about to end, so nobody gives way there. */
+static void slurmd_leaves(const char *mode, uint32_t gone)
+{
+	uint32_t small, large, high;
+
+	with(mode, "");
+	large = put("low", 3, 12, true);
+	sched(&W);
+	small = put("low", 1, 4, true);
+	sched(&W);
+	node_set_leaving(W.c, W.c->node[job_find(W.c, small)->alloc->share[0].node], true);
+	high = put("high", 4, 16, true);
+	sched(&W);
+	ok(base_of(small) == JOB_RUNNING && base_of(large) == JOB_RUNNING && !job_find(W.c, large)->run->suspend_time,
+	   "%s: nobody gives way to a job that needs a node whose slurmd leaves", mode);
+	node_set_leaving(W.c, W.c->node[job_find(W.c, small)->alloc->share[0].node], false);
+	sched(&W);
+	ok(base_of(small) == gone && base_of(large) == gone, "%s: they give way when a new slurmd is there", mode);
+	if (gone == JOB_PREEMPTED) {
+		clean(&W, small);
+		clean(&W, large);
+		sched(&W);
+	}
+	ok(base_of(high) == JOB_RUNNING, "%s: and the job starts", mode);
+	world_end(&W);
+}
+
+/* A node that is idle needs no victim, and its slurmd is soon back as a rule. */
+static void slurmd_of_idle_node_leaves(void)
+{
+	uint32_t low;
+
+	with("CANCEL", "");
+	low = put("low", 3, 12, true);
+	sched(&W);
+	node_set_leaving(W.c, node_find(W.c, "c4"), true);
+	put("high", 1, 4, true);
+	sched(&W);
+	ok(base_of(low) == JOB_RUNNING, "nobody gives way while the slurmd of an idle node is restarted");
+	world_end(&W);
+}
+
 int main(void)
 {
 	no_more_than_needed();
@@ -665,6 +708,9 @@ int main(void)
 	suspend_for_whole_nodes();
 	suspend_sharers();
 	suspend_not_in_vain();
+	slurmd_leaves("CANCEL", JOB_PREEMPTED);
+	slurmd_leaves("SUSPEND,GANG", JOB_SUSPENDED);
+	slurmd_of_idle_node_leaves();
 	rights();
 	fewest();
 	strict();
