@@ -691,6 +691,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"srun (?!.*(gres|gpu(?!-bind)|-G))", "^command err$", ".*Unspecified error.*", ".*Insufficient GRES available in allocation.*",
           "the step has too few nodes for the GPUs that it inherits: ours says so"),
     Known(ANY, r"sbatch.* -O ", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d+,.*", r".*\|cpu=[12],.*", "stock counts a CPU for each task of an exact step that overcommits one"),
+    Known(ANY, r"sbatch(?=.* -O ).* -c5 ", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=[1-9]\d*[05],.*", r".*\|cpu=[56],.*",
+          "and those of -c for each, more than the job has"),
     Known(ANY, "TresPerTask=gres", r"^job \S+ ReqTRES$", r"(?!.*gres).*", r".*gres/gpu=\d+", "stock counts the GPUs of each task only where the job has named its tasks"),
     Known(ANY, "modify .* qos-?=", r"^sacct \S+ [^.]+$", "", r"(\S+\|){2}(PENDING|CANCELLED by \d+)\|([^|]*\|){3}\|.*",
           "stock's sacct no longer lists a job whose QOS was taken away"),
