@@ -2,7 +2,8 @@
  *
  * Not a test: a large site on an ordinary day, with everything at once.  Nodes of three kinds, some of them drained; limits,
  * fair share, reservations and licenses; jobs of which no two are alike.  Each second some jobs end, as many come, and somebody
- * looks at the queue.  The scheduler has a third of each second, as in slurmctld.  Prints the processor time of each kind of event.
+ * looks at the queue.  Every ten seconds a node is drained.  The scheduler has a third of each second, as in slurmctld.
+ * Prints the processor time of each kind of event.
  *
  *   bench_site [NODES [SECONDS [LINES]]]      LINES are added to slurm.conf */
 #include "compat-tests/bench/cluster.h"
@@ -10,14 +11,14 @@
 #define USERS 2000
 #define SCHED_MS 333            /* of each second */
 
-enum { SUBMIT, END, TICK, PASS, SLICE, LOOK, KINDS };
+enum { SUBMIT, END, TICK, DRAIN, PASS, SLICE, LOOK, KINDS };
 
 static struct cost {
 	const char *name;
 	uint32_t count;
 	double sum, longest;
-} cost[KINDS] = { { .name = "submission" }, { .name = "end of a job" }, { .name = "tick" }, { .name = "pass" },
-		  { .name = "further slice" }, { .name = "look at the queue" } };
+} cost[KINDS] = { { .name = "submission" }, { .name = "end of a job" }, { .name = "tick" }, { .name = "drain" },
+		  { .name = "pass" }, { .name = "further slice" }, { .name = "look at the queue" } };
 
 static double charge(uint32_t kind, double began)
 {
@@ -142,6 +143,11 @@ static void one_second(uint32_t jobs)
 
 	tick(&W, 1);
 	charge(TICK, began);
+	if (W.now % 10 == 0) {
+		began = cpu_ms();
+		drain(W.c->node[below(W.c->node_count)]->name);
+		charge(DRAIN, began);
+	}
 	for (uint32_t i = 0; i < jobs; i++) {
 		one_ends();
 		one_comes();

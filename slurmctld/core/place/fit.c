@@ -567,14 +567,3 @@ enum err fit_request(struct core *c, struct requirements *r, enum fit_view view,
 	r->limit = clean.limit;
 	return e;
 }
-
-bool fit_alone(struct core *c, const struct requirements *r)
-{
-	struct requirements alone = *r;
-	struct placement pl;
-
-	alone.closed = NULL;
-	alone.blocked_cores = NULL;
-	alone.blocked_gres = NULL;
-	return fit_request(c, &alone, FIT_EMPTY, &c->placer->mem, &pl) == E_OK;
-}

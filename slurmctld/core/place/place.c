@@ -135,19 +135,3 @@ void placer_reset(struct core *c)
 	}
 	fit_scratch(c);
 }
-
-bool fit_up_possible(struct core *c, struct requirements *r, const struct bitset *without)
-{
-	struct bitset *cand = arena_zalloc(&c->placer->mem, bitset_sizeof(c->node_count));
-	const struct bitset *keep = r->cand;
-	struct placement pl;
-	enum err e;
-
-	bitset_init(cand, c->node_count);
-	bitset_copy(cand, r->cand);
-	bitset_and_not(cand, without);
-	r->cand = cand;
-	e = fit_request(c, r, FIT_EMPTY, &c->placer->mem, &pl);
-	r->cand = keep;
-	return e == E_OK;
-}

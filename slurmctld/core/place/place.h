@@ -369,10 +369,10 @@ const struct bitset *alone_shut(struct core *c);
 /* Nodes that a request may not have because of that, or NULL. */
 const struct bitset *alone_closed(struct core *c, const struct requirements *r, enum fit_view view);
 
-/* Would it fit were nothing running, down or reserved? */
+/* empty.c.  Would it fit were nothing running, down or reserved? */
 bool fit_alone(struct core *c, const struct requirements *r);
-/* Were it alone, without these nodes: would it fit? */
-bool fit_up_possible(struct core *c, struct requirements *r, const struct bitset *without);
+/* Were it alone, without these nodes (NULL: none): would it fit? */
+bool fit_up_possible(struct core *c, const struct requirements *r, const struct bitset *without);
 /* What a node alone has too little of for a job, in stock's words; NULL: nothing. */
 const char *node_lacks(const struct job *j, const struct node *n);
 
