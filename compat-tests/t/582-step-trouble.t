@@ -13,8 +13,8 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
-from sltest import (OURS, VER, job, main, new_cluster, ok, popen, run, same, sbatch, shared, site_program, skip, slurp,  # noqa: E402
-                    wait_end, wait_for, wait_nodes, wait_state)
+from sltest import (OURS, VER, job, main, new_cluster, ok, popen, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
+                    slurp, wait_end, wait_for, wait_nodes, wait_state)
 
 MANAGED = {"SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain"}
 
@@ -176,19 +176,45 @@ munge_err_t munge_encode(char **text, munge_ctx_t ctx, const void *p, int len) {
 """
 
 
-def not_signed():
-    c = new_cluster(start=False)
+def not_signed(signer="slurmctld"):
+    c = new_cluster(start=False, conf={} if signer == "slurmctld" else MANAGED)
     subprocess.run(["cc", "-shared", "-fPIC", f'-DDOWN="{shared("down", c)}"', "-o", c.path("down.so"), "-xc", "-"],
                    input=NO_SEAL, text=True, check=True)
     c.net_up()
     c.start_munge()
-    c.start_ctld(env={"LD_PRELOAD": c.path("down.so")})
+    env = {"LD_PRELOAD": c.path("down.so")}
+    c.start_ctld(env=env) if signer == "slurmctld" else c.start_node("c1", env=env)
     c.start(nodes=["c1"], wait=0)
     wait_nodes({"c1": "idle"}, 30, c)
-    j = sbatch("-p normal -w c1 -o out", wrap="touch down; srun echo first; rm down; srun echo second", c=c)
-    same(wait_end(j, 30, c), "COMPLETED", "a step whose credential could not be signed keeps no CPUs", slurp(shared("out", c)))
+    j = sbatch("-p normal -w c1 -o none", wrap="echo >runs; sleep 200", c=c)
+    slurp(shared("runs", c), 20)
+    open(shared("down", c), "w").close()
+    first = run(f"srun --jobid {j} echo first", c=c)
+    os.unlink(shared("down", c))
+    r = run(f"srun --jobid {j} echo second", c=c, timeout=10)
+    same((first.out, r.out), ("", "second\n"), f"a step whose credential {signer} could not sign keeps no CPUs", first, r)
+    run(f"scancel {j}", c=c)
+
+
+def not_signed_by_manager():
+    not_signed("a step manager")
+
+
+def manager_stands_still():
+    c = begin(**MANAGED, MessageTimeout="30")       # srun waits longer than slurmd does for the step manager
+    j = sbatch("-p normal -w c1 -o none", wrap="echo >runs; sleep 200", c=c)
+    slurp(shared("runs", c), 20)
+    manager, = processes(rf"slurmstepd: \[{j}\.extern", c)
+    os.kill(manager, signal.SIGSTOP)
+    try:
+        first = run(f"srun --jobid {j} echo first", c=c)
+    finally:
+        os.kill(manager, signal.SIGCONT)
+    r = run(f"srun --jobid {j} echo second", c=c, timeout=10)
+    same(r.out, "second\n", "a step that a step manager has granted too late keeps no CPUs", first, r)
     run(f"scancel {j}", c=c)
 
 
 main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
-     *(stopped_srun, sent_again, given_up, boot_is_free, not_signed) * OURS, *(warned, records) * (OURS and VER >= (24, 5)))
+     *(stopped_srun, sent_again, given_up, boot_is_free, not_signed) * OURS,
+     *(warned, records, not_signed_by_manager, manager_stands_still) * (OURS and VER >= (24, 5)))

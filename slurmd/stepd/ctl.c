@@ -383,7 +383,8 @@ static void on_connect(evutil_socket_t listener, short what, void *arg)
 		stock_serve(s, fd);
 	else if (stepd_recv(fd, &stepd_request_desc, &q, &mem, REQUEST_TIMEOUT_MS) == E_OK) {
 		r.rc = (uint32_t)ctl_request(s, &q, &r, &mem, &o);
-		(void)stepd_send(fd, &stepd_reply_desc, &r);
+		if (stepd_send(fd, &stepd_reply_desc, &r) != E_OK && q.op == STEPD_MANAGE)
+			manage_take_back();
 	}
 	close(fd);
 	wire_out_fini(&o);

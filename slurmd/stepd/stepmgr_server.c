@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <event2/event.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -41,6 +42,8 @@ static struct manage {
 	struct event *tick, *missed;
 	int misses[2];                  /* the courier writes to the second */
 	bool over;                      /* the job's clients were told of its end */
+	bool granted;                   /* the last request has made a step that only its srun can launch and end */
+	struct step_complete_msg undo;  /* the end of that step */
 	struct err_text broken;         /* why there is none */
 } manage;
 
@@ -172,6 +175,16 @@ static void launch_on_nodes(struct manage *m, const struct effect *e)
 	arena_fini(&mem);
 }
 
+static void grant_note(struct manage *m, const struct job_step_create_response_msg *made)
+{
+	m->granted = true;
+	wire_init(&step_complete_msg_desc, &m->undo);
+	m->undo.step_id = made->step_id;
+	m->undo.range_first = 0;
+	m->undo.range_last = made->step_layout.node_cnt - 1;
+	m->undo.step_rc = SIGKILL;
+}
+
 static void stepmgr_server_answer(struct manage *m, const struct effect *e, enum wire_version v,
 		   struct stepd_reply *r, struct arena *mem, struct wire_out *o)
 {
@@ -179,6 +192,8 @@ static void stepmgr_server_answer(struct manage *m, const struct effect *e, enum
 	struct err_text why = { "" };
 	enum err rc = E_OK;
 
+	if (e->sign_cred && e->type == RESPONSE_JOB_STEP_CREATE)
+		grant_note(m, e->body);
 	if (e->sign_cred) {
 		const struct wire_type *t = wire_type_find(e->type, v);
 		void *copy = t && t->body ? arena_alloc(mem, t->body->size) : NULL;
@@ -328,6 +343,7 @@ enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 	struct stepmgr_request req = { .type = q->type, .now = time(NULL), .uid = q->uid };
 	struct effects out = { 0 };
 
+	m->granted = false;
 	if (!m->core) {
 		r->why = m->broken.text[0] ? m->broken.text :
 			"This node has no step manager for the job";
@@ -349,7 +365,24 @@ enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 	carry_out(m, &out, req.version, r, mem, o);
 	effects_fini(&out);
 	tick_arm(m);
+	if (r->rc)
+		manage_take_back();
 	return (enum err)r->rc;
+}
+
+void manage_take_back(void)
+{
+	struct manage *m = &manage;
+	struct stepmgr_request q = { .type = REQUEST_STEP_COMPLETE, .body = &m->undo, .now = time(NULL),
+				     .version = WIRE_VERSION_NEWEST, .admin = true };
+	struct effects out = { 0 };
+
+	if (!m->granted)
+		return;
+	m->granted = false;
+	log_info("StepId=%u.%u is taken back: its srun cannot be told of it", m->undo.step_id.job_id, m->undo.step_id.step_id);
+	stepmgr_serve(m->core, &q, &out);
+	manage_finish(m, &out);
 }
 
 void manage_suspended(bool suspended)

@@ -33,6 +33,8 @@ enum err manage_start(const struct manage_config *m, struct err_text *why);
 /* One request of slurmd (STEPD_MANAGE). */
 enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 			struct arena *mem, struct wire_out *o);
+/* The answer to the last request is lost: a step that it has granted is ended, or it would keep its CPUs. */
+void manage_take_back(void);
 void manage_suspended(bool suspended);
 /* The job has less memory on each node now. */
 void manage_memory(uint64_t mb);
