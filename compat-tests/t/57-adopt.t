@@ -124,6 +124,40 @@ def again():
     both("ours")
 
 
+def adopted():
+    """A job whose slurmstepd is Slurm's own, under our slurmd: the cluster, the job and that daemon's pid."""
+    own = new_cluster(f"ctld={CTLD},q2=ours,{REL}", start=False)
+    own.start(nodes=["c1"], clients=[REL], wait=60)
+    j = sbatch("-p normal -w c1 -o none", wrap=f"echo $PPID >stepd; sleep {MARK}", c=own)
+    stepd = int(slurp(shared("stepd", own), 20))
+    own.kill("c1")
+    own.start_node("c1", release="ours")
+    wait_for(lambda: "adopted" in slurp(own.path("log", "slurmd-c1.log")), 20)
+    return own, j, stepd
+
+
+def sleepers(own):
+    return [p for p in own.left_over() if MARK in slurp(f"/proc/{p}/cmdline")]
+
+
+def hung():
+    own, j, stepd = adopted()
+    os.kill(stepd, signal.SIGSTOP)
+    run(f"scancel {j}", c=own)
+    same(wait_state(j, "CANCELLED", 45, own), "CANCELLED", "a job ends whose adopted slurmstepd stands still")
+    ok(wait_for(lambda: not sleepers(own), 3), "and nothing of it is left")
+
+
+def killed():
+    own, j, stepd = adopted()
+    os.kill(stepd, signal.SIGKILL)
+    same(wait_end(j, 20, own), "FAILED", "a job ends whose adopted slurmstepd was killed")
+    run(f"scancel {j}", c=own)
+    wait_end(j, 20, own)
+    ok(wait_for(lambda: not sleepers(own), 3), "and nothing of it is left")
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
-main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []))
+main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
+     *([] if ALL_STOCK else [hung, killed]))

@@ -121,7 +121,7 @@ static void step_gone(struct step *s)
 	stepd_socket_path(path, sizeof path, d->site->spool_dir, d->site->name, s->job_id,
 			  s->step_id, s->het_comp);
 	/* one that ends by itself takes its socket away */
-	if (unlink(path) == 0 && !s->stock) {
+	if (unlink(path) == 0) {
 		orphan_step(s);
 		cpufreq_release("", d->site->spool_dir);
 	}

@@ -197,8 +197,11 @@ static enum err stock_stepd_hello(struct link *l, enum wire_version ours)
 {
 	int theirs;
 
+	errno = 0;
 	put_int(l, wire_version_number(ours));
 	theirs = get_int(l);
+	if (l->broken && errno == EAGAIN)
+		return E_COMMUNICATIONS_READ_TIMEOUT;
 	if (l->broken || theirs <= 0 || theirs > UINT16_MAX ||
 	    !wire_version_find((uint16_t)theirs, &l->version))
 		return E_PROTOCOL_VERSION_ERROR;
@@ -221,8 +224,10 @@ static enum err link_open(struct link *l, const char *path, enum wire_version ou
 		return E_D_JOB_NOTRUNNING;
 	(void)setsockopt(l->fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
 	(void)setsockopt(l->fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-	e = connect(l->fd, (struct sockaddr *)&a, sizeof a) ? E_D_JOB_NOTRUNNING :
-	    stock_stepd_hello(l, ours);
+	if (connect(l->fd, (struct sockaddr *)&a, sizeof a))    /* a step daemon that stands still may have its queue full */
+		e = errno == EAGAIN ? E_COMMUNICATIONS_WRITE_TIMEOUT : E_D_JOB_NOTRUNNING;
+	else
+		e = stock_stepd_hello(l, ours);
 	if (e)
 		close(l->fd);
 	return e;
