@@ -2,9 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A running job gives memory back (26.05): by scontrol update, and by itself with --mem-update."""
 # own
+import glob
 import os
 import signal
+import subprocess
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from slclock import Clock  # noqa: E402
@@ -94,6 +97,54 @@ def left_behind():
     cancel_all(c)
 
 
+# For LD_PRELOAD: while the file SLOW exists, a slurmstepd that starts waits for the directory service, and says so in that file.
+SLOW_START = """
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <grp.h>
+#include <unistd.h>
+struct group *getgrgid(gid_t gid) {
+    while (!truncate(SLOW, 1))
+        usleep(50000);
+    return ((__typeof__(getgrgid) *)dlsym(RTLD_NEXT, "getgrgid"))(gid); }
+"""
+
+
+def step_starts_meanwhile():
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain", "TaskPlugin": "task/cgroup", "ProctrackType": "proctrack/cgroup"})
+    subprocess.run(["cc", "-shared", "-fPIC", f'-DSLOW="{shared("slow", c)}"', "-o", c.path("slow.so"), "-xc", "-"],
+                   input=SLOW_START, text=True, check=True)
+    c.net_up()
+    c.start_munge()
+    c.start_node("c1", env={"LD_PRELOAD": c.path("slow.so")})
+    c.start(nodes=["c1", "c2"], clients=[REL])
+    j = running(c, "", "touch slow; srun -N1 -n1 -w c1 sh -c 'echo >began; sleep 100'")
+    slurp(shared("slow", c), 30)
+    run(f"scontrol update jobid={j} MinMemoryNode=300", c=c)
+    has(c, j, "300M")
+    os.unlink(shared("slow", c))
+    slurp(shared("began", c), 30)
+
+    def limits():
+        return [int(slurp(f)) >> 20 for g in job_groups("c1", c) for f in glob.glob(f"{g}/memory.max") + glob.glob(f"{g}/memory.limit_in_bytes")]
+    ok(wait_for(lambda: limits() == [300], 3), "a step that was starting does not bring the old limit back", limits())
+    cancel_all(c)
+
+
+def managed_step_follows():
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain", "SlurmctldParameters": "enable_stepmgr"})
+    c.start(nodes=["c1", "c2"], clients=[REL])
+    j = running(c, "", "sleep 200")
+    got = []
+    for mb in 700, 600, 500:
+        time.sleep(1.05 - time.time() % 1)
+        run(f"scontrol update jobid={j} MinMemoryNode={mb}", c=c)
+        has(c, j, f"{mb}M")
+        got.append(run(f"srun --jobid={j} --mem=0 true", c=c))
+    same([r.rc for r in got], [0] * 3, "a step manager's step starts in the second in which its job has given memory back", *got)
+    cancel_all(c)
+
+
 def with_clock(c, clock, daemons):
     """The daemons start anew, with that clock."""
     for name in daemons:
@@ -117,6 +168,8 @@ def everything():
         step_is_silent()
         if may_group("memory"):
             left_behind()
+            step_starts_meanwhile()
+        managed_step_follows()
 
 
 main(everything)

@@ -248,6 +248,19 @@ static void groups_made(struct launch *l)
 	l->groups_done(l->arg, l->result);
 }
 
+/* The step has set the limits of its credential, which is older than the job's lower limit. */
+static void memory_catch_up(const struct step *s)
+{
+	struct ask *a;
+
+	if (!s->job_mb)
+		return;
+	a = ask_new(s->d, STEPD_MEMORY, 0);
+	a->q.flags = s->job_mb;
+	ask_add(a, s);
+	ask_start(a);
+}
+
 static void talk_done(struct work *w)
 {
 	struct launch *l = work_of(w, struct launch, work);
@@ -277,6 +290,7 @@ static void talk_done(struct work *w)
 		l->step->up = true;
 		l->step->pid = l->pid;
 		l->step->node_rank = q->share ? q->share->step_node_index : 0;
+		memory_catch_up(l->step);
 		early_deliver(l->step, q->cred->ctime);
 		jobs_event(d, &ev);
 		steps_up(d, l->step, l->pid);

@@ -18,6 +18,7 @@ struct step {
 	uint64_t sluid;                 /* the job's SLUID; 0 if unknown, as for a step that an earlier build has started */
 	uint32_t uid;
 	uint32_t node_rank;             /* this node's in the step; NO_VAL not known */
+	uint32_t job_mb;                /* the job's memory, if that was lowered while the step started; else 0 */
 	pid_t pid;                      /* of slurmstepd; 0 while it starts */
 	bool up;
 	bool stock;                     /* its slurmstepd is Slurm's own, from before us */

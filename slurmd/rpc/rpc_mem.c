@@ -160,6 +160,9 @@ void node_rpc_update_mem(struct req *q)
 	cred_cache_revoke(q->d->creds, m->step_id.job_id, now, now);
 	a->q.flags = m->job_mem_per_node > UINT32_MAX ? UINT32_MAX :
 		(uint32_t)m->job_mem_per_node;
+	for (struct step *s = steps_first(q->d); s; s = s->next)
+		if (s->job_id == m->step_id.job_id && !s->up)
+			s->job_mb = a->q.flags;
 	a->done = update_done;
 	a->arg = req_ref(q);
 	if (m->notify_ctld)

@@ -398,7 +398,7 @@ void manage_suspended(bool suspended)
 void manage_memory(uint64_t mb)
 {
 	if (manage.core)
-		stepmgr_memory(manage.core, mb);
+		stepmgr_memory(manage.core, time(NULL), mb);
 }
 
 enum err manage_start(const struct manage_config *cfg, struct err_text *why)

@@ -296,9 +296,10 @@ static void stepmgr_at(struct core *c, int64_t now)
 	c->now_usec = now * 1000000;
 }
 
-/* Steps keep what they have, but no more than the job. */
-void stepmgr_memory(struct core *c, uint64_t mb)
+/* Steps keep what they have, but no more than the job.  Nodes refuse the credentials of this second. */
+void stepmgr_memory(struct core *c, int64_t now, uint64_t mb)
 {
+	the_job(c)->alloc->cred_from = now + 1;
 	alloc_memory_lower(c, the_job(c), mb);
 	stepmgr_forget(c);
 }

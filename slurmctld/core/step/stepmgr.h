@@ -42,6 +42,6 @@ void stepmgr_close(struct core *c, int64_t now, struct effects *out);
 /* The job is suspended or runs again. */
 void stepmgr_suspended(struct core *c, int64_t now, bool suspended, struct effects *out);
 /* It has less memory on each node. */
-void stepmgr_memory(struct core *c, uint64_t mb);
+void stepmgr_memory(struct core *c, int64_t now, uint64_t mb);
 
 #endif
