@@ -12,8 +12,8 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import (OURS, REL, check, job, main, new_cluster, ok, popen, run, rx, same, sbatch, shared, site_program, slurp, state, wait_end,  # noqa: E402
-                    wait_for, wait_nodes, wait_state)
+from sltest import (OURS, REL, VER, check, job, main, new_cluster, node_states, ok, popen, run, rx, same, sbatch, shared,  # noqa: E402
+                    site_program, slurp, state, wait_end, wait_for, wait_nodes, wait_state)
 
 WAITS = "echo $PPID >began; until [ -e go ]; do sleep .1; done"
 
@@ -217,6 +217,28 @@ def node_without_munged():
     same(wait_end(j, 60, c), "COMPLETED", "a job with --no-requeue that a node without munged has refused runs later")
 
 
+def prolog_order_is_refused():
+    """By a slurmd of Slurm's own, which must not get that order twice."""
+    c = new_cluster(f"ctld=ours,{REL}", start=False, conf={"PrologFlags": "Alloc"})
+    c.write_conf(Prolog=site_program("prolog", "echo $SLURMD_NODENAME >>prologs", c))
+    c.start(nodes=["c1"], clients=[REL])
+    sock, own = c.path("munge", "sock"), c.path("munge", "c2")
+    os.symlink(sock, own)
+    with open(c.path("etc", REL, "other.conf"), "w") as f:
+        f.write(slurp(c.path("etc", REL, "slurm.conf")).replace(sock, own))
+    c.start_node("c2", "-f", "/etc/slurm/other.conf")
+    wait_nodes({"c2": "idle"}, 30, c)
+    time.sleep(3)
+    os.unlink(own)
+    p = popen("srun -Q -p normal -w c1,c2 true", c=c)
+    wait_for(lambda: node_states(c)["c2"].endswith("*"), 30)
+    os.symlink(sock, own)
+    # Older releases hang up without a word, which does not prove that they have done nothing.
+    same((wait_end(1000, 40, c), sorted(slurp(shared("prologs", c)).split())), ("COMPLETED", ["c1", "c2"]) if VER >= (26, 5) else ("NODE_FAIL", ["c1"]),
+         "an allocation whose node had no munged for a moment does not wait for ever")
+    p.kill()
+
+
 def partitions():
     c = begin(ReconfigFlags="KeepPartState")
     for order in ("update partition=normal maxnodes=1 state=drain", "reconfigure", "create partition=later nodes=c1", "delete partition=later"):
@@ -272,4 +294,4 @@ def woken_meanwhile():
 main(prolog_is_remembered, client_has_died,
      *(deferred, prolog_of_allocation, no_state, silent_step, killed_step, no_munged, no_slurm_user, partitions, numbers,
        idle_reservation, woken_meanwhile, groups_outlast_directory, other_groups_without_directory, label_without_directory,
-       node_without_munged) * OURS)
+       node_without_munged, prolog_order_is_refused) * OURS)

@@ -388,6 +388,8 @@ void job_go_on(struct core *c, struct job *j, struct effects *out);
 void job_suspension_known(struct core *c, struct job *j, const struct node *n, uint32_t op, struct effects *out);
 /* The node has missed orders: it is told whether the job stands still, and which of its steps were to end. */
 void job_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out);
+/* Does the result (code) of an order prove that the node has not obeyed it? */
+bool order_never_arrived(const struct core_event *ev, uint32_t code);
 /* late_signals.c: keep a signal whose result (code) says that it never arrived; send those of a node that has registered. */
 void late_signal_note(struct core *c, struct job *j, const struct core_event *ev, uint32_t code, struct effects *out);
 void late_signals_send(struct core *c, struct job *j, const struct node *n, struct effects *out);

@@ -11,7 +11,7 @@
 
 #define LATE_SIGNALS_MAX 256    /* different ones, of a job */
 
-static bool never_arrived(const struct core_event *ev, uint32_t code)
+bool order_never_arrived(const struct core_event *ev, uint32_t code)
 {
 	return ev->unsent || code == E_COMMUNICATIONS_CONNECTION_ERROR || code == E_COMMUNICATIONS_CONNECT_TIMEOUT ||
 	       code == E_COMMUNICATIONS_SEND_ERROR || code == E_UNKNOWN_FORWARD_ADDR ||
@@ -32,7 +32,7 @@ void late_signal_note(struct core *c, struct job *j, const struct core_event *ev
 	uint32_t count = 0;
 
 	/* Slurm's own signals, from NSIG on, end steps: job_orders_again() repeats those.  Each run of a job has its own sluid. */
-	if (!m || !never_arrived(ev, code) || m->signal >= NSIG || m->step_id.sluid != j->sluid || !j->alloc)
+	if (!m || !order_never_arrived(ev, code) || m->signal >= NSIG || m->step_id.sluid != j->sluid || !j->alloc)
 		return;
 	for (at = &j->alloc->late_signals; *at && !is_the_same(*at, m, n); at = &(*at)->next)
 		count++;

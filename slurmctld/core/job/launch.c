@@ -222,6 +222,8 @@ static void prolog_send(struct core *c, struct job *j, const struct bitset *node
 		e->client_version = j->start_protocol;
 	bitset_foreach(i, nodes)
 		effect_node_add(e, c->node[i]);
+	for (uint32_t k = 0; k < j->alloc->node_count; k++)
+		j->alloc->share[k].prolog_missed &= !bitset_test(nodes, j->alloc->share[k].node);
 	j->alloc->prolog_order = ORDER_SENT;
 	e->sign_cred = true;
 	e->job_id = j->id;
@@ -242,7 +244,8 @@ void job_prolog_again(struct core *c, struct job *j, const struct node *n, int64
 
 	if (a->prolog ? !bitset_test(a->prolog, alloc_find(a, n->index)) : !lost || !(c->conf->prologflags & PROLOG_FLAG_NOHOLD))
 		return;
-	if (!lost && !doubt && daemon_start <= j->start_time && !(node_is_ours(n) && (n->missed_orders || daemon_start == j->start_time)))
+	if (!lost && !doubt && !a->share[alloc_find(a, n->index)].prolog_missed && daemon_start <= j->start_time &&
+	    !(node_is_ours(n) && (n->missed_orders || daemon_start == j->start_time)))
 		return;
 	nodes = effects_bitset(out, c->node_count);
 	bitset_set(nodes, n->index);

@@ -728,9 +728,13 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 			j->alloc->prolog_order = ORDER_UNSENT;
 			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
 		}
-		/* An allocation would wait for its prolog until the node is DOWN. */
-		if (j && !j->batch && job_is_running(j) && j->alloc->prolog && !ev->unsent &&
-		    ev->result == E_COMMUNICATIONS_CONNECTION_ERROR && !ev->reply_type)
+		if (j && j->alloc && !ev->unsent && (order_never_arrived(ev, code) || code == E_D_CREDENTIAL_EXPIRED) &&
+		    alloc_find(j->alloc, n->index) != UINT32_MAX)
+			j->alloc->share[alloc_find(j->alloc, n->index)].prolog_missed = true;
+		/* An allocation would wait for its prolog until the node is DOWN.  It would wait for ever where a slurmd
+		 * of Slurm's own has hung up, for that slurmd must not get the order twice. */
+		if (j && !j->batch && job_is_running(j) && j->alloc->prolog && !ev->unsent && !ev->reply_type &&
+		    (ev->result == E_COMMUNICATIONS_CONNECTION_ERROR || (ev->result == E_COMMUNICATIONS_RECEIVE_ERROR && !node_is_ours(n))))
 			job_lost_node(c, j, n, out);
 		break;
 	default:

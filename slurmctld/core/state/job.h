@@ -41,6 +41,7 @@ struct job_share {
 	uint16_t tasks;         /* tasks the layout would put here; batch step: 1 */
 	uint32_t core_off;      /* of this node's cores in job_alloc.cores */
 	uint16_t cores;         /* number of cores the node has (not: allocated) */
+	bool prolog_missed;     /* the order for the prolog never arrived there.  Not saved */
 	uint64_t mem_mb;        /* charged */
 	uint64_t step_mem_mb;   /* used by running steps */
 	uint64_t *gres;         /* units per core->gres_type, NULL: none */
