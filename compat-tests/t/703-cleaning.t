@@ -80,4 +80,24 @@ until [ -e bad.c2 ]; do sleep .1; done; false
         check("sbatch -p near --requeue=expedite : -p near --wrap true", "not for heterogeneous jobs", rc=1, err=rx("not supported"), c=c)
 
 
-main(*[expedited] if VER >= (26, 5) else [all_wait, partition_waits])
+def late_report():
+    """slurmd repeats the report of an Epilog's end, while slurmctld has learnt of that end by asking."""
+    c = site(SchedulerParameters=EAGER + ",requeue_delay=1", MessageTimeout="2")
+    j = sbatch("-p near -w c1 -o none", wrap='echo >>runs; [ "$SLURM_RESTART_COUNT" ] || sleep 200', c=c)
+    slurp(shared("runs", c), 20)
+    touch(c, "slow.c1")
+    run(f"scontrol requeue {j}", c=c)
+    time.sleep(1)
+    c.kill("slurmctld")
+    os.unlink(shared("slow.c1", c))
+    wait_for(lambda: re.search(r"EPILOG_COMPLETE.*retry in (8|9|1\d)s", slurp(c.path("log", "slurmd-c1.log"))), 60)
+    touch(c, "slow.c1")
+    c.start_ctld()
+    ok(wait_for(lambda: slurp(shared("runs", c)) == "\n\n", 30), "a requeued job runs again")
+    time.sleep(12)
+    same(state(j, c), "COMPLETING", "a late report of its first run does not free the node in the Epilog of its second")
+    os.unlink(shared("slow.c1", c))
+    same(wait_end(j, 20, c), "COMPLETED", "the report of its second run does")
+
+
+main(*[expedited] if VER >= (26, 5) else [all_wait, partition_waits], *[late_report] * (DAEMONS == "ours"))

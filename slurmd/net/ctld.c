@@ -137,12 +137,26 @@ static void call_run(struct work *w)
 		c->result = rpc_reply_code(&c->reply);
 }
 
+/* A later run of the job is here, so the controller has learnt by asking that the earlier one is over.  It would
+ * take the report for that of the later run, and free the node during the Epilog.  A failure must still drain the node. */
+static bool is_overtaken(const struct ctld_call *c)
+{
+	const struct epilog_comp_msg *m = c->type == MESSAGE_EPILOG_COMPLETE ? c->body : NULL;
+	struct node_job_state is;
+
+	return m && !m->return_code && node_job_state(c->d->jobs, m->step_id.job_id, &is) && is.end != END_DONE;
+}
+
 static void on_retry(evutil_socket_t fd, short what, void *arg)
 {
 	struct ctld_call *c = arg;
 
 	(void)fd;
 	(void)what;
+	if (is_overtaken(c)) {
+		call_free(c);
+		return;
+	}
 	site_unref(c->site);
 	c->site = site_ref(c->d->site);
 	pool_submit(c->d->ctld->pool, &c->work);
