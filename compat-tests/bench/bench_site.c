@@ -2,22 +2,24 @@
  *
  * Not a test: a large site on an ordinary day, with everything at once.  Nodes of three kinds, some of them drained; limits,
  * fair share, reservations and licenses; jobs of which no two are alike.  Each second some jobs end, as many come, and somebody
- * looks at the queue.  Every ten seconds a node is drained.  The scheduler has a third of each second, as in slurmctld.
- * Prints the processor time of each kind of event.
+ * looks at the queue.  Every three seconds a node is drained or reserved, or its slurmd restarts.  The scheduler has a third of
+ * each second, as in slurmctld.  Prints the processor time of each kind of event.
  *
- *   bench_site [NODES [SECONDS [LINES]]]      LINES are added to slurm.conf */
+ *   bench_site [NODES [SECONDS [flat|tree|blocks [LINES]]]]      LINES are added to slurm.conf */
 #include "compat-tests/bench/cluster.h"
+#include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/test/network.h"
 
 #define USERS 2000
 #define SCHED_MS 333            /* of each second */
 
-enum { SUBMIT, END, TICK, DRAIN, PASS, SLICE, LOOK, KINDS };
+enum { SUBMIT, END, TICK, CHANGE, PASS, SLICE, LOOK, KINDS };
 
 static struct cost {
 	const char *name;
 	uint32_t count;
 	double sum, longest;
-} cost[KINDS] = { { .name = "submission" }, { .name = "end of a job" }, { .name = "tick" }, { .name = "drain" },
+} cost[KINDS] = { { .name = "submission" }, { .name = "end of a job" }, { .name = "tick" }, { .name = "change of a node" },
 		  { .name = "pass" }, { .name = "further slice" }, { .name = "look at the queue" } };
 
 static double charge(uint32_t kind, double began)
@@ -137,17 +139,32 @@ static void schedule(double ms)
 	}
 }
 
+static void something_changes(uint32_t turn)
+{
+	struct node *n = W.c->node[below(W.c->node_count)];
+	double began = cpu_ms();
+	char name[32];
+
+	snprintf(name, sizeof(name), "repair%u", turn);
+	if (turn % 3 == 0) {
+		drain(n->name);
+	} else if (turn % 3 == 1) {
+		reserve(name, n->name, W.now + 3 * 86400);
+	} else {        /* its slurmd is restarted */
+		node_set_leaving(W.c, n, true);
+		node_set_leaving(W.c, n, false);
+	}
+	charge(CHANGE, began);
+}
+
 static void one_second(uint32_t jobs)
 {
 	double began = cpu_ms();
 
 	tick(&W, 1);
 	charge(TICK, began);
-	if (W.now % 10 == 0) {
-		began = cpu_ms();
-		drain(W.c->node[below(W.c->node_count)]->name);
-		charge(DRAIN, began);
-	}
+	if (W.now % 3 == 0)
+		something_changes((uint32_t)(W.now / 3));
 	for (uint32_t i = 0; i < jobs; i++) {
 		one_ends();
 		one_comes();
@@ -178,13 +195,16 @@ static void tell(const char *when)
 int main(int argc, char **argv)
 {
 	uint32_t nodes = argc > 1 ? (uint32_t)atoi(argv[1]) : 2000, seconds = argc > 2 ? (uint32_t)atoi(argv[2]) : 60;
+	const char *net = argc > 3 ? argv[3] : "flat";
 
-	if (nodes < 200) {
-		fprintf(stderr, "usage: bench_site [NODES [SECONDS [LINES]]], with 200 nodes or more\n");
+	if (nodes < 200 || (strcmp(net, "flat") && strcmp(net, "tree") && strcmp(net, "blocks"))) {
+		fprintf(stderr, "usage: bench_site [NODES [SECONDS [flat|tree|blocks [LINES]]]], with 200 nodes or more\n");
 		return 2;
 	}
 	setvbuf(stdout, NULL, _IONBF, 0);
-	site_begin(nodes, argc > 3 ? argv[3] : "");
+	site_begin(nodes, argc > 4 ? argv[4] : "");
+	if (strcmp(net, "flat"))
+		network(W.c, strcmp(net, "tree") ? CONF_TOPO_BLOCK : CONF_TOPO_TREE);
 	for (uint32_t i = 0; i < 5 * nodes; i++)
 		one_comes();
 	schedule(1e9);
