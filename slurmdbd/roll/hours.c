@@ -30,6 +30,7 @@ struct resv {
 	uint32_t id;
 	uint64_t flags;
 	int64_t row_start, start, end;
+	int64_t begins, ends;           /* start and end, also where they lie outside these hours */
 	const char *assocs;
 	char **node;
 	uint32_t nodes;
@@ -49,6 +50,7 @@ struct roll {
 	const struct settings *set;
 	int64_t cl, start;
 	int64_t whole_from;             /* earlier hours lack jobs that were purged: what was counted with those stays */
+	int64_t counted;                /* the end of the last hour that was ever counted: unused_wall has all before it */
 	uint32_t hours;
 	struct arena mem;
 	struct hour hour[HOURS_MAX];
@@ -140,14 +142,55 @@ static enum err resvs_load(struct roll *r)
 				    .flags = (uint64_t)query_col(&q, 1),
 				    .row_start = query_col(&q, 2),
 				    .start = later(query_col(&q, 3), r->start),
-				    .end = earlier(query_col(&q, 4), end) };
+				    .end = earlier(query_col(&q, 4), end),
+				    .begins = query_col(&q, 3),
+				    .ends = query_col(&q, 4) };
 		v->assocs = arena_strdup(&r->mem, query_text(&q, 5));
 		if (hostlist_expand(query_text(&q, 6), &r->mem, &v->node, &v->nodes, &why))
 			v->nodes = 0;
 		add_text(&v->has, query_text(&q, 7), TOTAL, v->end - v->start, 0, true);
-		v->unused = (double)later(0, v->end - v->start) +
-			    (v->row_start >= r->start ? 0 : (double)query_col(&q, 8));
+		v->unused = (double)common(v->start, v->end, r->counted, end) +
+			    (v->row_start >= later(r->start, r->counted) ? 0 : (double)query_col(&q, 8));
 	}
+	return query_end(&q);
+}
+
+/* A job has run in the reservation for so long: its share of the first resource that both have is not unused. */
+static void resv_use(struct resv *v, const char *tres, int64_t secs)
+{
+	struct tallies used = { 0 };
+
+	add_text(&used, tres, TOTAL, 1, 0, true);
+	for (uint32_t k = 0; k < v->has.count; k++) {
+		const struct tally *t = tally_of(&used, v->has.v[k].tres, false);
+
+		if (!v->has.v[k].count || !t)
+			continue;
+		v->unused -= (double)secs * (double)t->count / (double)v->has.v[k].count;
+		break;
+	}
+	if (v->unused < 0)
+		v->unused = 0;
+	tallies_fini(&used);
+}
+
+/* Nobody knows what single hours have added to a reservation's unused time.  So when the last of its hours is counted
+ * again, the time is found anew from all its jobs, unless some of those were purged. */
+static enum err resv_unused_anew(struct roll *r, struct resv *v)
+{
+	int64_t last = earlier(v->ends, r->counted);
+	struct query q;
+
+	if (last <= v->start || last > v->end || v->begins < r->whole_from)
+		return E_OK;
+	v->unused = (double)(v->end - v->begins);
+	query_begin(&q, r->db, "SELECT start, " JOB_UNTIL ", tres_alloc_str FROM job j WHERE cl=");
+	query_int(&q, "", r->cl);
+	query_int(&q, " AND " JOB_UNTIL ">=", v->begins);
+	query_int(&q, " AND eligible>0 AND eligible<", v->end);
+	query_int(&q, " AND start>0 AND resvid=", v->id);
+	while (query_next(&q))
+		resv_use(v, query_text(&q, 2), common(query_col(&q, 0), query_col(&q, 1), v->begins, v->end));
 	return query_end(&q);
 }
 
@@ -337,7 +380,6 @@ static void job_in_resv(struct roll *r, const struct job *j, uint32_t h, int64_t
 	for (uint32_t i = 0; i < r->resvs; i++) {
 		struct resv *v = &r->resv[i];
 		int64_t secs = common(from, to, v->start, v->end);
-		struct tallies used = { 0 };
 
 		if (v->id == j->resv && v->flags & RESV_IGNORE_JOBS)
 			job_planned(j, &r->hour[h], v->start, v->end);
@@ -346,18 +388,8 @@ static void job_in_resv(struct roll *r, const struct job *j, uint32_t h, int64_t
 		if (v->flags & RESV_IGNORE_JOBS && r->hour[h].end)
 			add_text(&r->hour[h].has, j->tres, ALLOC, secs, 0, false);
 		add_text(&v->used[h], j->tres, ALLOC, secs, 0, true);
-		add_text(&used, j->tres, TOTAL, 1, 0, true);
-		for (uint32_t k = 0; k < v->has.count; k++) {
-			const struct tally *t = tally_of(&used, v->has.v[k].tres, false);
-
-			if (!v->has.v[k].count || !t)
-				continue;
-			v->unused -= (double)secs * (double)t->count / (double)v->has.v[k].count;
-			break;
-		}
-		if (v->unused < 0)
-			v->unused = 0;
-		tallies_fini(&used);
+		if (from >= r->counted)
+			resv_use(v, j->tres, secs);
 	}
 }
 
@@ -480,6 +512,9 @@ static enum err resvs_store(struct roll *r)
 		int64_t parts = 0;
 		struct query q;
 
+		e = resv_unused_anew(r, v);
+		if (e)
+			break;
 		query_begin(&q, r->db, "UPDATE resv SET unused_wall=");
 		query_real(&q, "", v->unused);
 		query_int(&q, " WHERE cl=", r->cl);
@@ -613,6 +648,9 @@ enum err hours_roll(struct db *db, const struct settings *set, int64_t cl, int64
 		r.hours = HOURS_MAX;
 	query_begin(&q, db, "SELECT next FROM counter WHERE name='jobs_gone'");
 	r.whole_from = query_value(&q, 0);
+	query_begin(&q, db, "SELECT max(start)+3600 FROM cluster_usage WHERE period=0 AND cl=");
+	query_int(&q, "", cl);
+	r.counted = query_value(&q, 0);
 	e = resvs_load(&r);
 	if (!e)
 		e = registrations_count(&r);

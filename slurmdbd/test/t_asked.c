@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "slurmdbd/roll/roll.h"
 #include "slurmdbd/rpc/jobs_cond.h"
 #include "slurmdbd/rpc/rpc.h"
 #include "slurmdbd/net/session.h"
@@ -366,6 +367,41 @@ static void told_again(void)
 	session_over(&k);
 }
 
+static int64_t unused_at(int64_t now)
+{
+	uint64_t usec[3] = { 0 };
+
+	while (roll_step(svc.write_db, &set, 2, now, usec))
+		;
+	return value_of("SELECT unused_wall FROM resv WHERE cl=2");
+}
+
+/* A reservation of four CPUs lasts for 100 hours, and a job has two of them for the first two hours. */
+static void unused_once(void)
+{
+	static const char rows[] =
+		"INSERT INTO cluster (id, name) VALUES (2, 'second');"
+		"INSERT INTO event (cl, period_start, tres_str) VALUES (2, 1080000000, '1=8');"
+		"INSERT INTO resv (cl, id, time_start, time_end, tres_str) VALUES (2, 1, 1080000000, 1080360000, '1=4');"
+		"INSERT INTO job (db_index, cl, jobid, uid, gid, jobname, state, submit, eligible, start, end, resvid, tres_alloc_str)"
+		" VALUES (80001, 2, 1, 1, 1, 'j', 3, 1, 1, 1080000000, 1080007200, 1, '1=2');";
+	static const char late[] =
+		"UPDATE job SET end=end+7200 WHERE db_index=80001; UPDATE cluster SET rolled_hour=1080007200 WHERE id=2;";
+	const int64_t start = 1080000000, hour = 3600;
+
+	setenv("TZ", "UTC", 1);
+	tzset();
+	ok(!db_exec(svc.write_db, rows) && unused_at(start + 60 * hour) == 59 * hour, "the unused time of a reservation");
+	roll_span(svc.write_db, &set, 2, start + 5 * hour, start + 60 * hour);
+	ok(unused_at(start + 60 * hour) == 59 * hour, "stays when its last hours are counted again");
+	roll_span(svc.write_db, &set, 2, start, start + 3 * hour);
+	ok(unused_at(start + 60 * hour) == 59 * hour, "or its first ones");
+	ok(!db_exec(svc.write_db, late) && unused_at(start + 61 * hour) == 59 * hour, "takes in a late record, and a new hour");
+	db_exec(svc.write_db, "DELETE FROM job WHERE cl=2; UPDATE cluster SET rolled_hour=1080036000 WHERE id=2");
+	roll_jobs_gone(svc.write_db, start + 10 * hour);
+	ok(unused_at(start + 200 * hour) == 98 * hour, "and does not grow by jobs that were purged");
+}
+
 int main(void)
 {
 	char dir[] = "/tmp/t_askedXXXXXX";
@@ -386,6 +422,7 @@ int main(void)
 	in_vain();
 	late_and_twice();
 	told_again();
+	unused_once();
 	while (svc.readers)
 		db_close(svc.reader[--svc.readers]);
 	db_close(svc.write_db);
