@@ -68,7 +68,7 @@ static enum err init_answer(struct dbd_conn *k, enum wire_version v, const char 
 		return e;
 	}
 	m = body;
-	if (m->rc == E_ACCESS_DENIED || m->rc == E_USER_ID_MISSING)
+	if (m->rc == E_ACCESS_DENIED || m->rc == E_USER_ID_MISSING || m->rc == E_DB_CONNECTION)
 		e = err_set(why, (enum err)m->rc, "%s: %s", host,
 			    m->comment ? m->comment : err_str((int)m->rc));
 	else if (m->rc)         /* an unknown release is just not unpacked */
