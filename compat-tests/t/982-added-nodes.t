@@ -10,9 +10,10 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sldbd  # noqa: E402
 import slmove  # noqa: E402
 import sltest  # noqa: E402
-from sltest import ADDR, NODES, REL, STOCK, VER, done, like, main, new_cluster, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
+from sltest import ADDR, NODES, REL, STOCK, VER, done, like, main, new_cluster, ok, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
 
 CPUS = {"c1": 2, "c2": 4, "c3": 6}
 TELL = "sh -c 'echo $SLURMD_NODENAME $SLURM_CPUS_ON_NODE $SLURM_STEP_GPUS'"
@@ -115,7 +116,40 @@ def edits_wait():
     like(run("scontrol show config").out, r"MaxJobCount += 4321", "what a reconfigure has read stays")
 
 
+def in_the_accounts():
+    """A created node has the last place in slurmctld's table until a restart, and then the place of its name."""
+    service = REL if sldbd.available(REL) else "ours"
+    c = new_cluster(start=False, node_lines=(line("c2") + line("c3")).replace(" Gres=gpu:4", ""), gres="",
+                    part_lines="PartitionName=all Default=YES Nodes=ALL\n",
+                    conf={**sldbd.ACCT, "SlurmdParameters": "config_overrides", "MaxNodeCount": "20", "TreeWidth": "65533"})
+    sldbd.Dbd(c, service).start()
+    c.start_ctld()
+    ok(sldbd.registered(c, REL), "the service knows the cluster")
+
+    def sizes():
+        return run("sacctmgr -nP show event event=cluster start=now-1day format=clusternodes%40,start", c=c).out.split()
+
+    time.sleep(1)
+    run("scontrol create nodename=b1 cpus=1 state=cloud", c=c)
+    ok(wait_for(lambda: "b1" in sizes()[-1], 30, .3), "and its new node")
+    before = sizes()
+    c.start_node("c2")
+    job = sbatch("-w c2 -o none", wrap="sleep 1000", c=c)
+    wait_state(job, "RUNNING", c=c)
+    time.sleep(1)
+    c.kill("slurmctld")
+    c.start_ctld()
+    held = sbatch("-H -o none", wrap="true", c=c)
+    ok(wait_for(lambda: run(f"sacct -nX -j {held}", c=c).out, 30, .3), "slurmctld is back")
+    run(f"scontrol update jobid={job} timelimit=40", c=c)       # its record is sent again
+    time.sleep(2)       # an event is not listed in the second of its start
+    same(sizes(), before, "a restart is no change of the cluster")
+    same([run(f"sacct -nXP -o jobid -N {n}", c=c).out.split() for n in ("b1", "c2", "c3")], [[], [str(job)], []],
+         "sacct finds the job on its node")
+    c.stop()
+
+
 if STOCK and VER < (23, 11):
     skip("nodes that join", "this release has to be restarted for them")
     done()
-main(by_reconfigure, dynamic, edits_wait)
+main(by_reconfigure, dynamic, edits_wait, in_the_accounts)

@@ -60,7 +60,7 @@ const char *dbd_cluster_nodes(const struct core *c, struct bitset *set, struct a
 	for (uint32_t i = 0; i < c->node_count; i++)
 		if (c->node[i] && (c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
 			bitset_set(set, i);
-	return show_nodes_in_order(c, set, mem);
+	return show_nodes(c, set, mem);         /* by name: a restart gives added nodes other numbers */
 }
 
 void dbd_names_nodes(struct dbd_names *n, const char *hostlist)
