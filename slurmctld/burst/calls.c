@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "slurmctld/journal/commit.h"
+#include "slurmctld/journal/scripts.h"
 #include "slurmctld/show/fill.h"
 #include "wire/base/log.h"
 #include "wire/proto/job.h"
@@ -117,6 +118,8 @@ static void calls_free(struct call *k)
 	for (struct call *next; k; k = next) {
 		next = k->next;
 		process_end(k, false);
+		watch_stop(&k->fence_timer);
+		job_script_unref(k->script);
 		if (k->request)
 			request_free(k->request);
 		free(k);

@@ -8,6 +8,8 @@
 #include "slurmctld/core/state/burst.h"
 #include "wire/base/strbuf.h"
 
+struct job_script;
+
 /* The process has these arguments; those of `scontrol show bbstat` follow them. */
 enum { ARG_FUNCTION = 1, ARG_JOB, ARG_UID, ARG_GID, ARG_POOL, ARG_BYTES, ARG_HURRY, ARG_DIR, ARG_CONF, ARG_CLUSTER, ARG_COUNT };
 /* The process finds the job's script, a NUL and the job's record in its stdin.  On this socket it writes texts with a NUL behind
@@ -30,6 +32,9 @@ struct call {
 	/* Runs when the lane has room for the call, and has to lead to call_start() or call_end(), now or later. */
 	void (*turn)(struct call *k);
 	void (*returned)(struct call *k, bool good, const char *said);
+	/* jobs.c, while the call waits for the fence: */
+	struct job_script *script;
+	struct watch fence_timer;
 	/* calls.c: */
 	struct ctld *ctld;
 	struct call *next;

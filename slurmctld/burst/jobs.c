@@ -2,7 +2,9 @@
  *
  * The calls that the core wants for the buffers of jobs. */
 #include "slurmctld/burst/calls.h"
+#include "slurmctld/engine/replicate.h"
 #include "slurmctld/journal/commit.h"
+#include "slurmctld/journal/journal.h"
 #include "slurmctld/journal/scripts.h"
 
 /* NULL: the core wants another call by now. */
@@ -29,18 +31,38 @@ static bool gets_values(const struct call *k, const struct job *j)
 	return lines && strchr(lines, '%') && k->function != CALL_PATHS && k->function != CALL_PRE_RUN && k->function != CALL_TEARDOWN;
 }
 
-static void on_script(void *arg, struct job_script *s)
+/* A call starts only shortly after the engine has accepted an entry (engine/fence.h): a new leader makes the call itself,
+ * and may be at a later stage of the buffer by now. */
+static void on_fence(void *arg, short what)
 {
 	struct call *k = arg;
-	const struct job *j = job_of(k->ctld, k->job_id, k->run);
+	struct ctld *c = k->ctld;
+	const struct job *j = c->ending ? NULL : job_of(c, k->job_id, k->run);
+	struct job_script *s = k->script;
 	struct arena mem = { 0 };
 
-	if (j && !k->ctld->ending)
+	(void)what;
+	if (j && c->replicate && !fence_is_open(&c->replicate->fence)) {
+		journal_touch(c->journal);
+		watch_wait(&k->fence_timer, 0, FENCE_LOOK_USEC);
+		return;
+	}
+	k->script = NULL;
+	if (j)
 		call_start(k, &(struct call_input){ .job = j, .script = s ? s->script : lines_as_script(j, gets_values(k, j), &mem) });
 	else
 		call_end(k);
 	job_script_unref(s);
 	arena_fini(&mem);
+}
+
+static void on_script(void *arg, struct job_script *s)
+{
+	struct call *k = arg;
+
+	k->script = s;
+	watch_init(&k->fence_timer, k->ctld->loop, -1, on_fence, k);
+	on_fence(k, 0);
 }
 
 static void job_turn(struct call *k)

@@ -45,6 +45,11 @@ int64_t fence_wait(const struct fence *f, int64_t now)
 	return now < atomic_load(&f->open_until) ? 0 : INT64_MAX;
 }
 
+bool fence_is_open(const struct fence *f)
+{
+	return fence_now() < atomic_load(&f->open_until);
+}
+
 int64_t fence_silence(const struct fence *f, int64_t now)
 {
 	int64_t since = atomic_load(&f->silent_since);

@@ -14,6 +14,7 @@
 #define FENCE_OPEN_MSEC 400
 #define FENCE_QUIET_MSEC 500
 #define FENCE_DOUBT_MSEC 2000
+#define FENCE_LOOK_USEC 5000            /* between two looks whether an entry was accepted */
 
 struct fence {
 	_Atomic int64_t quiet_until, open_until;        /* fence_now's */
@@ -34,6 +35,8 @@ void fence_silent(struct fence *f, bool yes);
 
 /* How long to wait before a message may leave: 0: now; INT64_MAX: until another entry is accepted. */
 int64_t fence_wait(const struct fence *f, int64_t now);
+/* Was an entry accepted so lately that a program may start which acts on nodes or jobs? */
+bool fence_is_open(const struct fence *f);
 /* So long the engine has not answered. */
 int64_t fence_silence(const struct fence *f, int64_t now);
 

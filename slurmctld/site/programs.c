@@ -32,7 +32,6 @@
 #define NOT_STARTED (127 << 8)          /* as a shell says it */
 /* At our end, for records of JobCompLoc, mail and programs whose file (SLURM_RESUME_FILE) goes with us. */
 #define END_WAIT_USEC 5000000
-#define FENCE_USEC 5000                 /* between two looks whether an entry was accepted */
 /* Threads: one for each enum run_kind, and some for the triggers of users, by their uids. */
 #define USER_THREADS 4
 #define THREADS (RUN_KINDS + USER_THREADS)
@@ -449,12 +448,12 @@ static void on_fence(void *arg, short what)
 	struct programs *p = arg;
 
 	(void)what;
-	if (fence_now() < atomic_load(&p->ctld->replicate->fence.open_until)) {
+	if (fence_is_open(&p->ctld->replicate->fence)) {
 		held_release(p);
 		return;
 	}
 	journal_touch(p->ctld->journal);
-	watch_wait(&p->fence_timer, 0, FENCE_USEC);
+	watch_wait(&p->fence_timer, 0, FENCE_LOOK_USEC);
 }
 
 void programs_start(struct programs *p, const struct effect *e)
