@@ -436,7 +436,7 @@ static void take_alone(struct ctld *c)
 	if (start_core(c, false, &why))
 		log_fatal("%s", why.text);
 	log_info("Running as primary controller");
-	standby_run_prog(c->conf, true);
+	standby_run_prog(c, true);
 }
 
 void ctld_take_control(struct ctld *c)
@@ -444,13 +444,13 @@ void ctld_take_control(struct ctld *c)
 	struct err_text why = { "" };
 
 	if (c->replicate)       /* an address that moves is there while we read our own copy */
-		standby_run_prog(c->conf, true);
+		standby_run_prog(c, true);
 	if (start_core(c, true, &why))
 		log_fatal("%s", why.text);
 	journal_beat_every(c->journal, c->conf->slurmctldtimeout / 4);
 	log_info("Running as primary controller");
 	if (!c->replicate)      /* a shared disk that cannot be read leaves the address where it is */
-		standby_run_prog(c->conf, true);
+		standby_run_prog(c, true);
 	ctld_flush(c);
 }
 
@@ -645,6 +645,7 @@ void ctld_free(struct ctld *c)
 	for (int i = 0; i < 6; i++)
 		watch_stop(&c->signals[i]);
 	watch_stop(&c->end_timer);
+	standby_progs_stop();
 	joiners_free(c->joiners);
 	sched_log_set(c, 0);
 	jobcomp_stop(c->jobcomp);

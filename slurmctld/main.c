@@ -260,7 +260,7 @@ static bool live(struct conf **conf, uint32_t index, const struct ctld_options *
 	*conf = anew_conf(c);
 	last = conf_ref(c->conf);
 	ctld_free(c);
-	program = off ? standby_run_prog(last, false) : 0;
+	program = standby_progs_end(last, off);
 	conf_unref(last);
 	if (!again)             /* systemd kills what we leave behind */
 		program_await(program, clock_mono_usec() + 60 * INT64_C(1000000));

@@ -9,8 +9,9 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slcluster  # noqa: E402
+from slgroup import Group  # noqa: E402
 from slmoving import SWITCH, Moving  # noqa: E402
-from sltest import STOCK, main, ok, run, skip, wait_for  # noqa: E402
+from sltest import STOCK, main, ok, run, same, shared, skip, slurp, wait_for  # noqa: E402
 
 
 def submits(g: Moving) -> bool:
@@ -59,4 +60,24 @@ def in_order() -> None:
     g.c.stop()
 
 
-main(moves, in_order)
+def answers_meanwhile() -> None:
+    if STOCK:
+        return skip("an address that moves", "stock has no controllers without a shared disk")
+    g = Group(1, members=1, SlurmctldPrimaryOffProg="{dir}/sbin/off", SlurmctldPrimaryOnProg="{dir}/sbin/on")
+    log, go = shared("progs.log", g.c), shared("go", g.c)
+    for what, first in (("off", f"for i in $(seq 600); do [ -e {go} ] && break; sleep .1; done"), ("on", "")):
+        with open(g.c.path("sbin", what), "w") as f:
+            f.write(f"#!/bin/sh\n{first}\necho {what} >> {log}\n")
+        os.chmod(f.name, 0o755)
+    g.start_engine()
+    g.found("slurmctld")
+    g.start("slurmctld")
+    ok(g.wait_leader() and g.wait_answer(), "a controller leads and answers")
+    ok("SlurmctldPrimaryOnProg started" not in g.log("slurmctld"), "while SlurmctldPrimaryOnProg still waits", g.log("slurmctld"))
+    open(go, "w").close()
+    wait_for(lambda: len(slurp(log).split()) == 2, 10)
+    same(slurp(log), "off\non\n", "the programs end in their order")
+    g.c.stop()
+
+
+main(moves, in_order, answers_meanwhile)

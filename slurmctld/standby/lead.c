@@ -385,7 +385,7 @@ struct lead *lead_start(struct ctld *c)
 	l->forward = forward_new(c, true, who_leads, l);
 	conns_hand_over(c->conns, hand_over, l);
 	log_info("slurmctld running in background mode, engine at %s", l->r.socket);
-	standby_run_prog(l->conf, false);
+	standby_run_prog(c, false);
 	if (lease_take_alone(c->lease, &why))
 		log_fatal("%s", why.text);
 	if (follow_start(&l->r, c->conf->statesavelocation, &l->copy, &why))

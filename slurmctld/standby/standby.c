@@ -6,11 +6,13 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "daemon/program.h"
 #include "slurmctld/net/conn.h"
 #include "slurmctld/core/state/trigger.h"
+#include "slurmctld/engine/replicate.h"
 #include "slurmctld/journal/lease.h"
 #include "slurmctld/standby/forward.h"
 #include "slurmctld/standby/lead.h"
@@ -27,6 +29,7 @@
 #define CONTROL_SEC 30          /* the others write their state first */
 #define SAY_AGAIN_SEC 60
 #define PROG_SEC 30             /* so long after its start a program keeps the next one waiting */
+#define PROG_LOOK_USEC 20000
 #define BEAT_MAX_SEC 30
 /* "Unable to takeover, heartbeat file is missing"; another word before 23.11 */
 #define NO_HEARTBEAT ((enum err)2041)
@@ -72,32 +75,93 @@ uint32_t standby_index(const struct conf *conf)
 	return (uint32_t)i;
 }
 
-pid_t standby_run_prog(const struct conf *conf, bool on)
+/* ---- the site's programs ------------------------------------------------ */
+
+/* The two programs undo each other: a slow SlurmctldPrimaryOffProg would remove the address of a new leader.
+ * So each waits for the one before, which may be of an earlier struct ctld. */
+static struct {
+	pid_t last;
+	int64_t last_until;             /* monotonic: it keeps the next one waiting no longer */
+	bool off_due, on_due;           /* these wait, in this order */
+	struct watch timer;
+} progs;
+
+static void prog_start(const struct conf *conf, bool on)
 {
-	static pid_t last;
-	static int64_t last_until;
 	const char *path = on ? conf->slurmctldprimaryonprog : conf->slurmctldprimaryoffprog;
 	const char *type = on ? "SlurmctldPrimaryOnProg" : "SlurmctldPrimaryOffProg";
 	pid_t pid;
 	int e;
 
-	if (!path || !*path)
-		return 0;
+	progs.last = 0;
 	if (access(path, X_OK) < 0) {
 		log_error("Invalid %s: %s: %m", type, path);
-		return 0;
+		return;
 	}
-	/* The two programs undo each other: a slow SlurmctldPrimaryOffProg would remove the address of a new leader. */
-	if (clock_mono_usec() < last_until)
-		program_await(last, last_until);
 	e = program_start(path, NULL, &pid);
-	last = e ? 0 : pid;
-	last_until = clock_mono_usec() + PROG_SEC * INT64_C(1000000);
-	if (e)
+	if (e) {
 		log_error("%s: %s: %s", type, path, strerror(e));
-	else
-		log_info("%s started: %s pid=%d", type, path, (int)pid);
-	return last;
+		return;
+	}
+	log_info("%s started: %s pid=%d", type, path, (int)pid);
+	progs.last = pid;
+	progs.last_until = clock_mono_usec() + PROG_SEC * INT64_C(1000000);
+}
+
+static bool prog_is_set(const char *path)
+{
+	return path && *path;
+}
+
+static bool prog_runs(void)
+{
+	return progs.last && clock_mono_usec() < progs.last_until && !waitpid(progs.last, NULL, WNOHANG);
+}
+
+static void on_progs(void *arg, short what)
+{
+	struct ctld *c = arg;
+
+	progs.off_due &= prog_is_set(c->conf->slurmctldprimaryoffprog);
+	progs.on_due &= prog_is_set(c->conf->slurmctldprimaryonprog) && !c->ending;
+	if (progs.off_due && !prog_runs()) {
+		progs.off_due = false;
+		prog_start(c->conf, false);
+	}
+	/* While the program has waited for the timer, another controller may have taken the lead and the address. */
+	if (progs.on_due && !progs.off_due && !prog_runs() && !(what && c->replicate && fence_is_unsure(&c->replicate->fence))) {
+		progs.on_due = false;
+		prog_start(c->conf, true);
+	}
+	if (progs.off_due || progs.on_due)
+		watch_wait(&progs.timer, 0, PROG_LOOK_USEC);
+}
+
+void standby_run_prog(struct ctld *c, bool on)
+{
+	progs.off_due |= !on;
+	progs.on_due = on;
+	watch_stop(&progs.timer);
+	watch_init(&progs.timer, c->loop, -1, on_progs, c);
+	on_progs(c, 0);
+}
+
+void standby_progs_stop(void)
+{
+	watch_stop(&progs.timer);
+	progs.on_due = false;
+}
+
+pid_t standby_progs_end(const struct conf *conf, bool off)
+{
+	off |= progs.off_due;
+	progs.off_due = false;
+	if (!off || !prog_is_set(conf->slurmctldprimaryoffprog))
+		return 0;
+	if (prog_runs())
+		program_await(progs.last, progs.last_until);
+	prog_start(conf, false);
+	return progs.last;
 }
 
 /* ---- taking control ---------------------------------------------------- */
@@ -465,7 +529,7 @@ struct standby *standby_start(struct ctld *c)
 	watch_init(&s->tick, c->loop, -1, on_tick, s);
 	if (c->index) {
 		log_info("slurmctld running in background mode");
-		standby_run_prog(c->conf, false);
+		standby_run_prog(c, false);
 		peers_tell_up(s->peers);
 	} else {
 		s->phase = TAKING;

@@ -22,7 +22,12 @@ void standby_handle(struct ctld *c, struct request *r);
 /* Somebody entitled to it wants control: answered once everything is written. */
 void standby_give_up(struct ctld *c, struct request *r);
 
-/* SlurmctldPrimaryOnProg, SlurmctldPrimaryOffProg. */
-pid_t standby_run_prog(const struct conf *conf, bool on);       /* its process; 0: none */
+/* Start SlurmctldPrimaryOnProg or SlurmctldPrimaryOffProg: at once, or from c's loop when the one before has ended. */
+void standby_run_prog(struct ctld *c, bool on);
+/* The loop has ended: a SlurmctldPrimaryOnProg that still waits is not run. */
+void standby_progs_stop(void);
+/* After ctld_free: start SlurmctldPrimaryOffProg if it is asked for or still waits, and return its process, or 0.
+ * This call waits for the program before. */
+pid_t standby_progs_end(const struct conf *conf, bool off);
 
 #endif
