@@ -119,7 +119,8 @@ def edits_wait():
 def in_the_accounts():
     """A created node has the last place in slurmctld's table until a restart, and then the place of its name."""
     service = REL if sldbd.available(REL) else "ours"
-    c = new_cluster(start=False, node_lines=(line("c2") + line("c3")).replace(" Gres=gpu:4", ""), gres="",
+    c = new_cluster(start=False, gres="",
+                    node_lines=(line("c1")[:-1] + " State=FUTURE\n" + line("c2") + line("c3")).replace(" Gres=gpu:4", ""),
                     part_lines="PartitionName=all Default=YES Nodes=ALL\n",
                     conf={**sldbd.ACCT, "SlurmdParameters": "config_overrides", "MaxNodeCount": "20", "TreeWidth": "65533"})
     sldbd.Dbd(c, service).start()
@@ -146,6 +147,12 @@ def in_the_accounts():
     same(sizes(), before, "a restart is no change of the cluster")
     same([run(f"sacct -nXP -o jobid -N {n}", c=c).out.split() for n in ("b1", "c2", "c3")], [[], [str(job)], []],
          "sacct finds the job on its node")
+    run("scontrol update nodename=c1 state=resume", c=c)
+    time.sleep(7)
+    run(f"scontrol update jobid={job} timelimit=30", c=c)
+    wait_for(lambda: "00:30:00" in run(f"sacct -nX -o timelimit -j {job}", c=c).out)
+    same([run(f"sacct -nXP -o jobid -N {n}", c=c).out.split() for n in ("c2", "c3")], [[str(job)], []],
+         "also after a FUTURE node has come")
     c.stop()
 
 

@@ -57,10 +57,17 @@ static int place_compare(const void *a, const void *b)
 
 const char *dbd_cluster_nodes(const struct core *c, struct bitset *set, struct arena *mem)
 {
-	for (uint32_t i = 0; i < c->node_count; i++)
-		if (c->node[i] && (c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
+	struct bitset *all = arena_zalloc(mem, bitset_sizeof(c->node_count));
+
+	bitset_init(all, c->node_count);
+	for (uint32_t i = 0; i < c->node_count; i++) {
+		if (!c->node[i] || c->node[i]->keep)
+			continue;
+		bitset_set(all, i);     /* a FUTURE node, too: jobs name their nodes by places in this list */
+		if ((c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE)
 			bitset_set(set, i);
-	return show_nodes(c, set, mem);         /* by name: a restart gives added nodes other numbers */
+	}
+	return show_nodes(c, all, mem);         /* by name: a restart gives added nodes other numbers */
 }
 
 void dbd_names_nodes(struct dbd_names *n, const char *hostlist)

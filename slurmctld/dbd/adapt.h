@@ -41,7 +41,7 @@ void dbd_names_tres(struct dbd_names *n, const struct slurmdb_tres_rec *list, ui
 uint32_t dbd_names_tres_id(const struct dbd_names *n, const char *name, size_t len);
 /* The cluster's nodes, in the text that the service was told. */
 void dbd_names_nodes(struct dbd_names *n, const char *hostlist);
-/* The nodes that the service is told of: sets their bits, and returns their list. */
+/* Returns the list of nodes that the service is told of, and sets the bits of those whose resources count. */
 const char *dbd_cluster_nodes(const struct core *c, struct bitset *set, struct arena *mem);
 /* Does a service of this release number jobs itself? */
 bool dbd_numbers_jobs(enum wire_version v);
