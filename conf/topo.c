@@ -400,6 +400,14 @@ static void tell_strays(struct builder *b)
 		     "descendants. If this is not intentional, fix the topology.conf file.");
 }
 
+static void spans_find(struct topo *t)
+{
+	for (struct topo_unit *u = t->unit; u < t->unit + t->unit_count; u++) {
+		u->end = bitset_last(u->nodes) + 1;     /* 0 for a unit without nodes */
+		u->lowest = u->end ? bitset_next(u->nodes, 0) : 0;
+	}
+}
+
 struct topo *topo_new(const struct conf_topo *c, const struct topo_names *names, topo_say *say,
 		      void *arg)
 {
@@ -425,6 +433,7 @@ struct topo *topo_new(const struct conf_topo *c, const struct topo_names *names,
 	bitset_free(b.placed);
 	bitset_free(b.twice);
 	strbuf_fini(&b.unknown);
+	spans_find(b.t);
 	if (!b.failed)
 		return b.t;
 	topo_free(b.t);
@@ -546,10 +555,8 @@ static enum err block_put(struct topo *t, uint32_t node, const char *name)
 	return E_OK;
 }
 
-enum err topo_put(struct topo *t, uint32_t node, const char *unit)
+static enum err node_put(struct topo *t, uint32_t node, const char *unit)
 {
-	if (unit && !*unit)
-		unit = NULL;
 	switch (t->kind) {
 	case CONF_TOPO_TREE: return tree_put(t, node, unit);
 	case CONF_TOPO_BLOCK: return block_put(t, node, unit);
@@ -558,6 +565,19 @@ enum err topo_put(struct topo *t, uint32_t node, const char *unit)
 	case CONF_TOPO_FLAT: break;
 	}
 	return E_OK;
+}
+
+enum err topo_put(struct topo *t, uint32_t node, const char *unit)
+{
+	enum err e = node_put(t, node, unit && *unit ? unit : NULL);
+
+	for (struct topo_unit *u = t->unit; !e && u < t->unit + t->unit_count; u++) {
+		if (!bitset_test(u->nodes, node))
+			continue;
+		u->lowest = u->end && u->lowest < node ? u->lowest : node;
+		u->end = u->end > node ? u->end : node + 1;
+	}
+	return e;
 }
 
 /* Which topology "name:unit" is for, its unit; false: none. */

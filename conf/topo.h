@@ -68,6 +68,7 @@ struct topo_unit {
 	uint32_t first, last;   /* sums: blocks from first to last */
 	bool has_nodes;         /* Nodes= was given or some have come */
 	struct bitset *nodes;   /* all below it */
+	uint32_t lowest, end;   /* its nodes have numbers from lowest on, and below end */
 	uint32_t *cell;         /* rings and toruses: the node at each place, x first; TOPO_NONE */
 	uint32_t cells;
 	struct topo_xyz size;   /* of a torus */
@@ -75,6 +76,25 @@ struct topo_unit {
 	struct topo_shape *shape;       /* that jobs have there, the smallest first */
 	uint32_t shape_count;
 };
+
+/* The unit's nodes that are in a set.  A large cluster has thousands of units, so none looks at all of the set. */
+#define topo_unit_foreach(i, u, set) \
+	for (uint32_t i = bitset_next_and((u)->nodes, (set), (u)->lowest, (u)->end); i != UINT32_MAX; \
+	     i = bitset_next_and((u)->nodes, (set), i + 1, (u)->end))
+
+static inline bool topo_unit_overlaps(const struct topo_unit *u, const struct bitset *set)
+{
+	return bitset_next_and(u->nodes, set, u->lowest, u->end) != UINT32_MAX;
+}
+
+static inline uint32_t topo_unit_count(const struct topo_unit *u, const struct bitset *set)
+{
+	uint32_t n = 0;
+
+	topo_unit_foreach(i, u, set)
+		n++;
+	return n;
+}
 
 /* Part of a torus that a job of so many nodes may have, at every place of a grid. */
 struct topo_shape {

@@ -44,16 +44,16 @@ static uint32_t below(uint32_t n)
 /* A tenth of the nodes have GPUs, another tenth much memory. */
 static void site_begin(uint32_t nodes, const char *more)
 {
-	uint32_t tenth = nodes / 10;
+	uint32_t small = nodes / 10 * 8, plain = nodes / 10 * 9;
 	char *text = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSlurmdTimeout=0\n"
 		"SelectType=select/cons_tres\nSelectTypeParameters=CR_Core_Memory\nMaxJobCount=2000000\nGresTypes=gpu\nDefMemPerCPU=1000\n"
 		"Licenses=mat:500\n" ACCOUNTS "AccountingStorageEnforce=limits,safe,qos\n"
 		"PriorityType=priority/multifactor\nPriorityWeightFairshare=10000\nPriorityWeightAge=1000\nPriorityWeightJobSize=1000\n"
 		"NodeName=n[1-%u] Sockets=2 CoresPerSocket=16 RealMemory=128000 Feature=a\n"
-		"NodeName=m[1-%u] Sockets=2 CoresPerSocket=16 RealMemory=512000 Feature=b Weight=5\n"
-		"NodeName=g[1-%u] Sockets=2 CoresPerSocket=16 RealMemory=256000 Gres=gpu:4 Weight=9\n"
-		"PartitionName=cpu Nodes=n[1-%u],m[1-%u] Default=YES MaxTime=2-0\nPartitionName=gpu Nodes=g[1-%u] MaxTime=2-0\n"
-		"PartitionName=short Nodes=ALL MaxTime=60\n%s\n", nodes - 2 * tenth, tenth, tenth, nodes - 2 * tenth, tenth, tenth, more);
+		"NodeName=n[%u-%u] Sockets=2 CoresPerSocket=16 RealMemory=512000 Feature=b Weight=5\n"
+		"NodeName=n[%u-%u] Sockets=2 CoresPerSocket=16 RealMemory=256000 Gres=gpu:4 Weight=9\n"
+		"PartitionName=cpu Nodes=n[1-%u] Default=YES MaxTime=2-0\nPartitionName=gpu Nodes=n[%u-%u] MaxTime=2-0\n"
+		"PartitionName=short Nodes=ALL MaxTime=60\n%s\n", small, small + 1, plain, plain + 1, nodes, plain, plain + 1, nodes, more);
 	char name[32], node[32];
 
 	world_begin(&W, text);

@@ -51,6 +51,8 @@ static bool units_are(const struct conf *c, const struct topo *t, const char *wa
 
 		strbuf_sep(&b, " ");
 		strbuf_printf(&b, "%s=%s", t->unit[i].name, nodes ? nodes : "-");
+		if (topo_unit_count(&t->unit[i], t->unit[i].nodes) != bitset_count(t->unit[i].nodes))
+			strbuf_printf(&b, "(some are outside its span)");
 		free(nodes);
 	}
 	same = streq(b.s, want);

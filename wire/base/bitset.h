@@ -63,6 +63,19 @@ static inline uint32_t bitset_next(const struct bitset *b, uint32_t i)
 	}
 	return UINT32_MAX;
 }
+/* Lowest member of both at or after i and below end, which is within them; or UINT32_MAX. */
+static inline uint32_t bitset_next_and(const struct bitset *a, const struct bitset *b, uint32_t i, uint32_t end)
+{
+	for (uint64_t at = i; at < end; at = (at | 63) + 1) {
+		uint64_t v = (a->word[at / 64] & b->word[at / 64]) >> (at % 64);
+
+		if (v) {
+			at += (uint32_t)__builtin_ctzll(v);
+			return at < end ? (uint32_t)at : UINT32_MAX;
+		}
+	}
+	return UINT32_MAX;
+}
 /* The first from i on that is not such a member, or no member; end at the latest, which is within b. */
 uint32_t bitset_next_not(const struct bitset *b, uint32_t i, bool member, uint32_t end);
 uint32_t bitset_last(const struct bitset *b);           /* UINT32_MAX if empty */

@@ -60,7 +60,9 @@ static void offers_fit_all(struct attempt *a)
 /* As before the attempt: each with all that it has. */
 static void offers_reset(struct attempt *a)
 {
-	for (uint32_t i = 0; a->of && i < a->c->node_count; i++)
+	if (!a->of)
+		return;
+	bitset_foreach(i, a->c->placer->looked)
 		a->cand[i].cpus = a->of->node[i] && !bitset_test(a->gone, i) ?
 			a->of->node[i]->cpus : 0;
 }
@@ -619,11 +621,11 @@ static bool choose_by_network(struct attempt *a, bool *good)
 	return true;
 }
 
-static const struct bitset *choose_usable(struct attempt *a)
+struct bitset *attempt_usable(struct attempt *a)
 {
 	struct bitset *b = attempt_set(a);
 
-	for (uint32_t i = 0; i < a->c->node_count; i++)
+	bitset_foreach(i, a->c->placer->looked)
 		if (a->cand[i].cpus)
 			bitset_set(b, i);
 	return b;
@@ -689,7 +691,7 @@ static bool network_rules(struct attempt *a)
 {
 	const struct topo *t = a->r->topo;
 
-	return t && t->kind != CONF_TOPO_TREE && bitset_overlap(t->nodes, choose_usable(a));
+	return t && t->kind != CONF_TOPO_TREE && bitset_overlap(t->nodes, attempt_usable(a));
 }
 
 /* It may have one node alone, and no rule of its own says which. */

@@ -86,9 +86,7 @@ static void block_count(struct blocks *b, uint32_t block)
 	*s = (struct block_sum){ .known = true, .weight = UINT64_MAX };
 	for (uint32_t k = block * b->per_block; k < block_end(b, block); k++) {
 		b->in_map[k] = 0;
-		bitset_foreach(i, b->t->unit[k].nodes) {
-			if (!bitset_test(b->map, i))
-				continue;
+		topo_unit_foreach(i, &b->t->unit[k], b->map) {
 			b->in_map[k]++;
 			tally_add(b->a, &s->tally, i);
 			if (attempt_weight(b->a, i) < s->weight)
@@ -218,7 +216,7 @@ static void use_all_of(struct blocks *b, uint32_t block, const struct bitset *se
 	uint32_t last = (block + 1) * b->per_block;
 
 	for (uint32_t i = block * b->per_block; i < last && i < b->base; i++)
-		if (!b->used[i] && bitset_overlap(b->t->unit[i].nodes, set))
+		if (!b->used[i] && topo_unit_overlaps(&b->t->unit[i], set))
 			base_use(b, i);
 }
 
@@ -299,7 +297,7 @@ static void count_best(struct blocks *b, const struct bitset *best)
 {
 	memset(b->on_low, 0, b->base * sizeof(*b->on_low));
 	for (uint32_t i = b->chosen * b->per_block; i < block_end(b, b->chosen); i++) {
-		b->on_base[i] = b->used[i] ? 0 : bitset_count_and(b->t->unit[i].nodes, best);
+		b->on_base[i] = b->used[i] ? 0 : topo_unit_count(&b->t->unit[i], best);
 		b->on_low[i >> b->low] += b->on_base[i];
 	}
 }
@@ -379,7 +377,7 @@ static void group_keep(struct blocks *b, const struct bitset *taken, struct bits
 {
 	uint32_t i = 0, first;
 
-	while (i < b->base && !bitset_overlap(b->t->unit[i].nodes, taken))
+	while (i < b->base && !topo_unit_overlaps(&b->t->unit[i], taken))
 		i++;
 	first = i / b->per_group * b->per_group;
 	bitset_clear_all(group);
@@ -407,7 +405,7 @@ static bool segments_in_turn(struct blocks *b, uint32_t segments, uint32_t size,
 			group_keep(b, a->taken, group);
 		bitset_and_not(b->map, a->taken);
 		for (uint32_t i = b->chosen * b->per_block; i < block_end(b, b->chosen) && a->r->spread_segments; i++)
-			if (bitset_overlap(b->t->unit[i].nodes, a->taken))
+			if (topo_unit_overlaps(&b->t->unit[i], a->taken))
 				bitset_and_not(b->map, b->t->unit[i].nodes);
 		bitset_clear_all(a->taken);
 	}
@@ -457,10 +455,8 @@ bool choose_block(struct attempt *a, const struct topo *t)
 	b.sum = arena_zalloc(mem, (b.base + 1) * sizeof(*b.sum));
 	b.used = arena_zalloc(mem, b.base + 1);
 	b.inside = attempt_set(a);
-	b.map = attempt_set(a);
-	bitset_foreach(i, t->nodes)
-		if (a->cand[i].cpus)
-			bitset_set(b.map, i);
+	b.map = attempt_usable(a);
+	bitset_and(b.map, t->nodes);
 	if (size > a->r->min_nodes)
 		size = 0;
 	if (size && (a->r->min_nodes % size ||

@@ -44,6 +44,7 @@ uint64_t attempt_weight(const struct attempt *a, uint32_t i);
 /* Are so many nodes and CPUs enough for what is left? */
 bool attempt_enough(const struct attempt *a, uint64_t nodes, uint64_t cpus);
 struct bitset *attempt_set(struct attempt *a);  /* empty, in scratch */
+struct bitset *attempt_usable(struct attempt *a);       /* the nodes that have something for the job, in scratch */
 
 static inline bool attempt_wants_more(const struct attempt *a)
 {

@@ -26,7 +26,7 @@ uint32_t tree_leaves(const struct topo *t, const struct bitset *set)
 	uint32_t n = 0;
 
 	for (uint32_t i = 0; i < t->unit_count; i++)
-		n += !t->unit[i].level && bitset_overlap(t->unit[i].nodes, set);
+		n += !t->unit[i].level && topo_unit_overlaps(&t->unit[i], set);
 	return n;
 }
 
@@ -38,7 +38,7 @@ uint32_t tree_most_nodes(struct attempt *a, uint32_t leaves)
 
 	for (uint32_t s = 0; s < t->unit_count; s++)
 		if (!t->unit[s].level)
-			bitset_foreach(i, t->unit[s].nodes)
+			topo_unit_foreach(i, &t->unit[s], a->c->placer->looked)
 				v[s].weight += a->cand[i].cpus != 0;
 	qsort(v, t->unit_count, sizeof(*v), weighed_cmp);
 	for (uint32_t k = 1; k <= leaves && k <= t->unit_count; k++)
@@ -52,17 +52,11 @@ static void count_all(struct tree *w)
 {
 	const struct attempt *a = w->a;
 
-	for (uint32_t i = 0; i < a->c->node_count; i++)
-		if (a->cand[i].cpus)
-			bitset_set(w->usable, i);
 	for (uint32_t s = 0; s < w->t->unit_count; s++) {
 		w->low[s] = UINT64_MAX;
-		bitset_foreach(i, w->t->unit[s].nodes) {
-			uint64_t weight;
+		topo_unit_foreach(i, &w->t->unit[s], w->usable) {
+			uint64_t weight = attempt_weight(a, i);
 
-			if (!a->cand[i].cpus)
-				continue;
-			weight = attempt_weight(a, i);
 			w->low[s] = weight < w->low[s] ? weight : w->low[s];
 			w->cpus[s] += a->cand[i].cpus;
 			w->nodes[s]++;
@@ -76,7 +70,7 @@ static bool top_of_must(struct tree *w)
 	const struct bitset *must = w->a->r->must;
 
 	for (uint32_t s = 0; s < w->t->unit_count; s++) {
-		w->used[s] = bitset_overlap(w->t->unit[s].nodes, must);
+		w->used[s] = topo_unit_overlaps(&w->t->unit[s], must);
 		if (w->used[s] && (w->top == TOPO_NONE ||
 				   w->t->unit[s].level > w->t->unit[w->top].level))
 			w->top = s;
@@ -246,7 +240,7 @@ static bool take_lower(struct tree *w, const struct by_weight *by)
 	if (attempt_take_set(w->a, by->lower, NULL))
 		return true;
 	for (uint32_t s = 0; s < w->t->unit_count; s++)
-		w->used[s] |= bitset_overlap(w->t->unit[s].nodes, by->lower);
+		w->used[s] |= topo_unit_overlaps(&w->t->unit[s], by->lower);
 	return false;
 }
 
@@ -263,7 +257,7 @@ static void tree_init(struct tree *w, struct attempt *a, const struct topo *t)
 	w->used = arena_zalloc(mem, n * sizeof(*w->used));
 	w->queue = arena_zalloc(mem, n * sizeof(*w->queue));
 	w->way = arena_zalloc(mem, n * sizeof(*w->way));
-	w->usable = attempt_set(a);
+	w->usable = attempt_usable(a);
 }
 
 bool choose_tree(struct attempt *a, const struct topo *t)
@@ -287,7 +281,7 @@ bool choose_tree(struct attempt *a, const struct topo *t)
 		return true;
 	bitset_or(by.best, a->taken);
 	for (uint32_t s = 0; s < t->unit_count; s++)
-		w.nodes[s] = bitset_count_and(t->unit[s].nodes, by.best);
+		w.nodes[s] = topo_unit_count(&t->unit[s], by.best);
 	if ((a->r->must || by.lower) && fill_used(&w, by.best))
 		return true;
 	for (uint32_t s = 0; s < t->unit_count; s++)
@@ -350,9 +344,8 @@ static void take_in_turn(struct tree *w, const struct bitset *best)
 				continue;
 			if (a->nodes_left <= 0)
 				return;
-			bitset_foreach(i, w->t->unit[s].nodes)
-				if (bitset_test(best, i) && !bitset_test(a->taken, i) &&
-				    attempt_take(a, i))
+			topo_unit_foreach(i, &w->t->unit[s], best)
+				if (!bitset_test(a->taken, i) && attempt_take(a, i))
 					break;
 			if (attempt_done(a))
 				return;
@@ -379,7 +372,7 @@ bool choose_dragonfly(struct attempt *a, const struct topo *t)
 	if (by.lower && take_lower(&w, &by))
 		return true;
 	for (uint32_t s = 0; s < t->unit_count; s++)
-		w.nodes[s] = bitset_count_and(t->unit[s].nodes, by.best);
+		w.nodes[s] = topo_unit_count(&t->unit[s], by.best);
 	leaf = leaf_alone(&w);
 	if (leaf == TOPO_NONE || !leaf_holds_all(&w, leaf, by.best) || !take_leaf(&w, by.best, leaf))
 		take_in_turn(&w, by.best);

@@ -2,6 +2,7 @@
  *
  * Would a request fit if nothing ran?  That is asked for each kind of waiting job whenever nodes change, and the answer is
  * nearly always yes.  So a few nodes, spread over all, are tried first: what fits on them fits on the cluster. */
+#include "conf/topo.h"
 #include "slurmctld/core/place/place.h"
 
 #define SAMPLE_NODES 16         /* beside four for each node that the request needs */
@@ -30,7 +31,7 @@ static const struct bitset *sample_of(struct core *c, const struct requirements 
 	uint32_t stride = (uint32_t)(bitset_count(nodes) / wanted);
 	struct bitset *sample;
 
-	if (stride < 8 || r->must || (r->min_nodes > 1 && (r->contiguous || r->topo)))
+	if (stride < 8 || r->must || (r->min_nodes > 1 && (r->contiguous || (r->topo && r->topo->kind != CONF_TOPO_TREE))))
 		return NULL;
 	sample = set_new(c);
 	for (uint32_t i = bitset_next(nodes, 0); i != UINT32_MAX; i = bitset_next(nodes, i + stride))

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * Why unlike jobs wait on a large cluster: a few nodes answer that for most, and the rare node is not overlooked. */
+#include "slurmctld/core/place/place.h"
+#include "slurmctld/core/test/world.h"
+
+#define NODES 4000
+#define JOBS 500
+
+static struct world W;
+
+/* One node in the middle has much memory.  All are reserved from an hour on. */
+static void begin(void)
+{
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\nSlurmdTimeout=0\n"
+		"SelectTypeParameters=CR_Core_Memory\nSchedulerType=sched/builtin\nNodeName=n[1-2000,2002-4000] CPUs=4 RealMemory=8000\n"
+		"NodeName=n2001 CPUs=4 RealMemory=64000\nPartitionName=p Nodes=ALL Default=YES\n");
+	W.rowless = true;
+	register_all(&W);
+	world_reserve(&W, "r", "ALL", NULL, RESV_MAINT, W.now + 3600);
+}
+
+static const struct job *comes(uint32_t minutes, uint64_t mb)
+{
+	struct job_desc_msg *d = desc(&W, true);
+
+	d->time_limit = minutes;
+	d->pn_min_memory = mb;
+	d->user_id = d->group_id = W.uid = 1001;
+	return job_find(W.c, submit(&W, d));
+}
+
+static void drain(const char *name)
+{
+	struct node *n = node_find(W.c, name);
+
+	node_move(W.c, n, n->state | NODE_STATE_DRAIN);
+	sched_nodes_changed(W.c);
+}
+
+static bool waits_for(const struct job *j, const char *words)
+{
+	return j->reason == WAIT_NODE_NOT_AVAIL && job_str(j, JS_STATE_DESC) && strstr(job_str(j, JS_STATE_DESC), words);
+}
+
+static void too_long_for_now(void)
+{
+	const struct job *first, *rare;
+	uint64_t work;
+
+	begin();
+	first = comes(120, 1000);
+	for (uint32_t i = 1; i < JOBS; i++)
+		comes(120 + i, 1000 + i);
+	rare = comes(120, 50000);
+	sched(&W);
+	drain("n7");
+	work = W.c->placer->work;
+	sched(&W);
+	work = W.c->placer->work - work;
+	ok(work < JOBS * NODES / 10, "a pass before a maintenance does not look at all nodes for each job: %llu", (unsigned long long)work);
+	ok(waits_for(first, "maintenance"), "they wait for the maintenance");
+	ok(waits_for(rare, "maintenance"), "and so does a job that only one node can hold");
+	world_end(&W);
+}
+
+static void rare_node_is_drained(void)
+{
+	const struct job *rare, *plain;
+
+	begin();
+	drain("n2001");
+	rare = comes(10, 50000);
+	plain = comes(10, 1000);
+	sched(&W);
+	ok(waits_for(rare, "n2001") && job_is_running(plain), "a job names the one node that can hold it when that is drained");
+	world_end(&W);
+}
+
+int main(void)
+{
+	too_long_for_now();
+	rare_node_is_drained();
+	return tap_done();
+}
