@@ -1317,6 +1317,8 @@ APART: tuple[Apart, ...] = (
           "its tasks are too few for one GPU: stock says that it cannot add any, and takes the job without"),
     Apart(ANY, r"--core-spec=.* -c\d.*--mem-per-cpu=", "JobState", "PENDING|RUNNING", "|FAILED",
           "no node has that memory for all its other CPUs; stock counts only those that whole tasks fill"),
+    Apart(ANY, "sbatch", "Reason", f"None|Licenses|{WAITS}", "InvalidQOS", "its QOS was taken from its owner: after any update stock lets "
+          "the job go on without one, free of its limits", r"scontrol update jobid=(?!.*(?i:qos|account|partition)=)", "InvalidQOS", updated="="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
