@@ -1638,6 +1638,18 @@ def second_factor(typed: list[str], found: Differences, key: tuple[str, str]) ->
         all(any(re.search(words, line) for line in typed) for words in ("LimitFactor=2", "^conf PartitionName=.* QOS="))
 
 
+def short_of_cpus(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """NumTasks= leaves a job of several CPUs a task one CPU for each, and stock never starts it.  Here it runs with all that
+    its tasks need."""
+    job = key[0]
+    if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING") or \
+            not any(re.search(rf"jobid=\{{{job[4:]}\}} NumTasks=", line) for line in typed):
+        return False
+    asked, tasks, each, has = (int(value) if value.isdigit() else 0 for value in
+                               (*(stock.get((job, field), "") for field in ("NumCPUs", "NumTasks", "CPUs/Task")), ours[job, "NumCPUs"]))
+    return bool(re.fullmatch(f"Resources|Licenses|{KEPT}", stock[job, "Reason"])) and 1 < asked == tasks < tasks * each <= has
+
+
 def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """A job waits for a node that its group has already, which costs nothing under a limit on nodes.  Stock's main scheduler
     finds no node, counts a new one, tells the limit and goes on to the next job; its backfill plans the job and takes that

@@ -265,6 +265,7 @@ class Pair:
                  known.plans_otherwise(seen, self.ours, found, k) or known.spreads(seen, self.ours, k) or
                  known.takes_memory_of_component(self.told(), seen, self.ours, k) or
                  known.spreads_further(seen, self.ours, k) or known.ranked_anew(self.typed, seen, self.ours, found, k) or
+                 known.short_of_cpus(self.typed, seen, self.ours, found, k) or
                  known.passed_for_its_time(seen, self.ours, found, k)}
         apart = {k: v for k, v in apart.items() if not known.delays_a_first(seen, self.ours, found, k)}
         apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or
