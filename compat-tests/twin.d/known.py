@@ -1574,8 +1574,15 @@ def shares(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) ->
         there = [job for node in node_names(nodes) for job in running(stock, node)]
         return any(stock[job, "OverSubscribe"] == "YES" for job in there) and \
             any(stock.get((f"partition {stock[job, 'Partition']}", "OverSubscribe"), "NO") != "NO" for job in there)
+
+    def forced_beside_others() -> bool:
+        def sharing(job: str) -> str:
+            return ours.get((f"partition {ours[job, 'Partition']}", "OverSubscribe"), "")
+        more = node_names(ours[key[0], "NodeList"]) - node_names(stock.get((key[0], "NodeList"), ""))
+        return bool(re.fullmatch("FORCE:[2-9]", sharing(key[0]))) and not overfull(ours) and \
+            any(sharing(job) == "NO" for node in more for job in running(ours, node))
     if key[1] == "NodeList" and all(found[key]):
-        return (overfull(stock) or overfull(ours)) if may(key[0]) else mixed(found[key][1])
+        return forced_beside_others() or ((overfull(stock) or overfull(ours)) if may(key[0]) else mixed(found[key][1]))
     if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING"):
         return False
     nodes = ours.get((key[0], "NodeList"), "")
