@@ -1615,9 +1615,13 @@ def spreads_further(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
 
 def ranked_anew(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """The priority of a QOS has changed, and a job runs here with its new one, or is not passed by a new job.  Stock has the old
-    one until PriorityCalcPeriod."""
-    if key[1] != "JobState" or not any(re.search(r"modify qos \w+ set Priority=", line) for line in typed):
+    one until PriorityCalcPeriod.  A new job that may not pass here goes on to its next partition."""
+    if key[1] not in ("JobState", "Partition") or not any(re.search(r"modify qos \w+ set Priority=", line) for line in typed):
         return False
+    if key[1] == "Partition":
+        return stock.get((key[0], "JobState")) == ours.get((key[0], "JobState")) == "RUNNING" and \
+            any(field == "Reason" and why == "Resources" and ours[name, "Partition"] == found[key][0] and
+                rank(stock, name)[1] < rank(stock, key[0])[1] <= rank(ours, name)[1] for (name, field), why in ours.items())
     if found[key] == ("RUNNING", "PENDING"):
         return any(field == "Reason" and why == "Resources" and rank(stock, name)[1] < rank(ours, key[0])[1] <= rank(ours, name)[1]
                    for (name, field), why in ours.items())
