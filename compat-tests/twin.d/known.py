@@ -1661,6 +1661,24 @@ def short_of_cpus(typed: list[str], stock: Seen, ours: Seen, found: Differences,
     return bool(re.fullmatch(f"Resources|Licenses|{KEPT}", stock[job, "Reason"])) and 1 < asked == tasks < tasks * each <= has
 
 
+def out_of_service(seen: Seen, part: str) -> tuple[set[str], set[str]]:
+    """The nodes of a partition that take no jobs, and its others."""
+    nodes = node_names(seen.get((f"partition {part}", "Nodes"), ""))
+    out = {node for node in nodes if re.search("DOWN|DRAIN|FAIL", seen[f"node {node}", "State"])}
+    return out, nodes - out
+
+
+def closed_in_vain(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job runs on both sides, here on nodes of a partition where one waits whose QOS is not allowed there.  Too few nodes are
+    in service for that one: stock's main scheduler finds that first, and keeps the others for it."""
+    if key[1] != "NodeList" or not all(found[key]) or stock.get((key[0], SCHEDULER)) != "Main":
+        return False
+    there, here = map(node_names, found[key])
+    refused = [(name, out_of_service(stock, stock[name, "Partition"])[1]) for (name, field), why in stock.items()
+               if field == "Reason" and why.startswith("Job's_QOS_not_permitted") and behind(stock, key[0], name)]
+    return any(here - there and here - there <= up and len(up) < int(stock.get((name, "NumNodes?"), "0").split("-")[0]) for name, up in refused)
+
+
 def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """A job waits for a node that its group has already, which costs nothing under a limit on nodes.  Stock's main scheduler
     finds no node, counts a new one, tells the limit and goes on to the next job; its backfill plans the job and takes that
@@ -1762,7 +1780,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
         return False
-    if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key):
+    if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key) or closed_in_vain(seen, found, key):
         return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]
