@@ -1679,6 +1679,17 @@ def closed_in_vain(stock: Seen, found: Differences, key: tuple[str, str]) -> boo
     return any(here - there and here - there <= up and len(up) < int(stock.get((name, "NumNodes?"), "0").split("-")[0]) for name, up in refused)
 
 
+def blames_others(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """The nodes that are in service have too few CPUs for a job, and ours names the others.  Stock says Resources as long as
+    some job has one of them to itself."""
+    if key[1] != "Reason" or found[key][0] != "Resources" or not found[key][1].startswith("ReqNodeNotAvail,_UnavailableNodes:"):
+        return False
+    out, up = out_of_service(stock, stock[key[0], "Partition"])
+    cpus = stock[key[0], "NumCPUs"].split("-")[0]
+    return bool(out) and sum(int(stock[f"node {node}", "CPUTot"]) for node in up) < int(cpus) and \
+        any(stock[f"node {node}", "State"].startswith("ALLOCATED") for node in up)
+
+
 def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """A job waits for a node that its group has already, which costs nothing under a limit on nodes.  Stock's main scheduler
     finds no node, counts a new one, tells the limit and goes on to the next job; its backfill plans the job and takes that
@@ -1780,7 +1791,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     """May the job go its own way from here on?  before: what was to be seen when the last line was typed."""
     if not key[0].startswith("job "):
         return False
-    if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key) or closed_in_vain(seen, found, key):
+    if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key) or closed_in_vain(seen, found, key) or \
+            blames_others(seen, found, key):
         return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]
