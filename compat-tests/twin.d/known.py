@@ -1322,6 +1322,8 @@ APART: tuple[Apart, ...] = (
           "no node has that memory for all its other CPUs; stock counts only those that whole tasks fill"),
     Apart(ANY, "sbatch", "Reason", f"None|Licenses|{WAITS}", "InvalidQOS", "its QOS was taken from its owner: after any update stock lets "
           "the job go on without one, free of its limits", r"scontrol update jobid=(?!.*(?i:qos|account|partition)=)", "InvalidQOS", updated="="),
+    Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "JobHeldUser", "a new limit has replaced the reason for a moment: stock forgets that the "
+          "owner may release the job", "^(?!.*(hold|(?i:priority=0)))", "JobHeldUser", lately=r"sacctmgr -i modify .* set (Max|Grp)"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
