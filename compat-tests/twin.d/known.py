@@ -368,8 +368,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacct .* -R ", "^command out$", ANY, r".*\|PENDING.*", "stock tells the accounts why a job waits only when it starts"),
     Known(ANY, "tresbillingweights=", r"^(partition \S+ |node \S+ Cfg)TRES$", r"\S+", r"\S+", "stock reckons their billing again at a reconfigure"),
     Known(ANY, r"nodename=\w+ gres=$", r"^node \S+ GresUsed$", "", r"gpu:\S+", "ours names what the node's daemon has found"),
-    Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", f"{WAITS}|Licenses",
-          "one of its partitions has no such nodes, another is busy: stock tells of the first", "UNPLACED"),
+    Known(ANY, PARTS, r"^job \S+ Reason$", "BadConstraints", f"{WAITS}|Licenses|{LIMIT}",
+          "one of its partitions has no such nodes, another is busy or a limit holds there: stock tells of the first", "UNPLACED"),
     Known(ANY, "-o /proc/nosuch", r"^sacct \S+ \S+\.\d+$", r".*\|CANCELLED by \d+\|\|.*", r".*\|CANCELLED by \d+\|0:0\|.*",
           "stock sometimes has no exit code for a step whose output could not be opened"),
     Known(ANY, "scancel .SLURM_JOB_ID", "^command err$", ".*Job step aborted: Waiting.*", ".*Force Terminated.*",
@@ -1324,6 +1324,8 @@ APART: tuple[Apart, ...] = (
           "the job go on without one, free of its limits", r"scontrol update jobid=(?!.*(?i:qos|account|partition)=)", "InvalidQOS", updated="="),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "JobHeldUser", "a new limit has replaced the reason for a moment: stock forgets that the "
           "owner may release the job", "^(?!.*(hold|(?i:priority=0)))", "JobHeldUser", lately=r"sacctmgr -i modify .* set (Max|Grp)"),
+    Apart(ANY, " --mem=40G", "Reason", "BadConstraints", r"(Assoc|QOS)MaxMem\w+", "no node has that memory, and a limit forbids it: stock looks for "
+          "nodes first and holds the job, ours does so when the limit is gone", waited=LIMIT),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
