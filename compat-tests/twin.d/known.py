@@ -1710,6 +1710,16 @@ def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: 
     return values in (("None", "Resources"), ("None", "Priority")) and key[0] in planned
 
 
+def weighs_a_thread(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """A job waits for an odd number of CPUs, and its priority differs by the weight of one, the second thread of its last core.  Ours
+    counts that from the next PriorityCalcPeriod or reconfigure on; stock unless its backfill was the last to look at the job."""
+    weights = re.findall(r"PriorityWeightJobSize=(\d+)", " ".join(typed)) if key[1] == "Priority" else []
+    if not weights or stock.get((key[0], "JobState")) != "PENDING" or not all(map(str.isdigit, values)):
+        return False
+    cpus = sum(int(count) for (_, field), count in stock.items() if field == "CPUTot")
+    return stock[key[0], "NumCPUs"][-1] in "13579" and "0" not in values and abs(int(values[0]) - int(values[1])) <= int(weights[-1]) / cpus / 2 + 1
+
+
 def just_ended(before: Seen, seen: Seen) -> list[str]:
     """The jobs that have just ended."""
     return [name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and seen.get((name, field)) != "RUNNING"]
@@ -1901,6 +1911,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock writes the list in its own way when it has read it again"
     if counted_as_new(typed, seen, key, values):
         return "stock's two schedulers disagree on whether a job that waits for a node of its group is beyond a limit on nodes"
+    if weighs_a_thread(typed, seen, key, values):
+        return "the priority of a waiting job counts the second thread of its last core or not, by what has looked at it last"
     for order in orders:
         if sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason
