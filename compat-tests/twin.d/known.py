@@ -516,6 +516,8 @@ TABLE: tuple[Known, ...] = (
           "a file of a task cannot be opened: stock notes the number of its error as a signal"),
     Known(ANY, "sacct .* -I ", "^command out$", r"(j\d+\|[^\n]+\n?)*", r"(j\d+\|[^\n]+\n?)*", "of a job with GPUs stock takes their number for that of the CPUs"),
     Known(ANY, "oversubscribe=exclusive", r"^job \S+ Exclusive$", "NO", "NODE", "until stock has looked for nodes", "PENDING"),
+    Known(ANY, "(?i)oversubscribe=exclusive", r"^job \S+ Exclusive$", "NODE", "USER",
+          "its partition has ExclusiveUser too: stock tells that until it has looked for nodes, ours until the job has them", "PENDING"),
     Known(ANY, "^set |reconf|te nodename=.* state=future|delete nodename", r"^sacct \S+ [^.]+$", r"\S+\|\S+\|CANCELLED\|0:(0|15)\|.*", r"\S+\|\S+\|CANCELLED by \d+\|0:0\|.*",
           "at a reconfigure stock writes the record of a cancelled job again, without who did it"),
     Known(ANY, r"TRES\w*=node=", r"^job \S+ Reason$", "None", r"(QOS|Assoc)\w+Node\w*Limit",
