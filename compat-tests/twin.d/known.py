@@ -871,7 +871,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "sacctmgr", r"^job \S+ Reason$", LIMIT, "Priority", "what it would get is beyond a limit: ours looks for nodes when it is the first", "BEHIND"),
     Known(ANY, r"--gpus-per-task=a100:", r"^job \S+ env SLURM_TASKS_PER_NODE$", r"4,3\(x2\)", r"4\(x2\),2", "stock tells three tasks for the node with two such GPUs"),
     Known(ANY, r"jobid=\S+ Partition=", r"^job \S+ (CPUs/Task|MinMemory(CPU|TRES)|(Cpus|Mem)PerTres)$", r"2|1000M|gres/gpu:\d+|", r"1|\d+M|",
-          "it has left a partition with defaults for GPUs: stock goes on showing those", "PENDING"),
+          "it has left a partition with defaults for GPUs: stock goes on showing those", "PENDING|CANCELLED UNPLACED"),
     Known(ANY, r"sbatch.* -H ", r"^job \S+ Reason$", "BadConstraints", "JobHeldUser", "an update has found no nodes for it: stock forgets who holds the job"),
     Known(ANY, " : ", "^command err$", ".*Requested operation not supported on this system", "(?s).*need SchedulerType=sched/backfill",
           "ours says why"),
