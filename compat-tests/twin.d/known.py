@@ -652,7 +652,7 @@ TABLE: tuple[Known, ...] = (
     Known("22.05|24.11", r"corecnt=", r"^reservation \S+ (CoreIDs|NodeCnt|NodeName|Nodes|TRES)$", ANY, ANY,
           "a number of cores lies on few nodes there, on many in 26.05 and here"),
     Known(ANY, "scontrol suspend|SUSPEND,GANG", r"^job \S+ ExitCode$", "0:9", "0:15", "stock kills a suspended job at once, ours lets it end itself"),
-    Known(ANY, r"sbatch", r"^sacct ", r"\S+\|\S+\|FAILED\|1:0\|[^|]*\|[^|]*\|\|.*", "",
+    Known(ANY, r"sbatch", r"^sacct ", r"\S+\|\S+\|FAILED\|1:0\|[^|]*\|[^|]*\|(mem=\d+M\|0)?\|.*", "",
           "stock keeps a record of some submissions that it refused"),
     Known("26.05", r"--test-only -n[2-9]", r"^command out$", r".*using \d+ processors on nodes .*", r".*using \d+ processors on nodes .*",
           "stock answers as if each task had a node of its own, and starts such a job on one"),
