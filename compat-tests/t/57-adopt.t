@@ -124,11 +124,11 @@ def again():
     both("ours")
 
 
-def adopted():
+def adopted(wrap=f"echo $PPID >stepd; sleep {MARK}", **conf):
     """A job whose slurmstepd is Slurm's own, under our slurmd: the cluster, the job and that daemon's pid."""
-    own = new_cluster(f"ctld={CTLD},q2=ours,{REL}", start=False)
+    own = new_cluster(f"ctld={CTLD},q2=ours,{REL}", start=False, conf=conf)
     own.start(nodes=["c1"], clients=[REL], wait=60)
-    j = sbatch("-p normal -w c1 -o none", wrap=f"echo $PPID >stepd; sleep {MARK}", c=own)
+    j = sbatch("-p normal -w c1 -o none", wrap=wrap, c=own)
     stepd = int(slurp(shared("stepd", own), 20))
     own.kill("c1")
     own.start_node("c1", release="ours")
@@ -157,7 +157,18 @@ def killed():
     ok(wait_for(lambda: not sleepers(own), 3), "and nothing of it is left")
 
 
+def requeued():
+    if STOCK:
+        return skip("a job that runs again within KillWait", "Slurm's controller waits longer")
+    own, j, _ = adopted(f'echo $PPID >stepd; [ "$SLURM_RESTART_COUNT" ] && echo >again; sleep {MARK}', KillWait="12",
+                        SchedulerParameters="batch_sched_delay=0,sched_interval=1,requeue_delay=1")
+    run(f"scontrol requeue {j}", c=own)
+    ok(slurp(shared("again", own), 10), "an adopted job is requeued, and runs again")
+    ok(not wait_for(lambda: state(j, own) != "RUNNING", 13), "the end of its first run's KillWait does not kill the second", job(j, own))
+    cancel_all(own)
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
-     *([] if ALL_STOCK else [hung, killed]))
+     *([] if ALL_STOCK else [hung, killed, requeued]))

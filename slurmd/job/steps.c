@@ -427,9 +427,12 @@ static void on_kill_wait(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
-	for (uint32_t k = 0; k < a->count; k++)
-		if (steps_find(a->d, a->ids[k][0], a->ids[k][1], a->ids[k][2]))
+	for (uint32_t k = 0; k < a->count; k++) {
+		const struct step *s = steps_find(a->d, a->ids[k][0], a->ids[k][1], a->ids[k][2]);
+
+		if (s && s->stock)      /* a step of ours with that name belongs to the job's next run */
 			memmove(a->ids[left++], a->ids[k], sizeof a->ids[k]);
+	}
 	a->count = left;
 	if (left)
 		ask_start(a);
