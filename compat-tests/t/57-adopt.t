@@ -168,7 +168,15 @@ def requeued():
     cancel_all(own)
 
 
+def suspended():
+    own, j, _ = adopted(KillWait="60")
+    run(f"scontrol suspend {j}", c=own)
+    wait_for(lambda: all(") T " in slurp(f"/proc/{p}/stat") for p in sleepers(own)), 20)
+    run(f"scancel {j}", c=own)
+    same(wait_state(j, "CANCELLED", 15, own), "CANCELLED", "an adopted job that is suspended ends without KillWait")
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
-     *([] if ALL_STOCK else [hung, killed, requeued]))
+     *([] if ALL_STOCK else [hung, killed, requeued, suspended]))

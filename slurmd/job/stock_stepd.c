@@ -151,16 +151,15 @@ static enum err ask_completion(struct link *l, const struct stepd_request *q, st
 	return get_result(l);
 }
 
-/* At once, or so that it can end by itself. */
+/* At once, or so that it can end by itself.  A suspended step takes no signal but SIGKILL. */
 static enum err ask_end(struct link *l, uint32_t sig, uint32_t word, uint32_t uid)
 {
-	if (sig == SIGKILL) {
+	if (word)
+		(void)ask_signal(l, (int)word, 0, uid);
+	if (sig == SIGKILL || ask_signal(l, SIGCONT, 0, uid) == E_D_STEP_SUSPENDED) {
 		(void)ask_signal(l, SIGKILL, 0, uid);
 		return ask_plain(l, ASK_TERMINATE);
 	}
-	if (word)
-		(void)ask_signal(l, (int)word, 0, uid);
-	(void)ask_signal(l, SIGCONT, 0, uid);
 	return ask_signal(l, SIGTERM, 0, uid);
 }
 
