@@ -176,7 +176,17 @@ def suspended():
     same(wait_state(j, "CANCELLED", 15, own), "CANCELLED", "an adopted job that is suspended ends without KillWait")
 
 
+def step_killed():
+    own, j, stepd = adopted(f"srun sh -c 'echo $PPID >stepd; sleep {MARK}'; srun sh -c 'echo >next'")
+    os.kill(stepd, signal.SIGKILL)
+    if STOCK:
+        ok(wait_for(lambda: f"{j}.0" not in run("squeue -hs -o %i", c=own).out, 20), "a step ends whose adopted slurmstepd was killed")
+    else:
+        ok(wait_for(lambda: slurp(shared("next", own)), 20), "a script goes on after the adopted slurmstepd of its step was killed")
+    cancel_all(own)
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
-     *([] if ALL_STOCK else [hung, killed, requeued, suspended]))
+     *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed]))

@@ -278,7 +278,7 @@ static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uin
 	if (!s)
 		return;
 	s->stock = stock;
-	if (!e && !stock && r.body.len)
+	if (!e && r.body.len)
 		info_take(s, &r.body, mem);
 	log_info("found running step %s%s", name,
 		 stock ? " of a slurmd of Slurm's own: adopted" : "");

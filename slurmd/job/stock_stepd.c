@@ -22,8 +22,8 @@
 #define PIDS_MAX 1000000u
 
 enum question {
-	ASK_SIGNAL = 4, ASK_DAEMON_PID = 9, ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE,
-	ASK_PIDS = 15, ASK_COMPLETION = 18, ASK_UID = 20, ASK_X11_DISPLAY = 23
+	ASK_SLUID = 1, ASK_SIGNAL = 4, ASK_DAEMON_PID = 9, ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE,
+	ASK_PIDS = 15, ASK_COMPLETION = 18, ASK_UID = 20, ASK_NODE_ID, ASK_X11_DISPLAY = 23
 };
 
 struct link {
@@ -90,8 +90,11 @@ static enum err ask_plain(struct link *l, enum question what)
 	return get_result(l);
 }
 
-static enum err ask_info(struct link *l, struct stepd_reply *r)
+static enum err ask_info(struct link *l, struct stepd_reply *r, struct arena *mem)
 {
+	struct stepd_place place;
+	struct stepd_run run = { 0 };
+	struct wire_out o = { 0 };
 	uint32_t uid;
 	pid_t pid;
 
@@ -99,6 +102,16 @@ static enum err ask_info(struct link *l, struct stepd_reply *r)
 	stock_stepd_get(l, &pid, sizeof pid);
 	put_int(l, ASK_UID);
 	stock_stepd_get(l, &uid, sizeof uid);
+	put_int(l, ASK_NODE_ID);
+	stock_stepd_get(l, &place.node_rank, sizeof place.node_rank);
+	if (wire_version_in(l->version, SINCE(26_05))) {
+		put_int(l, ASK_SLUID);
+		stock_stepd_get(l, &run.sluid, sizeof run.sluid);
+	}
+	wire_pack(&o, &stepd_place_desc, &place, WIRE_VERSION_KEPT);
+	wire_pack(&o, &stepd_run_desc, &run, WIRE_VERSION_KEPT);
+	r->body = (struct wire_mem){ memcpy(arena_alloc(mem, o.len), o.base, o.len), (uint32_t)o.len };
+	wire_out_fini(&o);
 	r->pid = (uint32_t)pid;
 	r->uid = uid;
 	return l->broken ? E_D_JOB_NOTRUNNING : E_OK;
@@ -170,7 +183,7 @@ static enum err ask_any(struct link *l, const struct stepd_request *q, struct st
 
 	switch (q->op) {
 	case STEPD_INFO:
-		return ask_info(l, r);
+		return ask_info(l, r, mem);
 	case STEPD_SIGNAL:
 		return ask_signal(l, (int)q->signal, q->flags, q->uid);
 	case STEPD_TERMINATE:
