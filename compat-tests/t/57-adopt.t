@@ -9,6 +9,7 @@ from glob import glob
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
+import sldbd  # noqa: E402
 from sltest import *  # noqa: E402,F403
 
 ALL_STOCK = "ours" not in DAEMONS
@@ -186,7 +187,28 @@ def step_killed():
     cancel_all(own)
 
 
+def managed():
+    if VER < (24, 5) or STOCK:
+        return skip("an adopted step manager", "it needs 24.05, and this test our accounts")
+    own = new_cluster(f"ctld=ours,q2=ours,{REL}", start=False, conf={**sldbd.ACCT, "PrologFlags": "Contain", "SlurmctldParameters": "enable_stepmgr"})
+    sldbd.accounted(own, "ours", nodes=["c1"])
+    j = sbatch("-p normal -w c1 -o none", wrap=f"srun sh -c 'echo >began; until [ -e go ]; do sleep .1; done; exit 4'; sleep {MARK}", c=own)
+    slurp(shared("began", own), 20)
+
+    def step():
+        return run(f"sacct -nP -j {j}.0 -o JobID,State,ExitCode", c=own).out
+    wait_for(lambda: f"{j}.0|RUNNING" in step(), 20)
+    own.kill("c1")
+    own.start_node("c1", release="ours")
+    wait_for(lambda: "adopted" in slurp(own.path("log", "slurmd-c1.log")), 20)
+    open(shared("go", own), "w").close()
+    wait_for(lambda: f"{j}.0|FAILED" in step(), 15)
+    run(f"scancel {j}", c=own)
+    wait_end(j, 20, own)
+    ok(wait_for(lambda: f"{j}.0|FAILED|4:0" in step(), 5), "an adopted step manager hears how its step has ended", step())
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
-     *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed]))
+     *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed]))

@@ -131,7 +131,7 @@ static enum err ask_pids(struct link *l, struct stepd_reply *r, struct arena *me
 	return l->broken ? E_D_JOB_NOTRUNNING : E_OK;
 }
 
-/* A child of its tree has ended. */
+/* A child of its tree has ended, or a step that it manages. */
 static enum err ask_completion(struct link *l, const struct stepd_request *q, struct arena *mem)
 {
 	struct wire_in in = { .p = q->body.p, .end = q->body.p + q->body.len, .mem = mem };
@@ -198,6 +198,10 @@ static enum err ask_any(struct link *l, const struct stepd_request *q, struct st
 		return ask_pids(l, r, mem);
 	case STEPD_COMPLETE:
 		return ask_completion(l, q, mem);
+	case STEPD_MANAGE:
+		if (q->type == REQUEST_STEP_COMPLETE)
+			return ask_completion(l, q, mem);
+		/* fall through */
 	default:
 		r->why = "The step was started by another slurmd: its slurmstepd cannot be asked for this";
 		return E_NOT_SUPPORTED;

@@ -12,7 +12,7 @@ struct stepd_request;
 
 /* Does a step daemon of Slurm's own listen there?  Ours answer in its words, too. */
 bool stock_stepd_is(const char *path, int timeout_ms);
-/* As stepd_ask.  What cannot be asked (sattach, sstat, a step manager) is
+/* As stepd_ask.  What cannot be asked (sattach, sstat, new steps) is
  * E_NOT_SUPPORTED.  STEPD_TERMINATE and STEPD_TIMELIMIT only begin the end:
  * who asks sends STEPD_TERMINATE with SIGKILL after KillWait. */
 enum err stock_stepd_ask(const char *path, const struct stepd_request *q,

@@ -103,8 +103,8 @@ static void rpc_stepmgr_managed(struct ask *a)
 	}
 	if (a->results[0])
 		rpc_stepmgr_refuse(q, a->results[0], r->why && *r->why ? r->why : NULL);
-	else if (!r->type)
-		req_answer_rc(q, (uint32_t)E_FAIL);
+	else if (!r->type)      /* a manager of Slurm's own answers the end of a step with a code alone */
+		req_answer_rc(q, a->q.type == REQUEST_STEP_COMPLETE && a->ids[0][3] ? 0 : (uint32_t)E_FAIL);
 	else {
 		if (r->version && wire_version_find(r->version, &v))
 			req_answer_speak(q, v);
