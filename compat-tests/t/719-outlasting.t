@@ -217,9 +217,10 @@ def node_without_munged():
     same(wait_end(j, 60, c), "COMPLETED", "a job with --no-requeue that a node without munged has refused runs later")
 
 
-def prolog_order_is_refused():
-    """By a slurmd of Slurm's own, which must not get that order twice."""
-    c = new_cluster(f"ctld=ours,{REL}", start=False, conf={"PrologFlags": "Alloc"})
+def refused_once(begin_job, flags="Alloc"):
+    """c2 has a slurmd of Slurm's own, and no munged when the job begins: the cluster, and what begin_job(cluster) returns."""
+    c = new_cluster(f"ctld=ours,{REL}", start=False,
+                    conf={"PrologFlags": flags, "SchedulerParameters": "sched_interval=1,requeue_delay=1"})
     c.write_conf(Prolog=site_program("prolog", "echo $SLURMD_NODENAME >>prologs", c))
     c.start(nodes=["c1"], clients=[REL])
     sock, own = c.path("munge", "sock"), c.path("munge", "c2")
@@ -230,9 +231,21 @@ def prolog_order_is_refused():
     wait_nodes({"c2": "idle"}, 30, c)
     time.sleep(3)
     os.unlink(own)
-    p = popen("srun -Q -p normal -w c1,c2 true", c=c)
+    begun = begin_job(c)
     wait_for(lambda: node_states(c)["c2"].endswith("*"), 30)
     os.symlink(sock, own)
+    return c, begun
+
+
+def prolog_order_of_script_is_refused():
+    for flags, nodes in ("Contain", "c1,c2"), ("Alloc", "c2"):
+        c, j = refused_once(lambda c: sbatch(f"-p normal -w {nodes} --no-requeue -o none", wrap="sleep 10; srun true", c=c), flags)
+        same((wait_end(j, 50, c), sorted(slurp(shared("prologs", c)).split())), ("COMPLETED", nodes.split(",")),
+             f"a batch job on {nodes} gets its prolog when munged is back", job(j, c), run("sinfo -R", c=c))
+
+
+def prolog_order_is_refused():
+    c, p = refused_once(lambda c: popen("srun -Q -p normal -w c1,c2 true", c=c))
     # Older releases hang up without a word, which does not prove that they have done nothing.
     same((wait_end(1000, 40, c), sorted(slurp(shared("prologs", c)).split())), ("COMPLETED", ["c1", "c2"]) if VER >= (26, 5) else ("NODE_FAIL", ["c1"]),
          "an allocation whose node had no munged for a moment does not wait for ever")
@@ -294,4 +307,4 @@ def woken_meanwhile():
 main(prolog_is_remembered, client_has_died,
      *(deferred, prolog_of_allocation, no_state, silent_step, killed_step, no_munged, no_slurm_user, partitions, numbers,
        idle_reservation, woken_meanwhile, groups_outlast_directory, other_groups_without_directory, label_without_directory,
-       node_without_munged, prolog_order_is_refused) * OURS)
+       node_without_munged, prolog_order_is_refused, prolog_order_of_script_is_refused) * OURS)
