@@ -131,6 +131,25 @@ def step_starts_meanwhile():
     cancel_all(c)
 
 
+def one_node_fails():
+    c = new_cluster(start=False, conf={"PrologFlags": "Contain", "TaskPlugin": "task/cgroup", "ProctrackType": "proctrack/cgroup"})
+    c.start(nodes=["c1", "c2"], clients=[REL])
+    j = running(c, "", "until [ -e go ]; do sleep .1; done; perl -e '$x = q(x); $x x= 250 << 20'")
+    run(f"scontrol update jobid={j} MinMemoryNode=500", c=c)
+    has(c, j, "500M")
+    c.kill("c2")
+    run(f"scontrol update jobid={j} MinMemoryNode=100", c=c)
+    wait_for(lambda: f"JobId={j} keeps its memory" in slurp(c.path("log", "slurmctld.log")), 30)
+    c.start_node("c2")
+
+    def limits():
+        return {int(slurp(f)) >> 20 for g in job_groups("c1", c) for name in ("memory.max", "memory.limit_in_bytes")
+                for f in glob.glob(f"{g}/{name}") + glob.glob(f"{g}/step_batch/{name}") if slurp(f) != "max\n"}
+    ok(wait_for(lambda: limits() == {500}, 5), "a job that keeps its memory for one node's sake has it on the others, too", limits())
+    open(shared("go", c), "w").close()
+    same(wait_end(j, 30, c), "COMPLETED", "and can use it")
+
+
 def managed_step_follows():
     c = new_cluster(start=False, conf={"PrologFlags": "Contain", "SlurmctldParameters": "enable_stepmgr"})
     c.start(nodes=["c1", "c2"], clients=[REL])
@@ -169,6 +188,7 @@ def everything():
         if may_group("memory"):
             left_behind()
             step_starts_meanwhile()
+            one_node_fails()
         managed_step_follows()
 
 

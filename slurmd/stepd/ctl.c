@@ -147,10 +147,11 @@ static void do_terminate(struct step *s, const struct stepd_request *q)
 		terminate_once(s, q);
 }
 
-/* The job gives memory back.  The kernel refuses a limit below what it cannot take away, as files in /dev/shm. */
+/* The job gives memory back, or keeps it after all.  The kernel refuses a limit below what it cannot take away, as files
+ * in /dev/shm. */
 static enum err do_memory(struct step *s, uint64_t job_mb)
 {
-	uint64_t step_mb = s->mem_mb && s->mem_mb < job_mb ? s->mem_mb : job_mb;
+	uint64_t step_mb = s->first_mem_mb && s->first_mem_mb < job_mb ? s->first_mem_mb : job_mb;
 
 	if (!cgroup_memory(s, job_mb, step_mb)) {
 		(void)cgroup_memory(s, s->job_mem_mb, s->mem_mb);

@@ -361,7 +361,7 @@ static void load_share(struct step *s)
 	if (s->kind == KIND_TASKS)
 		s->cpus = step_cpus(s, &share);
 	s->job_mem_mb = share.job_mem_mb;
-	s->mem_mb = share.step_mem_mb ? share.step_mem_mb : share.job_mem_mb;
+	s->mem_mb = s->first_mem_mb = share.step_mem_mb ? share.step_mem_mb : share.job_mem_mb;
 }
 
 static struct namespace_job namespace_job_of(const struct step *s)

@@ -126,6 +126,7 @@ struct step {
 	uint32_t ntasks;                /* of the whole step */
 	uint32_t cpus;                  /* SLURM_CPUS_ON_NODE */
 	uint64_t mem_mb, job_mem_mb;    /* limits of the step and its job here; 0 none */
+	uint64_t first_mem_mb;          /* the step's limit at its start */
 	uint16_t cpu_bind_type;         /* enum cpu_bind, as the tasks see it */
 	const char *cpu_bind;
 	bool binds;                     /* TaskPlugin has affinity */

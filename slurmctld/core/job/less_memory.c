@@ -98,6 +98,27 @@ static void use_known(struct core *c, struct job *j, struct effects *out)
 	(void)job_memory_lower(c, j, mb > least ? mb : least, out);
 }
 
+/* Some nodes may have lowered their limits.  mem_failed stays set, so the answers to this change nothing. */
+static void limits_restore(struct core *c, struct job *j, struct effects *out)
+{
+	struct job_alloc *a = j->alloc;
+	struct effect *e = NULL;
+
+	for (uint32_t i = 0; i < a->node_count; i++) {
+		if (!e || a->share[i].mem_mb != a->share[i - 1].mem_mb) {
+			struct update_job_mem_msg *m = effects_body(out, REQUEST_UPDATE_JOB_MEM);
+
+			step_id_fill(j, NO_VAL, &m->step_id);
+			m->job_mem_per_node = a->share[i].mem_mb;
+			e = effect_nodes(c, out, REQUEST_UPDATE_JOB_MEM, m);
+			e->job_id = j->id;
+		}
+		effect_node_add(e, c->node[a->share[i].node]);
+	}
+	a->mem_awaited = a->node_count;
+	a->cred_from = c->now + 1;
+}
+
 void job_memory_answer(struct core *c, struct job *j, const struct node *n, const struct core_event *ev, uint32_t code,
 		       struct effects *out)
 {
@@ -119,8 +140,12 @@ void job_memory_answer(struct core *c, struct job *j, const struct node *n, cons
 	}
 	if (--a->mem_awaited)
 		return;
-	if (!a->mem_failed && !looked && (job_is_running(j) || job_base(j) == JOB_SUSPENDED))
-		job_shrink_memory(c, j, a->mem_to_mb, out);
+	if (a->mem_to_mb && (job_is_running(j) || job_base(j) == JOB_SUSPENDED)) {
+		if (a->mem_failed)
+			limits_restore(c, j, out);
+		else
+			job_shrink_memory(c, j, a->mem_to_mb, out);
+	}
 	a->mem_to_mb = 0;
 	if (!a->mem_failed && looked && job_is_running(j))
 		use_known(c, j, out);
