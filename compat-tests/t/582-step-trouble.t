@@ -215,6 +215,31 @@ def manager_stands_still():
     run(f"scancel {j}", c=c)
 
 
+def manager_is_away():
+    """The slurmd of the step manager's node is stopped while the job loses its other node."""
+    c = begin(MessageTimeout="2", **MANAGED)
+    c.start_node("c2")
+    wait_nodes({"c2": "idle"}, 30, c)
+    for how, order in ("given up", "jobid={} NumNodes=1"), ("failed", "nodename=c2 state=down reason=test"):
+        j = sbatch("-p normal -N2 -w c1,c2 --no-kill -o none", wrap="sleep 200", c=c)
+        wait_state(j, "RUNNING", c=c)
+        step = popen(f"srun --jobid={j} -N2 sh -c 'echo up; sleep 100'", c=c)
+        same([step.stdout.readline() for _ in range(2)], ["up\n"] * 2, "a managed step runs on two nodes")
+        c.kill("c1")
+        run("scontrol update " + order.format(j), c=c)
+        time.sleep(8)
+        c.start_node("c1")
+        if how == "failed":
+            ok(wait_for(lambda: step.poll() is not None, 20), "a step manager hears later of a node that has failed, and ends the step")
+        else:
+            time.sleep(3)
+            got = [run(f"srun --jobid={j} --overlap -N1 -n1 printenv SLURMD_NODENAME", c=c) for _ in range(3)]
+            same([r.out for r in got], ["c1\n"] * 3, "a step manager hears later of a node that was given up", *got)
+        run(f"scancel {j}", c=c)
+        step.kill()
+        wait_end(j, 30, c)
+
+
 main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
      *(stopped_srun, sent_again, given_up, boot_is_free, not_signed) * OURS,
-     *(warned, records, not_signed_by_manager, manager_stands_still) * (OURS and VER >= (24, 5)))
+     *(warned, records, not_signed_by_manager, manager_stands_still, manager_is_away) * (OURS and VER >= (24, 5)))

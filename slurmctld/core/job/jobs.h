@@ -271,6 +271,8 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 /* Keep only those nodes (NodeList=), or so many of them (NumNodes=). */
 enum err job_resize_to(struct core *c, struct job *j, const char *list, struct effects *out);
 enum err job_resize_count(struct core *c, struct job *j, uint32_t count, struct effects *out);
+/* The node has registered.  A step manager of ours there is told again which nodes have left, for it may have missed that. */
+void job_shrink_again(struct core *c, const struct job *j, const struct node *n, struct effects *out);
 /* What job_resize_count() would answer. */
 enum err job_resize_allowed(struct core *c, struct job *j, uint32_t count);
 /* The job has mb on each node from now on, and a new record: its nodes have set that limit already. */

@@ -13,6 +13,7 @@
 #include "slurmctld/core/job/jobs.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/state/record.h"
+#include "wire/proto/alloc.h"
 #include "wire/proto/job.h"
 
 #define STEP_RC_LOST 9          /* what a rank on a node given up ended with */
@@ -102,18 +103,45 @@ static void steps_leave(struct core *c, struct job *j, const struct bitset *gone
 			cores_cut(j->alloc, gone, &s->cores);
 }
 
+static void manager_give_up(struct core *c, const struct job *j, const char *nodes, struct effects *out)
+{
+	struct job_resize_msg *m = effects_body(out, REQUEST_STEPMGR_RESIZE_KILL_STEPS);
+
+	step_id_fill(j, NO_VAL, &m->step_id);
+	m->nodelist = arena_strdup(&out->mem, nodes);
+	(void)manager_pass(c, j, REQUEST_STEPMGR_RESIZE_KILL_STEPS, m, out);
+}
+
 /* Its steps are its step manager's: that ends them first (26.05). */
 static void manager_shrink(struct core *c, struct job *j, const struct bitset *gone,
 			   bool failed, struct effects *out)
 {
-	struct job_resize_msg *m;
+	char **list = failed ? &j->alloc->nodes_failed : &j->alloc->nodes_given_up, *before = *list;
+	const char *nodes;
 
-	if (failed)     /* it heard of the node's failure */
+	if (!job_is_managed(c, j))
 		return;
-	m = effects_body(out, REQUEST_STEPMGR_RESIZE_KILL_STEPS);
+	nodes = effects_hostlist(c, out, gone);
+	*list = before ? mem_printf("%s,%s", before, nodes) : mem_strdup(nodes);
+	free(before);
+	if (!failed)    /* it heard of the node's failure */
+		manager_give_up(c, j, nodes, out);
+}
+
+void job_shrink_again(struct core *c, const struct job *j, const struct node *n, struct effects *out)
+{
+	struct srun_node_fail_msg *m;
+
+	if (!node_is_ours(n) || !job_is_managed(c, j) || !streq(n->name, job_str(j, JS_BATCH_HOST)))
+		return;
+	if (j->alloc->nodes_given_up)
+		manager_give_up(c, j, j->alloc->nodes_given_up, out);
+	if (!j->alloc->nodes_failed)
+		return;
+	m = effects_body(out, SRUN_NODE_FAIL);
 	step_id_fill(j, NO_VAL, &m->step_id);
-	m->nodelist = effects_hostlist(c, out, gone);
-	(void)manager_pass(c, j, REQUEST_STEPMGR_RESIZE_KILL_STEPS, m, out);
+	m->nodelist = arena_strdup(&out->mem, j->alloc->nodes_failed);
+	(void)manager_pass(c, j, SRUN_NODE_FAIL, m, out);
 }
 
 static void resize_done(struct core *c, struct job *j)

@@ -359,8 +359,10 @@ static void check_jobs(struct core *c, struct node *n, const registration *m, bo
 			job_orders_again(c, j, n, out);
 			late_signals_send(c, j, n, out);
 		}
-		if (j)
+		if (j) {
+			job_shrink_again(c, j, n, out);
 			check_missing(c, n, j, m, anew, out);
+		}
 	}
 	n->missed_orders = false;
 }

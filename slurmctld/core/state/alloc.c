@@ -65,6 +65,8 @@ void alloc_free(struct job_alloc *a)
 	bitset_free(a->prolog);
 	bitset_free(a->extern_done);
 	step_usage_free(&a->extern_usage);
+	free(a->nodes_failed);
+	free(a->nodes_given_up);
 	for (struct late_signal *s = a->late_signals, *next; s; s = next) {
 		next = s->next;
 		bitset_free(s->nodes);

@@ -91,6 +91,7 @@ struct job_alloc {
 	struct jobacctinfo *extern_usage;       /* nor is what they used */
 	uint32_t extern_status;
 	struct late_signal *late_signals;       /* not saved */
+	char *nodes_failed, *nodes_given_up;    /* host lists for its step manager; NULL none.  Not saved */
 	uint32_t mem_awaited;           /* answers of nodes about its memory (job/less_memory.c); none of this is saved */
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */
 	int64_t cred_from;              /* nodes refuse earlier credentials: they have set that limit, or ended its last run */

@@ -430,6 +430,7 @@ static void nodes_leave(struct core *c, const char *list, bool failed, struct ef
 	struct bitset *set = bitset_new(c->node_count);
 
 	(void)nodes_parse(c, list, set, NULL);
+	bitset_and(set, j->alloc->nodes);       /* the controller repeats the list */
 	if (failed)
 		bitset_foreach(i, set)
 			job_tell_node_fail(c, j, c->node[i], out);
