@@ -59,6 +59,14 @@ static bool has_free_core(const struct node *n)
 	return n->cpus_alloc < n->cpus;
 }
 
+static bool has_gres(const struct core *c, const struct node *n)
+{
+	for (uint32_t t = 0; t < c->gres_type_count; t++)
+		if (n->gres[t].total)
+			return true;
+	return n->devices && n->devices->place_count;
+}
+
 static void node_look(struct core *c, uint32_t i)
 {
 	const struct node *n = c->node[i];
@@ -67,6 +75,7 @@ static void node_look(struct core *c, uint32_t i)
 	bitset_clear(s->usable, i);
 	bitset_clear(s->open, i);
 	bitset_clear(s->idle, i);
+	(n && has_gres(c, n) ? bitset_clear : bitset_set)(s->no_gres, i);
 	if (!n || !node_usable(n))
 		return;
 	bitset_set(s->usable, i);

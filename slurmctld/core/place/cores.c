@@ -255,6 +255,13 @@ static bool mem_fits(const struct requirements *r, const struct core_view *v)
 	return v->mem_total >= v->mem_used && v->mem_total - v->mem_used >= need;
 }
 
+bool cores_never_avail(const struct requirements *r, const struct node *n)
+{
+	const struct core_view empty = { .mem_total = node_memory(n) };
+
+	return !node_config_fits(r, n) || !mem_fits(r, &empty);
+}
+
 /* A node that has no room for the tasks of one socket, or of one core, is of no use.  `cpus` is what memory leaves of
  * `open` CPUs.  The job may have fewer tasks than those, so the memory of a thread that they would leave idle does not count. */
 static uint32_t cpus_if_enough(const struct requirements *r, const struct core_view *v, uint32_t open, uint32_t cpus)

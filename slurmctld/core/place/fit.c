@@ -31,6 +31,8 @@ void fit_scratch(struct core *c)
 	s->open = bitset_new(c->node_count);
 	bitset_free(s->idle);
 	s->idle = bitset_new(c->node_count);
+	bitset_free(s->no_gres);
+	s->no_gres = bitset_new(c->node_count);
 	bitset_free(s->twins);
 	s->twins = bitset_new(c->node_count);
 	bitset_free(s->alike);
@@ -96,6 +98,36 @@ static struct bitset *nodes_for(struct core *c, const struct requirements *r, en
 	if (r->must && (!bitset_subset(r->must, set) || bitset_count(r->must) == (r->one_node ? 1 : r->max_nodes)))
 		bitset_and(set, r->must);
 	return set;
+}
+
+#define TWINS_FEW 64            /* so many are looked at as quickly as they are left out */
+
+/* Leaves out nodes that are of no use to the request whatever runs there: those without gres if it needs some, and long
+ * stretches of twins that are too small.  Otherwise a job for rare nodes would look at all the others. */
+static void leave_out_useless(struct core *c, const struct requirements *r, enum fit_view view, const struct offers *of,
+			      struct bitset *set)
+{
+	struct placer *s = c->placer;
+	struct bitset *useless = arena_alloc(&s->mem, bitset_sizeof(c->node_count));
+	bool any = of && of->count;
+
+	bitset_init(useless, c->node_count);
+	if (any) {
+		bitset_copy(useless, s->no_gres);
+		bitset_and_not(useless, c->touched);
+	}
+	for (uint32_t i = bitset_next(set, 0), end; i != UINT32_MAX; i = bitset_next(set, end)) {
+		end = bitset_next_not(s->twins, i + 1, true, c->node_count);
+		if (end - i > TWINS_FEW && cores_never_avail(r, c->node[i])) {
+			bitset_set_range(useless, i, end - 1);
+			any = true;
+		}
+	}
+	if (!any)
+		return;
+	if (view != FIT_EMPTY)  /* the caller may have summed up their loads */
+		s->work += bitset_count_and(set, useless);
+	bitset_and_not(set, useless);
 }
 
 /* False: it is not open to the job. */
@@ -198,12 +230,13 @@ static bool sees_alike(const struct core *c, const struct differences *d, uint32
 static uint32_t look_at_nodes(struct core *c, struct requirements *r, enum fit_view view,
 			      const struct bitset *alt, struct offers *of)
 {
-	const struct bitset *nodes = nodes_for(c, r, view, alt);
+	struct bitset *nodes = nodes_for(c, r, view, alt);
 	const struct differences d = differences_of(c, r, view);
 	struct bitset *looked = c->placer->looked;
 	struct cand *cand = c->placer->cand;
 	uint32_t found = 0, end = 0;
 
+	leave_out_useless(c, r, view, of, nodes);
 	bitset_and_not(looked, nodes);
 	bitset_foreach(i, looked) {
 		cand[i].cpus = 0;

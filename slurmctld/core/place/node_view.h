@@ -40,6 +40,8 @@ void node_view(struct core *c, const struct requirements *r, const struct node *
 bool fit_node_open(struct core *c, const struct requirements *r, const struct node *n);
 /* Cores of the node that are free for the request, whatever its tasks and its memory. */
 uint32_t cores_idle(const struct requirements *r, const struct node *n, const struct core_view *v);
+/* Is the node too small for the request, whatever runs there? */
+bool cores_never_avail(const struct requirements *r, const struct node *n);
 /* CPUs of the node that the request could use; 0: none. */
 uint32_t cores_avail(const struct requirements *r, const struct node *n, const struct core_view *v);
 /* Take cores for so many CPUs: bits in taken from off on.  CPUs charged. */

@@ -35,6 +35,7 @@ void placer_free(struct placer *p)
 	bitset_free(p->usable);
 	bitset_free(p->open);
 	bitset_free(p->idle);
+	bitset_free(p->no_gres);
 	bitset_free(p->looked);
 	bitset_free(p->twins);
 	bitset_free(p->alike);

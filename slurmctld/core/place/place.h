@@ -210,6 +210,7 @@ struct placer {
 	struct bitset *usable;          /* node_usable() of all nodes */
 	struct bitset *open;            /* of those, with CPUs that nobody has */
 	struct bitset *idle;            /* and of those, all of them */
+	struct bitset *no_gres;         /* nodes that have none of any type */
 	struct bitset *looked;          /* nodes whose cand was written for the last request */
 	struct bitset *twins;           /* made like the node before (alike.c) */
 	struct bitset *alike;           /* and used like it */

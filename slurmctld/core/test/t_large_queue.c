@@ -2,6 +2,7 @@
  *
  * Why unlike jobs wait on a large cluster: a few nodes answer that for most, and the rare node is not overlooked. */
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/sched/sched.h"
 #include "slurmctld/core/test/world.h"
 
 #define NODES 4000
@@ -9,12 +10,12 @@
 
 static struct world W;
 
-/* One node in the middle has much memory.  All are reserved from an hour on. */
+/* One node in the middle has much memory and a GPU.  All are reserved from an hour on. */
 static void begin(void)
 {
 	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\nSlurmdTimeout=0\n"
 		"SelectTypeParameters=CR_Core_Memory\nSchedulerType=sched/builtin\nNodeName=n[1-2000,2002-4000] CPUs=4 RealMemory=8000\n"
-		"NodeName=n2001 CPUs=4 RealMemory=64000\nPartitionName=p Nodes=ALL Default=YES\n");
+		"NodeName=n2001 CPUs=4 RealMemory=64000 Gres=gpu:1\nGresTypes=gpu\nPartitionName=p Nodes=ALL Default=YES\n");
 	W.rowless = true;
 	register_all(&W);
 	world_reserve(&W, "r", "ALL", NULL, RESV_MAINT, W.now + 3600);
@@ -77,9 +78,36 @@ static void rare_node_is_drained(void)
 	world_end(&W);
 }
 
+static void many_need_the_drained_node(void)
+{
+	const struct job *large = NULL, *with_gpu = NULL;
+	uint64_t work;
+
+	begin();
+	comes(10, 1000);
+	drain("n2001");
+	drain("n7");
+	for (uint32_t i = 0; i < JOBS; i++) {
+		struct job_desc_msg *d;
+
+		large = comes(10, 50000 + i);
+		d = desc(&W, true);
+		d->pn_min_memory = 1000 + i;
+		d->tres_per_node = "gres/gpu:1";
+		with_gpu = job_find(W.c, submit(&W, d));
+	}
+	sched(&W);
+	ok(waits_for(large, "n[7,2001]") && waits_for(with_gpu, "n[7,2001]"), "jobs that need the memory or the GPU of a drained node say so");
+	work = W.c->placer->work;
+	ok(sched_lacks_nodes(W.c, large) && sched_lacks_nodes(W.c, with_gpu) && W.c->placer->work - work < NODES / 10,
+	   "to find that out they do not look at the other nodes: %llu", (unsigned long long)(W.c->placer->work - work));
+	world_end(&W);
+}
+
 int main(void)
 {
 	too_long_for_now();
 	rare_node_is_drained();
+	many_need_the_drained_node();
 	return tap_done();
 }
