@@ -74,6 +74,10 @@ void sched_free(struct core *c)
 	backfill_free(s);
 	outlook_free(s);
 	free(s->widths.id);
+	for (uint32_t i = 0; i < DOWN_TEXTS; i++) {
+		bitset_free(s->down_texts.v[i].nodes);
+		free(s->down_texts.v[i].text);
+	}
 	preempt_free(s);
 	license_claims_free(s);
 	free(s->first);

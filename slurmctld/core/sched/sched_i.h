@@ -150,6 +150,17 @@ struct widths {
 	struct width answer[WIDTH_ANSWERS];     /* by request: many jobs ask for the same */
 };
 
+/* The last sets of nodes that unavailable.c has put into words: thousands of jobs miss the same. */
+#define DOWN_TEXTS 8
+struct down_texts {
+	struct down_text {
+		struct bitset *nodes;
+		char *text;
+		uint32_t node_gen;
+	} v[DOWN_TEXTS];
+	uint32_t next;                  /* the one to be replaced */
+};
+
 struct sched {
 	struct part_queue **queue;
 	uint32_t queue_count;
@@ -190,6 +201,7 @@ struct sched {
 	uint32_t why_job;               /* explain.c: the job last asked about, and the answer */
 	char why[480];
 	struct widths widths;
+	struct down_texts down_texts;
 	struct outlook *outlook;        /* outlook.c */
 	bool outlook_old;               /* something changed since */
 };

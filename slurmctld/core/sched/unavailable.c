@@ -112,12 +112,25 @@ static uint32_t devices_away(struct core *c, struct requirements *r, const struc
 	return possible ? 0 : WAIT_NODE_NOT_AVAIL;
 }
 
+static const char *down_names(struct core *c, const struct bitset *down)
+{
+	struct down_texts *known = &c->sched->down_texts;
+	struct down_text *k;
+
+	for (k = known->v; k < known->v + DOWN_TEXTS; k++)
+		if (k->nodes && k->node_gen == c->node_gen && k->nodes->bits == down->bits && bitset_equal(k->nodes, down))
+			return k->text;
+	k = &known->v[known->next++ % DOWN_TEXTS];
+	bitset_free(k->nodes);
+	free(k->text);
+	*k = (struct down_text){ bitset_dup(down), node_set_text(c, down, true), c->node_gen };
+	return k->text;
+}
+
 static uint32_t not_available(struct core *c, const struct bitset *down, struct err_text *desc)
 {
-	char *text = node_set_text(c, down, true);
-
-	err_set(desc, E_OK, "ReqNodeNotAvail, UnavailableNodes:%s", text);
-	free(text);
+	if (desc)
+		err_set(desc, E_OK, "ReqNodeNotAvail, UnavailableNodes:%.*s", (int)sizeof(desc->text), down_names(c, down));
 	return WAIT_NODE_NOT_AVAIL;
 }
 

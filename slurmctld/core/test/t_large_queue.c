@@ -101,6 +101,9 @@ static void many_need_the_drained_node(void)
 	work = W.c->placer->work;
 	ok(sched_lacks_nodes(W.c, large) && sched_lacks_nodes(W.c, with_gpu) && W.c->placer->work - work < NODES / 10,
 	   "to find that out they do not look at the other nodes: %llu", (unsigned long long)(W.c->placer->work - work));
+	drain("n9");
+	sched(&W);
+	ok(waits_for(large, "n[7,9,2001]"), "the list follows the nodes");
 	world_end(&W);
 }
 
