@@ -676,12 +676,13 @@ static bool main_try_other_qos(struct core *c, const struct sched_ops *ops, stru
 	return err == E_OK;
 }
 
-#define MAIN_WORK 1000000       /* nodes looked at in one slice */
+#define MAIN_WORK 1000000       /* nodes looked at in one slice, for the jobs that start */
+#define WAIT_WORK 100           /* and so many more for each job that waits ahead of them: every slice asks those again */
 
 static void main_pass(struct core *c, const struct sched_ops *ops, struct effects *out)
 {
 	struct sched *s = c->sched;
-	uint64_t work = c->placer->work;
+	uint64_t work_most = c->placer->work + MAIN_WORK;
 	struct sched_group *g;
 	struct sched_key key;
 	struct qos_turns turns;
@@ -703,11 +704,14 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		bool set = q->cursor_set, waits;
 		struct job *j = group_head(g)->job;
 		uint32_t left = j->array ? j->array->left : 0;
+		uint64_t work = c->placer->work;
 
 		if (preempt_go_on(c, ops, out, j, key.tier & ~TIER_EXPEDITED))
 			sched_follow(c);
 		g = group_of_job(j);
 		waits = g && !main_try_turn(c, ops, out, g);
+		if (waits)
+			work_most += c->placer->work - work + WAIT_WORK;
 		if (waits && !q->turn && has_other_qos(j) && group_of_job(j))
 			qos_turns_add(c, &turns, j);
 		/* an array's record stays while tasks are left: it is next again */
@@ -719,7 +723,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		s->main_left = turns.count && main_try_other_qos(c, ops, out, &turns, queue_next(c, NULL, &key) ? &key : NULL);
 		/* Thousands that start at once keep others waiting: the next slice goes
 		 * on from the best job that is left. */
-		s->main_left |= !waits && c->placer->work - work > MAIN_WORK;
+		s->main_left |= !waits && c->placer->work > work_most;
 		if (s->main_left)
 			return;
 	}

@@ -107,10 +107,26 @@ static void many_need_the_drained_node(void)
 	world_end(&W);
 }
 
+static void short_ones_behind_many(void)
+{
+	const struct job *last = NULL;
+
+	begin();
+	drain("n2001");
+	for (uint32_t i = 0; i < JOBS; i++)
+		comes(10, 50000 + i);
+	for (uint32_t i = 0; i < 100; i++)
+		last = comes(10, 1000);
+	sched(&W);
+	ok(job_is_running(last), "jobs that wait for a drained node do not use up the pass of those behind them");
+	world_end(&W);
+}
+
 int main(void)
 {
 	too_long_for_now();
 	rare_node_is_drained();
 	many_need_the_drained_node();
+	short_ones_behind_many();
 	return tap_done();
 }
