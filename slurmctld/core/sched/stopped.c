@@ -5,6 +5,8 @@
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched_i.h"
 
+#define STOPPED_WORK 2          /* a look at a suspended job, or at one of its nodes, costs as much as one at so many nodes */
+
 /* Who was suspended by an administrator has no priority meanwhile; who shares his cores
  * waits for his turn (core/job/gang.c). */
 static bool waits_to_go_on(const struct job *k)
@@ -30,12 +32,19 @@ static void close_cores(struct core *c, struct requirements *r, const struct job
 		struct bitset *closed = arena_zalloc(mem, bitset_sizeof(cores));
 
 		bitset_init(closed, cores);
-		for (uint32_t k = 0; k < cores; k++)
-			if ((before && bitset_test(before, k)) || a->whole_node ||
-			    (k < s->cores && bitset_test(a->cores, s->core_off + k)))
-				bitset_set(closed, k);
+		if (a->whole_node) {
+			bitset_set_all(closed);
+		} else {
+			uint32_t end = s->core_off + s->cores;
+
+			if (before)
+				bitset_copy(closed, before);
+			for (uint32_t k = bitset_next(a->cores, s->core_off); k < end; k = bitset_next(a->cores, k + 1))
+				bitset_set(closed, k - s->core_off);
+		}
 		r->blocked_cores[s->node] = closed;
 	}
+	c->placer->work += STOPPED_WORK * (uint64_t)a->node_count;
 }
 
 /* An administrator has resumed it though another job had some of its cores: the nodes count none of them. */
@@ -54,6 +63,7 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 	r->sharer_key = r->kept_key = 0;
 	if (!n || (!suspends && !reboots && !c->placer->resumed_count))
 		return;
+	c->placer->work += STOPPED_WORK * (uint64_t)n;
 	preempt_rank_of(c, r->job, r->part, &mine);
 	for (uint32_t i = 0; i < n; i++) {
 		const struct job *k = c->placer->stopped[i]->job;
