@@ -98,6 +98,13 @@ static bool may_take(const struct core *c, const struct preempt_rank *mine, cons
 	return from == c->now;
 }
 
+/* Can only jobs on the nodes that the request names be in its way?  Licenses and whole blocks may be held elsewhere. */
+static bool only_named_count(const struct core *c, const struct requirements *r)
+{
+	return r->must && bitset_count(r->must) == (r->one_node ? 1 : r->max_nodes) &&
+		!job_str(r->job, JS_LICENSES) && !r->alone && !c->placer->alone_jobs;
+}
+
 static bool holds_in(const struct job *k, const struct part *p)
 {
 	for (; k; k = k->ties->het_next)
@@ -645,6 +652,38 @@ enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p
 	out->place = t.place;
 	out->leave_sec = t.leave_sec;
 	return answer;
+}
+
+static bool somebody_may_go(struct core *c, const struct preempt_rank *mine, const struct job *j, const struct node *n)
+{
+	uint32_t *id, count = share_jobs(c, n, &c->placer->mem, &id);
+
+	for (uint32_t i = 0; i < count; i++) {
+		const struct job *k = share_job(c, id[i], n);
+
+		if (k && preempt_is_going(k))
+			(void)hangs(c, k);
+		if (k && (het_is_part(k) || (preempt_would_free(c, k) && may_take(c, mine, j, k))))
+			return true;
+	}
+	return false;
+}
+
+bool preempt_finds_nobody(struct core *c, const struct job *j, const struct part *p)
+{
+	struct preempt_rank mine;
+	struct requirements r;
+
+	placer_reset(c);
+	if (request_build(c, j, p, &r, NULL))
+		return true;
+	if (!only_named_count(c, &r))
+		return false;
+	preempt_rank_of(c, j, p, &mine);
+	bitset_foreach(i, r.must)
+		if (somebody_may_go(c, &mine, j, c->node[i]))
+			return false;
+	return true;
 }
 
 bool preempt_would(struct core *c, struct job *j, struct victims *out)

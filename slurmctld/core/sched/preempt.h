@@ -79,6 +79,8 @@ bool preempt_ignores(const struct core *c, const struct job *j, const struct par
 enum preempt_answer preempt_choose(struct core *c, struct job *j, struct part *p,
 				   const struct plan *plan, struct victims *out);
 
+/* Can j have only nodes that it names, and is nobody there whom it could have give way now?  Looks at those nodes alone. */
+bool preempt_finds_nobody(struct core *c, const struct job *j, const struct part *p);
 /* Would a job that is not in the queue have others give way and so start now? */
 bool preempt_would(struct core *c, struct job *j, struct victims *out);
 

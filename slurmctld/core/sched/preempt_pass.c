@@ -15,6 +15,8 @@
 #define IN_VAIN_SEC 600         /* a job for which others were suspended in vain leaves them alone */
 #define IN_VAIN_FREE 2          /* repeated evictions without a start, after which the evicting job pauses */
 #define IN_VAIN_MOST 8          /* the pause stops doubling after this many repeated evictions */
+#define NAMED_WORK 2500000      /* nodes that one main pass looks at to find victims for jobs that name their nodes */
+#define HOLDER_WORK 8           /* a running job costs such a choice as much as so many nodes */
 
 /* Kept for a job that had others go.  It is freed when a round begins: until then the
  * round's plan may point into it. */
@@ -436,6 +438,39 @@ static bool is_held_back(const struct core *c, const struct victims *v)
 		if (bitset_test(c->placer->blocked, v->place->share[i].node))
 			return true;
 	return false;
+}
+
+void preempt_pass_begin(struct sched *s)
+{
+	if (!s->named_left)
+		s->named_from = s->pass;
+	s->named_left = false;
+	s->named_work = 0;
+}
+
+/* Such a job holds back only its own nodes, so a pass may come to one for each node, and every choice of victims looks at the
+ * whole cluster.  Where they are too many for one pass, the next pass goes on with those that had no turn. */
+bool preempt_named_has_turn(struct core *c, const struct part_queue *q, const struct job *j)
+{
+	struct sched *s = c->sched;
+	struct sched_entry *e = j->queued;
+	bool nobody = true;
+
+	if (!e || !preempt_enabled(c))
+		return true;
+	for (uint32_t i = 0; i < q->part_count && nobody; i++)
+		nobody = preempt_finds_nobody(c, j, q->part[i]);
+	e->stops_soon &= !nobody;
+	if (nobody || (e->named_pass >= s->named_from && e->named_pass < s->pass))
+		return false;
+	if (s->named_work >= NAMED_WORK) {
+		s->named_left = true;
+		s->preempt_at = s->preempt_at < c->now + 1 ? s->preempt_at : c->now + 1;
+		return false;
+	}
+	s->named_work += c->node_count + HOLDER_WORK * (uint64_t)c->placer->holder_count;
+	e->named_pass = s->pass;
+	return true;
 }
 
 bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,

@@ -508,7 +508,8 @@ static enum err main_start(struct core *c, const struct sched_ops *ops, struct e
 	t->mem = &c->sched->out_mem;
 	t->place = &pl;
 	err = place_job(c, as, q->part, q->part_count, t);
-	if (others_are_in_the_way(err, t) && !fits_in_later_turn(c, q, as) && preempt_make_room(c, ops, out, q, as)) {
+	if (others_are_in_the_way(err, t) && (!t->by_node || as != j || preempt_named_has_turn(c, q, j)) &&
+	    !fits_in_later_turn(c, q, as) && preempt_make_room(c, ops, out, q, as)) {
 		c->placer->usable_valid = false;
 		err = place_job(c, as, q->part, q->part_count, t);
 	}
@@ -698,6 +699,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	c->placer->usable_valid = false;
 	c->placer->switches_at = INT64_MAX;
 	s->preempt_at = INT64_MAX;
+	preempt_pass_begin(s);
 	while ((g = queue_next(c, NULL, &key)) != NULL) {
 		struct part_queue *q = g->queue;
 		struct sched_key before = q->cursor;

@@ -83,6 +83,7 @@ struct sched_entry {
 	enum sched_where where;
 	uint32_t stopped_at, stopped_left;      /* when others were last suspended for it, and how many tasks of it waited then */
 	uint32_t evicted_at, evicted_left;      /* when others were last requeued or cancelled for it, and its tasks then */
+	uint32_t named_pass;    /* the last main pass that sought victims on the nodes that it names */
 	uint8_t evicted_in_vain;        /* how often in a row that room went to jobs which had to leave in turn */
 	bool fresh;             /* no reason was noted since it came */
 	bool width_asked;       /* it is in sched->widths */
@@ -177,6 +178,9 @@ struct sched {
 	uint32_t pass;                  /* counts main passes */
 	uint32_t vain_looks;            /* how often this pass has asked waits_in_vain() */
 	uint32_t starts;                /* and jobs that run since */
+	uint32_t named_from;            /* the main pass since which jobs that name their nodes take turns to seek victims */
+	uint64_t named_work;            /* what they have cost in this pass */
+	bool named_left;                /* some of them had no turn in it */
 	struct sched_group **first;     /* behind.c: whose best job has its turn; NULL: gone */
 	uint32_t first_count, first_told, first_size;   /* first_told: before this pass */
 	bool main_left;                 /* the main pass was cut short: there may be more to start */
@@ -321,6 +325,10 @@ bool sched_holds_place(const struct core *c, const struct job *j);
 void outlook_free(struct sched *s);
 /* Does the job wait, and may it need more nodes than it has named? */
 bool width_is_open(const struct job *j);
+/* A main pass begins. */
+void preempt_pass_begin(struct sched *s);
+/* Is preempt_make_room() to be asked in this pass for a job that waits for the nodes that it names? */
+bool preempt_named_has_turn(struct core *c, const struct part_queue *q, const struct job *j);
 /* Make room for the best job of a group, if somebody has to give way.  True: it may
  * fit now. */
 bool preempt_make_room(struct core *c, const struct sched_ops *ops, struct effects *out,

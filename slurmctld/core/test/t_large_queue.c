@@ -2,6 +2,7 @@
  *
  * Why unlike jobs wait on a large cluster: a few nodes answer that for most, and the rare node is not overlooked. */
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched.h"
 #include "slurmctld/core/test/world.h"
 
@@ -100,7 +101,7 @@ static void many_need_the_drained_node(void)
 	ok(waits_for(large, "n[7,2001]") && waits_for(with_gpu, "n[7,2001]"), "jobs that need the memory or the GPU of a drained node say so");
 	work = W.c->placer->work;
 	ok(sched_lacks_nodes(W.c, large) && sched_lacks_nodes(W.c, with_gpu) && W.c->placer->work - work < NODES / 10,
-	   "to find that out they do not look at the other nodes: %llu", (unsigned long long)(W.c->placer->work - work));
+	   "to find that out they do not look at the other nodes");
 	drain("n9");
 	sched(&W);
 	ok(waits_for(large, "n[7,9,2001]"), "the list follows the nodes");
@@ -122,11 +123,55 @@ static void short_ones_behind_many(void)
 	world_end(&W);
 }
 
+static const struct job *comes_for(uint32_t node, const char *part)
+{
+	struct job_desc_msg *d = desc(&W, true);
+
+	d->req_nodes = W.c->node[node]->name;
+	d->partition = part;
+	d->min_cpus = d->cpus_per_task = 4;
+	return job_find(W.c, submit(&W, d));
+}
+
+/* placer->trials counts the choices of victims, each of which looks at all nodes. */
+static void a_job_for_each_node(void)
+{
+	const struct job *victim[2 * JOBS];
+	uint32_t going = 0, trials;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\nSlurmdTimeout=0\n"
+		"SchedulerType=sched/builtin\nPreemptType=preempt/partition_prio\nPreemptMode=CANCEL\nNodeName=n[1-4000] CPUs=4\n"
+		"SelectTypeParameters=CR_Core\nPartitionName=low Nodes=ALL Default=YES\nPartitionName=high Nodes=ALL PriorityTier=2\n");
+	W.rowless = true;
+	register_all(&W);
+	for (uint32_t i = 0; i < 2 * JOBS; i++)
+		victim[i] = comes_for(i, "low");
+	sched(&W);
+	for (uint32_t i = 0; i < 2 * JOBS; i++)
+		comes_for(i, "low");
+	trials = W.c->placer->trials;
+	sched(&W);
+	ok(job_is_running(victim[2 * JOBS - 1]) && W.c->placer->trials == trials, "jobs that name nodes where nobody would give way seek no victims");
+	for (uint32_t i = 0; i < 2 * JOBS; i++)
+		comes_for(i, "high");
+	trials = W.c->placer->trials;
+	sched(&W);
+	ok(W.c->placer->trials - trials < JOBS, "one pass seeks victims for some of a thousand that name their nodes");
+	ok(sched_next_time(W.c) <= W.now + 1, "the next pass comes soon");
+	for (uint32_t i = 0; i < 4; i++)
+		sched(&W);
+	for (uint32_t i = 0; i < 2 * JOBS; i++)
+		going += preempt_is_going(victim[i]);
+	ok(going == 2 * JOBS, "a few more go on with the others: %u", going);
+	world_end(&W);
+}
+
 int main(void)
 {
 	too_long_for_now();
 	rare_node_is_drained();
 	many_need_the_drained_node();
 	short_ones_behind_many();
+	a_job_for_each_node();
 	return tap_done();
 }
