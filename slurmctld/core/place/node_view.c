@@ -17,15 +17,25 @@ uint32_t node_cpus_closed(const struct core *c, const struct node *n, const stru
 	return cores * node_tpc(n);
 }
 
+/* The other set may be of another size. */
+static void cores_add(struct bitset *to, const struct bitset *cores)
+{
+	if (cores->bits == to->bits)
+		bitset_or(to, cores);
+	else
+		bitset_foreach(k, cores)
+			bitset_set(to, k);
+}
+
 /* In the view these cores are used, too. */
 static void view_use(struct core *c, const struct node *n, const struct bitset *cores, struct core_view *v)
 {
 	struct bitset *used = arena_zalloc(&c->placer->mem, bitset_sizeof(n->cores));
 
 	bitset_init(used, n->cores);
-	for (uint32_t k = 0; k < n->cores; k++)
-		if (bitset_test(cores, k) || (v->used && bitset_test(v->used, k)))
-			bitset_set(used, k);
+	cores_add(used, cores);
+	if (v->used)
+		cores_add(used, v->used);
 	v->used = used;
 }
 

@@ -26,6 +26,10 @@ static void block_cores(const struct core *c, struct resv_blocked *s, uint32_t n
 		b = s->cores[node] = arena_zalloc(s->mem, bitset_sizeof(n));
 		bitset_init(b, n);
 	}
+	if (!all_but && !spared && cores->bits == n) {  /* what every job outside of the reservation asks */
+		bitset_or(b, cores);
+		return;
+	}
 	for (uint32_t i = 0; i < n; i++)
 		if (bitset_test(cores, i) != all_but && !(spared && bitset_test(spared, i)))
 			bitset_set(b, i);
