@@ -113,6 +113,15 @@ static bool holds_in(const struct job *k, const struct part *p)
 	return false;
 }
 
+static bool holds_any_of(const struct job *k, const struct bitset *nodes)
+{
+	for (; k; k = k->ties->het_next)
+		for (uint32_t i = 0; k->alloc && i < k->alloc->node_count; i++)
+			if (bitset_test(nodes, k->alloc->share[i].node))
+				return true;
+	return false;
+}
+
 /* Whoever of the components might get something of it must have the right to. */
 static bool may_go(const struct trial *t, const struct job *k)
 {
@@ -132,6 +141,7 @@ static bool may_go(const struct trial *t, const struct job *k)
 static void candidates_find(struct trial *t)
 {
 	struct core *c = t->c;
+	const struct bitset *named = t->part && only_named_count(c, &t->r) ? t->r.must : NULL;
 	bool youngest = youngest_first(c);
 
 	t->v = arena_alloc(&c->sched->preempt_mem, (c->placer->holder_count + 1) * sizeof(*t->v));
@@ -140,7 +150,7 @@ static void candidates_find(struct trial *t)
 		struct job *k = e->job;
 		struct preempt_rank r;
 
-		if (!preempt_would_free(c, k) || het_is_part(k) || !may_go(t, k))
+		if ((named && !holds_any_of(k, named)) || !preempt_would_free(c, k) || het_is_part(k) || !may_go(t, k))
 			continue;
 		preempt_rank_of(c, k, NULL, &r);
 		t->v[t->all++] = (struct candidate){
