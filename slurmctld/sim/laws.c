@@ -191,9 +191,13 @@ static bool takes_kept(const struct vcluster *v, const struct job *j, const stru
 	const struct bitset *cores = resv_cores_of(r, s->node);
 	const uint64_t *gres = resv_gres_of(r, s->node);
 	bool own = streq(job_str(j, JS_RESERVATION), r->name);
+	const struct bitset *shared = NULL;     /* two reservations of gres share the cores near their devices */
 
+	for (const struct resv *o = v->w.c->resv_first; o && gres && !own; o = o->next)
+		if (streq(job_str(j, JS_RESERVATION), o->name) && resv_gres_of(o, s->node))
+			shared = resv_cores_of(o, s->node);
 	for (uint32_t k = 0; cores && k < s->cores; k++)
-		if (bitset_test(j->alloc->cores, s->core_off + k) && bitset_test(cores, k) != own)
+		if (bitset_test(j->alloc->cores, s->core_off + k) && bitset_test(cores, k) != own && !(shared && bitset_test(shared, k)))
 			return true;
 	for (uint32_t t = 0; gres && s->gres && t < v->w.c->gres_type_count; t++) {
 		uint64_t total = v->w.c->node[s->node]->gres[t].total;

@@ -35,6 +35,7 @@ int main(int argc, char **argv)
 	for (uint64_t s = first; s < first + seeds; s++)
 		run(s, steps, true);
 	if (argc == 1) {
+		run(1184, steps, true);         /* two reservations of GPUs have the same cores */
 		run(2318, steps, true);         /* the cores that victims leave cost more than a limit allows */
 		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
 		run(62123, steps, true);        /* whole nodes, and one thread of each core */
