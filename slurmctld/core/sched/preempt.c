@@ -598,6 +598,7 @@ static bool trial_begin(struct trial *t)
 		return false;
 	if (!t->part)
 		het_gather(c, j, &c->sched->preempt_mem, &t->het);
+	fit_prepare(c);         /* the trial may copy the set of usable nodes */
 	claims_find(t);
 	trial_loads(t);
 	return true;

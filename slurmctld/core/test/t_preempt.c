@@ -679,6 +679,28 @@ static void slurmd_leaves(const char *mode, uint32_t gone)
 	world_end(&W);
 }
 
+/* The job that waits for a license has looked at no node in this pass before victims are sought. */
+static void drained_meanwhile(void)
+{
+	struct job_desc_msg *d;
+	uint32_t low;
+
+	with("CANCEL\nLicenses=lic:1\nPreemptParameters=reclaim_licenses", "");
+	low = put_licensed("low", "lic:1");
+	sched(&W);
+	d = desc(&W, true);
+	d->partition = "high";
+	d->min_nodes = d->max_nodes = d->num_tasks = d->min_cpus = 3;
+	d->licenses = "lic:1";
+	submit(&W, d);
+	node_set_leaving(W.c, node_find(W.c, "c4"), true);
+	for (uint32_t i = 1; i <= 2; i++)
+		node_move(W.c, W.c->node[i], W.c->node[i]->state | NODE_STATE_DRAIN);
+	sched(&W);
+	ok(base_of(low) == JOB_RUNNING, "nobody gives a license to a job whose nodes have just been drained");
+	world_end(&W);
+}
+
 /* A node that is idle needs no victim, and its slurmd is soon back as a rule. */
 static void slurmd_of_idle_node_leaves(void)
 {
@@ -711,6 +733,7 @@ int main(void)
 	slurmd_leaves("CANCEL", JOB_PREEMPTED);
 	slurmd_leaves("SUSPEND,GANG", JOB_SUSPENDED);
 	slurmd_of_idle_node_leaves();
+	drained_meanwhile();
 	rights();
 	fewest();
 	strict();
