@@ -16,7 +16,7 @@
 #define IN_VAIN_FREE 2          /* repeated evictions without a start, after which the evicting job pauses */
 #define IN_VAIN_MOST 8          /* the pause stops doubling after this many repeated evictions */
 #define NAMED_WORK 2500000      /* nodes that one main pass looks at to find victims for jobs that name their nodes */
-#define HOLDER_WORK 8           /* a running job costs such a choice as much as so many nodes */
+#define HOLDER_WORK 8           /* in a choice of victims a running job costs as much as 8 nodes */
 
 /* Kept for a job that had others go.  It is freed when a round begins: until then the
  * round's plan may point into it. */
@@ -448,8 +448,9 @@ void preempt_pass_begin(struct sched *s)
 	s->named_work = 0;
 }
 
-/* Such a job holds back only its own nodes, so a pass may come to one for each node, and every choice of victims looks at the
- * whole cluster.  Where they are too many for one pass, the next pass goes on with those that had no turn. */
+/* A job that names its nodes holds back only those, so a pass may come to one such job for each node, and every choice of
+ * victims looks at the whole cluster.  Where the jobs are too many for one pass, the next pass goes on with those that had
+ * no turn.  The first job of a pass always has a turn. */
 bool preempt_named_has_turn(struct core *c, const struct part_queue *q, const struct job *j)
 {
 	struct sched *s = c->sched;
@@ -461,8 +462,10 @@ bool preempt_named_has_turn(struct core *c, const struct part_queue *q, const st
 	for (uint32_t i = 0; i < q->part_count && nobody; i++)
 		nobody = preempt_finds_nobody(c, j, q->part[i]);
 	e->stops_soon &= !nobody;
-	if (nobody || (e->named_pass >= s->named_from && e->named_pass < s->pass))
+	if (nobody)
 		return false;
+	if (e->named_pass >= s->named_from && e->named_pass < s->pass)
+		return !s->named_work++;
 	if (s->named_work >= NAMED_WORK) {
 		s->named_left = true;
 		s->preempt_at = s->preempt_at < c->now + 1 ? s->preempt_at : c->now + 1;
