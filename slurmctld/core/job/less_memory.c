@@ -98,18 +98,26 @@ static void use_known(struct core *c, struct job *j, struct effects *out)
 	(void)job_memory_lower(c, j, mb > least ? mb : least, out);
 }
 
-/* Some nodes may have lowered their limits.  mem_failed stays set, so the answers to this change nothing. */
+/* The limit that a node gets back.  A step manager takes that of its own node for all nodes of the job, and has been told mem_to_mb. */
+static uint64_t limit_back(const struct core *c, const struct job *j, const struct job_share *s)
+{
+	bool manages = job_is_managed(c, j) && streq(c->node[s->node]->name, job_str(j, JS_BATCH_HOST));
+
+	return manages && s->mem_mb < j->alloc->mem_to_mb ? j->alloc->mem_to_mb : s->mem_mb;
+}
+
+/* Gives the nodes their old limits back, for some may have lowered them.  mem_failed stays set, so their answers change nothing. */
 static void limits_restore(struct core *c, struct job *j, struct effects *out)
 {
 	struct job_alloc *a = j->alloc;
 	struct effect *e = NULL;
 
 	for (uint32_t i = 0; i < a->node_count; i++) {
-		if (!e || a->share[i].mem_mb != a->share[i - 1].mem_mb) {
+		if (!e || limit_back(c, j, &a->share[i]) != limit_back(c, j, &a->share[i - 1])) {
 			struct update_job_mem_msg *m = effects_body(out, REQUEST_UPDATE_JOB_MEM);
 
 			step_id_fill(j, NO_VAL, &m->step_id);
-			m->job_mem_per_node = a->share[i].mem_mb;
+			m->job_mem_per_node = limit_back(c, j, &a->share[i]);
 			e = effect_nodes(c, out, REQUEST_UPDATE_JOB_MEM, m);
 			e->job_id = j->id;
 		}
@@ -132,6 +140,8 @@ void job_memory_answer(struct core *c, struct job *j, const struct node *n, cons
 		if (!a->mem_failed)
 			effect_log(out, 2, "JobId=%u keeps its memory: node %s %s", j->id, n->name,
 				   looked ? "has not told its use" : "has not lowered its limit");
+		else if (!looked && !a->mem_to_mb)
+			effect_log(out, 2, "JobId=%u may have a lower memory limit on node %s, which has not set the old one again", j->id, n->name);
 		a->mem_failed = true;
 	} else if (looked) {
 		a->mem_used_mb = use->mem_usage > a->mem_used_mb ? use->mem_usage : a->mem_used_mb;
