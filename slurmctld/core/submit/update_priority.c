@@ -12,7 +12,6 @@ static void update_hold(struct core *c, struct job *j, const struct change *k)
 
 	if (j->priority)
 		j->bitflags |= JOB_HELD_LATER;
-	j->bitflags &= ~JOB_DEPENDS_LATER;
 	j->priority = 0;
 	j->direct_prio = false;
 	if (job_is_pending(j) && j->eligible_time <= c->now)
@@ -26,6 +25,8 @@ static void update_release(struct core *c, struct job *j)
 {
 	if (!j->priority && j->run->exit_code && job_is_pending(j) && !job_is_completing(j))
 		job_run(j)->exit_code = 0;      /* the last run's code is shown only while the job is held */
+	if (!j->priority)
+		j->bitflags &= ~JOB_DEPENDS_LATER;
 	j->direct_prio = false;
 	j->priority = 1;
 	j->priority = sched_priority(c, j);
