@@ -77,8 +77,8 @@ uint32_t standby_index(const struct conf *conf)
 
 /* ---- the site's programs ------------------------------------------------ */
 
-/* The two programs undo each other: a slow SlurmctldPrimaryOffProg would remove the address of a new leader.
- * So each waits for the one before, which may be of an earlier struct ctld. */
+/* SlurmctldPrimaryOnProg and SlurmctldPrimaryOffProg undo each other: a slow OffProg would remove the address of a new
+ * leader.  So each waits for the one before, which may be of an earlier struct ctld. */
 static struct {
 	pid_t last;
 	int64_t last_until;             /* monotonic: it keeps the next one waiting no longer */

@@ -728,7 +728,7 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 			j->alloc->prolog_order = ORDER_UNSENT;
 			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
 		}
-		/* A slurmd of Slurm's own answers before it obeys.  One that has hung up has hardly obeyed, and would
+		/* A slurmd of Slurm's own answers before it obeys.  One that has hung up has probably not obeyed, and would
 		 * drain its node when the job's script or first step comes. */
 		if (j && j->alloc && !ev->unsent && alloc_find(j->alloc, n->index) != UINT32_MAX &&
 		    (order_never_arrived(ev, code) || code == E_D_CREDENTIAL_EXPIRED || (j->batch && code == E_COMMUNICATIONS_RECEIVE_ERROR)))

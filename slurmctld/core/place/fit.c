@@ -100,7 +100,7 @@ static struct bitset *nodes_for(struct core *c, const struct requirements *r, en
 	return set;
 }
 
-#define TWINS_FEW 64            /* so many are looked at as quickly as they are left out */
+#define TWINS_FEW 64            /* up to so many twins are looked at as quickly as they are left out */
 
 /* Leaves out nodes that are of no use to the request whatever runs there: those without gres if it needs some, and long
  * stretches of twins that are too small.  Otherwise a job for rare nodes would look at all the others. */
@@ -125,7 +125,7 @@ static void leave_out_useless(struct core *c, const struct requirements *r, enum
 	}
 	if (!any)
 		return;
-	if (view != FIT_EMPTY)  /* the caller may have summed up their loads */
+	if (view != FIT_EMPTY)  /* these nodes still count as work: the caller may have summed up their loads */
 		s->work += bitset_count_and(set, useless);
 	bitset_and_not(set, useless);
 }

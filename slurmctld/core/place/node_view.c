@@ -17,7 +17,7 @@ uint32_t node_cpus_closed(const struct core *c, const struct node *n, const stru
 	return cores * node_tpc(n);
 }
 
-/* The other set may be of another size. */
+/* `cores` may be of another size than `to`. */
 static void cores_add(struct bitset *to, const struct bitset *cores)
 {
 	if (cores->bits == to->bits)

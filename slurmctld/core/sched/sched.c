@@ -678,7 +678,7 @@ static bool main_try_other_qos(struct core *c, const struct sched_ops *ops, stru
 }
 
 #define MAIN_WORK 1000000       /* nodes looked at in one slice, for the jobs that start */
-#define WAIT_WORK 100           /* and so many more for each job that waits ahead of them: every slice asks those again */
+#define WAIT_WORK 100           /* a slice gets so much more work for each job that waits: every slice asks those jobs again */
 
 static void main_pass(struct core *c, const struct sched_ops *ops, struct effects *out)
 {

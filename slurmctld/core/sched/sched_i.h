@@ -83,7 +83,7 @@ struct sched_entry {
 	enum sched_where where;
 	uint32_t stopped_at, stopped_left;      /* when others were last suspended for it, and how many tasks of it waited then */
 	uint32_t evicted_at, evicted_left;      /* when others were last requeued or cancelled for it, and its tasks then */
-	uint32_t named_pass;    /* the last main pass that sought victims on the nodes that it names */
+	uint32_t named_pass;    /* the last main pass that sought victims on the nodes that the job names */
 	uint8_t evicted_in_vain;        /* how often in a row that room went to jobs which had to leave in turn */
 	bool fresh;             /* no reason was noted since it came */
 	bool width_asked;       /* it is in sched->widths */
@@ -176,11 +176,11 @@ struct sched {
 	uint32_t cpus, nodes, cpus_gen; /* of all nodes, when core->node_gen was that */
 	uint32_t basic_last;            /* lowest priority given (priority/basic) */
 	uint32_t pass;                  /* counts main passes */
-	uint32_t vain_looks;            /* how often this pass has asked waits_in_vain() */
+	uint32_t vain_looks;            /* how often this pass has asked reason_beside_licenses() */
 	uint32_t starts;                /* and jobs that run since */
 	uint32_t named_from;            /* the main pass since which jobs that name their nodes take turns to seek victims */
-	uint64_t named_work;            /* what they have cost in this pass */
-	bool named_left;                /* some of them had no turn in it */
+	uint64_t named_work;            /* what those jobs have cost in this pass */
+	bool named_left;                /* some of those jobs had no turn in this pass */
 	struct sched_group **first;     /* behind.c: whose best job has its turn; NULL: gone */
 	uint32_t first_count, first_told, first_size;   /* first_told: before this pass */
 	bool main_left;                 /* the main pass was cut short: there may be more to start */

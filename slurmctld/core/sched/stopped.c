@@ -5,7 +5,7 @@
 #include "slurmctld/core/sched/preempt.h"
 #include "slurmctld/core/sched/sched_i.h"
 
-#define STOPPED_WORK 2          /* a look at a suspended job, or at one of its nodes, costs as much as one at so many nodes */
+#define STOPPED_WORK 2          /* a suspended job, or one of its nodes, costs a placement as much as 2 nodes */
 
 /* Who was suspended by an administrator has no priority meanwhile; who shares his cores
  * waits for his turn (core/job/gang.c). */

@@ -26,7 +26,7 @@ static void block_cores(const struct core *c, struct resv_blocked *s, uint32_t n
 		b = s->cores[node] = arena_zalloc(s->mem, bitset_sizeof(n));
 		bitset_init(b, n);
 	}
-	if (!all_but && !spared && cores->bits == n) {  /* what every job outside of the reservation asks */
+	if (!all_but && !spared && cores->bits == n) {  /* the common case: a job outside of the reservation */
 		bitset_or(b, cores);
 		return;
 	}
