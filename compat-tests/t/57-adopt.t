@@ -208,7 +208,40 @@ def managed():
     ok(wait_for(lambda: f"{j}.0|FAILED|4:0" in step(), 5), "an adopted step manager hears how its step has ended", step())
 
 
+def handed(own, *nodes):
+    """A slurmd of Slurm's own takes over from ours."""
+    for n in nodes:
+        own.kill(n)
+        own.start_node(n, release=REL)
+    for n in nodes:
+        wait_for(lambda: run(f"scontrol show slurmd {n}", c=own).rc == 0, 20)
+
+
+def handed_manager():
+    if VER < (24, 5) or STOCK:
+        return skip("our step manager under a stock slurmd", "it needs 24.05, and this test our accounts")
+    own = new_cluster(f"ctld=ours,c1=ours,c2=ours,{REL}", start=False,
+                      conf={**sldbd.ACCT, "PrologFlags": "Contain", "SlurmctldParameters": "enable_stepmgr", "KillWait": "60"})
+    sldbd.accounted(own, "ours", nodes=HOSTS)
+    j = sbatch("-p normal -N2 -w c1,c2 -o none", wrap=f"sleep {MARK}", c=own, user="alice")
+    wait_state(j, "RUNNING", c=own)
+    ends = popen(f"srun --jobid={j} --overlap -N2 sh -c 'echo up; until [ -e go ]; do sleep .1; done; exit 4'", c=own, user="alice")
+    ends.stdout.readline()
+    cancelled = popen(f"srun --jobid={j} --overlap -N2 sh -c 'echo up; sleep {MARK}'", c=own, user="alice")
+    cancelled.stdout.readline()
+    handed(own, "c1")
+    like(run(f"scontrol show step {j}.0", c=own).out, "State=RUNNING", "our step manager shows its steps under a stock slurmd")
+    open(shared("go", own), "w").close()
+    ok(wait_for(lambda: f"{j}.0|FAILED|4:0" in run(f"sacct -nP -j {j} -o JobID,State,ExitCode", c=own).out), "it hears how one has ended")
+    run(f"scancel {j}.1", c=own, user="alice")
+    ok(wait_for(lambda: cancelled.poll() is not None), "it cancels another")
+    check(f"srun --jobid={j} --overlap -N1 -w c2 id -un", "it makes a new one", out="alice\n", c=own, user="alice")
+    run(f"scancel {j}", c=own)
+    same(wait_state(j, "CANCELLED", 20, own), "CANCELLED", "and its job ends without KillWait")
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
-     *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed]))
+     *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed,
+                             handed_manager]))

@@ -151,6 +151,29 @@ static enum err get_all(int fd, uint8_t *p, size_t n, int64_t deadline)
 	return E_OK;
 }
 
+int stepd_take_fd(int socket)
+{
+	union {
+		char room[CMSG_SPACE(sizeof(int))];
+		struct cmsghdr align;
+	} control;
+	char byte;
+	struct iovec v = { &byte, 1 };
+	struct msghdr h = { .msg_iov = &v, .msg_iovlen = 1, .msg_control = control.room,
+			    .msg_controllen = sizeof control.room };
+	struct cmsghdr *c;
+	int fd;
+
+	if (recvmsg(socket, &h, MSG_CMSG_CLOEXEC) < 0)
+		return -1;
+	c = CMSG_FIRSTHDR(&h);
+	if (!c || c->cmsg_level != SOL_SOCKET || c->cmsg_type != SCM_RIGHTS ||
+	    c->cmsg_len != CMSG_LEN(sizeof fd))
+		return -1;
+	memcpy(&fd, CMSG_DATA(c), sizeof fd);
+	return fd;
+}
+
 bool stepd_pass_fd(int socket, int fd, struct sockaddr_un *to)
 {
 	union {

@@ -21,6 +21,7 @@
 #include "slurmctld/core/core.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/step/stepmgr.h"
+#include "slurmd/stepd/given/abode.h"
 #include "slurmd/stepd/report/courier.h"
 #include "slurmd/stepd/report/relay.h"
 #include "wire/base/log.h"
@@ -336,6 +337,18 @@ static void waiter_resolve(const struct stepmgr_request *q, struct wire_addr *pe
 		peer->family = 0;
 }
 
+/* A slurmd of Slurm's own does not say where the srun is that asks for a step.  The request names its host. */
+static void srun_resolve(const struct manage *m, const struct job_step_create_request_msg *d, struct wire_addr *peer)
+{
+	struct abode at;
+
+	if (peer->family || !d->host || !*d->host)
+		return;
+	(void)abode_find(m->cfg.conf, m->cfg.cred, d->host, &at);
+	if (rpc_resolve(at.host, d->port, peer))
+		peer->family = 0;
+}
+
 enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 			struct arena *mem, struct wire_out *o)
 {
@@ -359,6 +372,8 @@ enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 	req.admin = q->uid == 0 || q->uid == m->cfg.conf->slurm_uid;
 	req.peer = q->peer;
 	waiter_resolve(&req, &req.peer);
+	if (q->type == REQUEST_JOB_STEP_CREATE)
+		srun_resolve(m, req.body, &req.peer);
 	m->over |= q->type == SRUN_JOB_COMPLETE;
 	log_debug("step manager: %s of uid %u", wire_type_name(q->type), q->uid);
 	stepmgr_serve(m->core, &req, &out);

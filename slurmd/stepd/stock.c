@@ -24,11 +24,14 @@
 #include "slurmd/site/pid_space.h"
 #include "slurmd/stepd/track/proc.h"
 #include "slurmd/stepd/step.h"
+#include "slurmd/stepd/stepmgr_server.h"
 #include "slurmd/stepd/x11.h"
 #include "slurmd/job/stepd_api.h"
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
+#include "wire/frame.h"
 #include "wire/proto/cred.h"
+#include "wire/proto/misc.h"
 #include "wire/proto/step.h"
 
 #define IDLE_MS 2000            /* between questions of one caller: a busy node is slow */
@@ -270,13 +273,13 @@ static bool take_notify(struct caller *c)
 	return stock_put(c->fd, &rc, sizeof rc);
 }
 
-/* A child of the step's tree has ended. */
+/* A child of the step's tree has ended, or a step that it manages. */
 static bool take_completion(struct caller *c)
 {
 	struct stepd_request q;
 	struct stepd_reply r;
 	struct step_complete_msg m;
-	struct wire_out o = { 0 };
+	struct wire_out o = { 0 }, answer = { 0 };
 	struct wire_in in;
 	enum err e = E_COMMUNICATIONS_RECEIVE_ERROR;
 	bool manager = false;
@@ -301,13 +304,103 @@ static bool take_completion(struct caller *c)
 	wire_pack(&o, &step_complete_msg_desc, &m, WIRE_VERSION_NEWEST);
 	wire_init(&stepd_request_desc, &q);
 	wire_init(&stepd_reply_desc, &r);
-	q.op = STEPD_COMPLETE;
+	q.op = manager ? STEPD_MANAGE : STEPD_COMPLETE;
+	q.type = REQUEST_STEP_COMPLETE;
 	q.version = wire_version_number(WIRE_VERSION_NEWEST);
 	q.body = (struct wire_mem){ o.base, (uint32_t)o.len };
 	if (!in.failed && !o.failed)
-		e = ctl_request(c->step, &q, &r, &c->mem, NULL);
+		e = ctl_request(c->step, &q, &r, &c->mem, &answer);
 	wire_out_fini(&o);
+	wire_out_fini(&answer);
 	return put_result(c->fd, e);
+}
+
+/* An answer to root may be longer than the socket has room for. */
+static bool put_long(int fd, const uint8_t *from, size_t n)
+{
+	struct pollfd p = { .fd = fd, .events = POLLOUT };
+
+	while (n) {
+		ssize_t sent = poll(&p, 1, IDLE_MS) > 0 ? send(fd, from, n, MSG_NOSIGNAL | MSG_DONTWAIT) : -1;
+
+		if (sent <= 0)
+			return false;
+		from += sent;
+		n -= (size_t)sent;
+	}
+	return true;
+}
+
+/* The manager's answer goes out as a frame without a credential. */
+static bool put_managed(int fd, enum wire_version v, enum err e, struct stepd_reply *r)
+{
+	struct wire_header h = { .version = v, .type = r->type };
+	struct wire_out code = { 0 }, frame = { 0 };
+	bool good;
+
+	if (e || !r->type) {
+		h.type = RESPONSE_SLURM_RC;
+		wire_body_pack(&code, h.type, &(struct return_code_msg){ .return_code = (uint32_t)(e ? e : E_FAIL) }, v);
+		r->body = (struct wire_mem){ code.base, (uint32_t)code.len };
+	} else if (r->version) {
+		(void)wire_version_find(r->version, &h.version);
+	}
+	wire_frame_build(&frame, &h, 0, NULL, r->body.p, r->body.len);
+	good = !frame.failed && put_long(fd, frame.base, frame.len);
+	wire_out_fini(&code);
+	wire_out_fini(&frame);
+	return good;
+}
+
+/* The answer goes to the descriptor.  slurmd has decided who may ask, and does not say who it was. */
+static bool serve_managed(struct caller *c, uint16_t type, uint16_t version, int to)
+{
+	struct wire_out o = { 0 };
+	struct stepd_request q;
+	struct stepd_reply r;
+	enum wire_version v;
+	uint32_t len;
+	uint8_t *body;
+	enum err e;
+	bool good;
+
+	if (!wire_version_find(version, &v) || !stock_get(c->fd, &len, sizeof len) || len > WIRE_FRAME_MAX_UNAUTH)
+		return false;
+	body = arena_alloc(&c->mem, (size_t)len + 1);
+	if (len && !stock_get(c->fd, body, len))
+		return false;
+	wire_init(&stepd_request_desc, &q);
+	wire_init(&stepd_reply_desc, &r);
+	q.op = STEPD_MANAGE;
+	q.type = type;
+	q.version = version;
+	q.uid = type == REQUEST_JOB_STEP_CREATE || type == REQUEST_JOB_SBCAST_CRED ? c->step->uid : 0;
+	q.body = (struct wire_mem){ body, len };
+	e = ctl_request(c->step, &q, &r, &c->mem, &o);
+	good = !wire_message_answered(type, v) || put_managed(to, v, e, &r);
+	if (!good)
+		manage_take_back();
+	wire_out_fini(&o);
+	return good;
+}
+
+/* A request for the job's step manager.  Before 25.05 slurmd hands over the client's connection with it. */
+static bool take_managed(struct caller *c, uint16_t type)
+{
+	uint16_t version;
+	int client;
+	bool good;
+
+	if (!stock_get(c->fd, &version, sizeof version))
+		return false;
+	if (wire_version_in(c->version, SINCE(25_05)))
+		return serve_managed(c, type, version, c->fd);
+	client = stock_readable(c->fd, IDLE_MS) ? stepd_take_fd(c->fd) : -1;
+	if (client < 0)
+		return false;
+	good = serve_managed(c, type, version, client);
+	close(client);
+	return good;
 }
 
 /* What slurmd looks after (JobAcctGatherParams=OverMemoryKill): of the job, and
@@ -538,6 +631,11 @@ static bool stock_answer(struct caller *c)
 		return answer_namespaces(fd);
 	case ASK_NOTIFY:
 		return take_notify(c);
+	case REQUEST_JOB_STEP_CREATE: case REQUEST_JOB_STEP_INFO: case REQUEST_STEP_LAYOUT:
+	case REQUEST_CANCEL_JOB_STEP: case REQUEST_UPDATE_JOB_STEP: case REQUEST_JOB_SBCAST_CRED:
+	case REQUEST_HET_JOB_ALLOC_INFO: case REQUEST_STEPS_DRAINED_SUBSCRIBE: case REQUEST_STEPMGR_RESIZE_KILL_STEPS:
+	case SRUN_JOB_COMPLETE: case SRUN_TIMEOUT: case SRUN_NODE_FAIL:
+		return take_managed(c, (uint16_t)question);
 	default:
 		log_verbose("question %d of a program of Slurm's own is not answered", question);
 		return false;

@@ -217,25 +217,11 @@ static void link_up(struct link *l, int fd)
 /* slurmd brings a connection. */
 static void on_door(evutil_socket_t door, short what, void *arg)
 {
-	union {
-		char room[CMSG_SPACE(sizeof(int))];
-		struct cmsghdr align;
-	} control;
-	char byte;
-	struct iovec v = { &byte, 1 };
-	struct msghdr h = { .msg_iov = &v, .msg_iovlen = 1, .msg_control = control.room,
-			    .msg_controllen = sizeof control.room };
-	struct cmsghdr *c;
-	int fd;
+	int fd = stepd_take_fd((int)door);
 
 	(void)what;
-	if (recvmsg((int)door, &h, MSG_CMSG_CLOEXEC) < 0)
+	if (fd < 0)
 		return;
-	c = CMSG_FIRSTHDR(&h);
-	if (!c || c->cmsg_level != SOL_SOCKET || c->cmsg_type != SCM_RIGHTS ||
-	    c->cmsg_len != CMSG_LEN(sizeof fd))
-		return;
-	memcpy(&fd, CMSG_DATA(c), sizeof fd);
 	(void)evutil_make_socket_nonblocking(fd);
 	link_up(link_new(arg, NO_VAL), fd);
 }
