@@ -240,8 +240,33 @@ def handed_manager():
     same(wait_state(j, "CANCELLED", 20, own), "CANCELLED", "and its job ends without KillWait")
 
 
+def of_ours(args="", **conf):
+    """A cluster whose c1 is ours, and a job that runs there."""
+    own = new_cluster(f"ctld={CTLD},c1=ours,{REL}", start=False, conf=conf)
+    own.start(nodes=["c1"], clients=[REL], wait=60)
+    j = sbatch(f"-p normal -w c1 -o none {args}", wrap=f"echo >began; sleep {MARK}", c=own)
+    slurp(shared("began", own), 20)
+    return own, j
+
+
+def step_of(own, j, args, script):
+    """A step from outside the job, whose first task has begun."""
+    p = popen(["srun", f"--jobid={j}", "--overlap", *words(args), "bash", "-c", f"echo up; {script}"], c=own)
+    p.stdout.readline()
+    return p
+
+
+def handed_usage():
+    own, j = of_ours("--mem=100", JobAcctGatherType="jobacct_gather/linux", JobAcctGatherFrequency="1", JobAcctGatherParams="OverMemoryKill")
+    step = step_of(own, j, "-n1 --mem=50", f"sleep {MARK}")
+    handed(own, "c1")
+    like(run(f"sstat -nP -j {j}.0 -o NTasks,MaxRSS", c=own).out, r"^1\|[1-9][\d.]*[KM]$", "a stock slurmd learns what a step of ours uses")
+    run(f"scancel {j}", c=own)
+    step.communicate(timeout=40)
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
      *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed,
-                             handed_manager]))
+                             handed_manager, handed_usage]))

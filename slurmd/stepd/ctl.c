@@ -188,18 +188,24 @@ static void do_weigh(struct step *s, struct stepd_reply *r, struct wire_out *o)
 	r->body = (struct wire_mem){ o->base, (uint32_t)o->len };
 }
 
+void ctl_usage(struct step *s, struct job_step_stat *st, struct arena *mem)
+{
+	struct acct a;
+
+	wire_init(&job_step_stat_desc, st);
+	acct_sample(s);
+	acct_step(s, &a, true);
+	acct_to_wire(&a, &st->jobacct, true, mem);
+	st->num_tasks = s->kind == KIND_EXTERN ? 1 : acct_tasks_left(s);        /* sstat divides by it */
+}
+
 static void do_stat(struct step *s, const struct stepd_request *q, struct stepd_reply *r,
 		    struct arena *mem, struct wire_out *o)
 {
 	struct job_step_stat st;
 	struct pid_list l;
-	struct acct a;
 
-	wire_init(&job_step_stat_desc, &st);
-	acct_sample(s);
-	acct_step(s, &a, true);
-	acct_to_wire(&a, &st.jobacct, true, mem);
-	st.num_tasks = s->kind == KIND_EXTERN ? 1 : acct_tasks_left(s);        /* sstat divides by it */
+	ctl_usage(s, &st, mem);
 	proc_list(&l);
 	st.step_pids.node_name = s->start.node_name;
 	st.step_pids.pid = arena_alloc(mem, (l.n + 1) * sizeof *st.step_pids.pid);

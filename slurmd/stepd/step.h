@@ -289,6 +289,9 @@ enum err life_resume(struct step *s);
 /* ctl.c: the control socket. */
 enum err ctl_open(struct step *s, struct err_text *why);
 void ctl_close(struct step *s);
+/* What the step uses now, without its pids. */
+struct job_step_stat;
+void ctl_usage(struct step *s, struct job_step_stat *st, struct arena *mem);
 /* One request, wherever it came from; o: where an answer with a body is packed. */
 enum err ctl_request(struct step *s, const struct stepd_request *q, struct stepd_reply *r,
 		     struct arena *mem, struct wire_out *o);

@@ -41,8 +41,8 @@
 
 enum question {
 	ASK_SLUID = 1, ASK_SIGNAL = 4, ASK_STATE, ASK_PID_IN_STEP = 8, ASK_DAEMON_PID,
-	ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE, ASK_TASKS = 14, ASK_PIDS, ASK_RECONFIGURE,
-	ASK_COMPLETION = 18, ASK_MEMORY, ASK_UID, ASK_NODE_ID, ASK_ADOPT, ASK_X11_DISPLAY,
+	ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE, ASK_TASKS = 14, ASK_PIDS, ASK_RECONFIGURE, ASK_STAT,
+	ASK_COMPLETION, ASK_MEMORY, ASK_UID, ASK_NODE_ID, ASK_ADOPT, ASK_X11_DISPLAY,
 	ASK_USER, ASK_GROUPS, ASK_NAMESPACE, ASK_HOST, ASK_NAMESPACES,
 	ASK_NOTIFY = REQUEST_JOB_NOTIFY
 };
@@ -407,10 +407,28 @@ static bool take_managed(struct caller *c, uint16_t type)
  * until 26.05 of the step. */
 static bool answer_memory(const struct caller *c)
 {
-	uint64_t mb = c->step->mem_mb;
+	uint64_t job_mb = c->step->job_mem_mb, mb = c->step->mem_mb;
 
-	return stock_put(c->fd, &mb, sizeof mb) &&
+	return stock_put(c->fd, &job_mb, sizeof job_mb) &&
 	       (wire_version_in(c->version, SINCE(26_05)) || stock_put(c->fd, &mb, sizeof mb));
+}
+
+/* What the step uses is asked for sstat, and for the sum of a job that OverMemoryKill looks at. */
+static bool answer_stat(struct caller *c)
+{
+	struct wire_out o = { 0 };
+	struct strbuf b = { 0 };
+	struct job_step_stat st;
+	int len;
+
+	ctl_usage(c->step, &st, &c->mem);
+	wire_pack(&o, &jobacctinfo_desc, &st.jobacct, c->version);
+	len = (int)o.len;
+	answer_add(&b, &len, sizeof len);
+	answer_add(&b, o.base, o.len);
+	answer_add(&b, &st.num_tasks, sizeof st.num_tasks);
+	wire_out_fini(&o);
+	return answer_put(c->fd, &b);
 }
 
 /* pam_slurm_adopt: somebody who has a job here logs in, and what he does there
@@ -611,6 +629,8 @@ static bool stock_answer(struct caller *c)
 		return answer_pids(fd);
 	case ASK_RECONFIGURE:
 		return take_reconfigure(c);
+	case ASK_STAT:
+		return answer_stat(c);
 	case ASK_COMPLETION:
 		return take_completion(c);
 	case ASK_MEMORY:
