@@ -265,8 +265,22 @@ def handed_usage():
     step.communicate(timeout=40)
 
 
+def handed_attach():
+    if VER < (24, 11):
+        return skip("sattach to a step of ours under a stock slurmd", "it needs 24.11")
+    own, j = of_ours()
+    step = step_of(own, j, "-n1", "until [ -e go ]; do sleep .1; done; echo last; exit 4")
+    handed(own, "c1")
+    attached = popen(f"sattach {j}.0", c=own)
+    same(attached.stdout.readline(), "up\n", "sattach reaches a step of ours under a stock slurmd")
+    open(shared("go", own), "w").close()
+    same((attached.communicate(timeout=40)[0], attached.returncode), ("last\n", 4), "and follows it to its end")
+    step.communicate(timeout=40)
+    cancel_all(own)
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
      *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed,
-                             handed_manager, handed_usage]))
+                             handed_manager, handed_usage, handed_attach]))

@@ -228,6 +228,25 @@ static void do_pids(struct stepd_reply *r, struct arena *mem)
 	free(l.v);
 }
 
+enum err ctl_attach(struct step *s, const struct peer *client)
+{
+	struct peer *p, **at = &s->peers;
+
+	if (s->kind != KIND_TASKS || s->state != STATE_RUNNING)
+		return E_D_JOB_NOTRUNNING;
+	p = mem_alloc(sizeof *p);
+	*p = *client;
+	p->key = arena_strdup(&s->mem, client->key);
+	if (!p->key || io_attach(s, p) != E_OK) {
+		free(p);
+		return E_D_IO_ERROR;
+	}
+	while (*at)
+		at = &(*at)->next;
+	*at = p;
+	return E_OK;
+}
+
 /* sattach: a further client and a further listener for task exits. */
 static enum err do_reattach(struct step *s, const struct stepd_request *q,
 			    struct stepd_reply *r, struct arena *mem, struct wire_out *o)
@@ -236,36 +255,26 @@ static enum err do_reattach(struct step *s, const struct stepd_request *q,
 		request_body(q, &reattach_tasks_request_msg_desc, mem);
 	struct reattach_tasks_response_msg a;
 	const char **names;
-	struct peer *p;
+	struct peer p = { .uid = q->uid };
 	enum err e;
 
 	if (!m)
 		return E_COMMUNICATIONS_RECEIVE_ERROR;
-	if (s->kind != KIND_TASKS || s->state != STATE_RUNNING)
-		return E_D_JOB_NOTRUNNING;
-	p = mem_zalloc(sizeof *p);
-	if (!wire_version_find(q->version, &p->version))
-		p->version = s->version;
-	p->uid = q->uid;
-	p->key = arena_strdup(&s->mem, m->io_key ? m->io_key : m->cred.signature);
-	p->bare_key = !m->io_key && m->cred.signature_bare;
+	if (!wire_version_find(q->version, &p.version))
+		p.version = s->version;
+	p.key = m->io_key ? m->io_key : m->cred.signature;
+	p.bare_key = !m->io_key && m->cred.signature_bare;
 	if (m->num_resp_port) {
-		p->resp = q->peer;
-		p->resp.port = m->resp_port[s->node_id % m->num_resp_port];
+		p.resp = q->peer;
+		p.resp.port = m->resp_port[s->node_id % m->num_resp_port];
 	}
 	if (m->num_io_port) {
-		p->io = q->peer;
-		p->io.port = m->io_port[s->node_id % m->num_io_port];
+		p.io = q->peer;
+		p.io.port = m->io_port[s->node_id % m->num_io_port];
 	}
-	if (!p->key || (e = io_attach(s, p)) != E_OK) {
-		free(p);
-		return E_D_IO_ERROR;
-	}
-	for (struct peer **at = &s->peers;; at = &(*at)->next)
-		if (!*at) {
-			*at = p;
-			break;
-		}
+	e = ctl_attach(s, &p);
+	if (e)
+		return e;
 	wire_init(&reattach_tasks_response_msg_desc, &a);
 	a.node_name = s->start.node_name;
 	a.ntasks = a.gtids_count = a.local_pids_count = s->task_count;

@@ -289,6 +289,8 @@ enum err life_resume(struct step *s);
 /* ctl.c: the control socket. */
 enum err ctl_open(struct step *s, struct err_text *why);
 void ctl_close(struct step *s);
+/* A further client gets the step's output and the ends of its tasks.  Its description is copied. */
+enum err ctl_attach(struct step *s, const struct peer *client);
 /* What the step uses now, without its pids. */
 struct job_step_stat;
 void ctl_usage(struct step *s, struct job_step_stat *st, struct arena *mem);

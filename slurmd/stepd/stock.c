@@ -40,7 +40,7 @@
 #define TEXT_MAX 65536          /* details, messages, accounting records */
 
 enum question {
-	ASK_SLUID = 1, ASK_SIGNAL = 4, ASK_STATE, ASK_PID_IN_STEP = 8, ASK_DAEMON_PID,
+	ASK_SLUID = 1, ASK_SIGNAL = 4, ASK_STATE, ASK_ATTACH = 7, ASK_PID_IN_STEP, ASK_DAEMON_PID,
 	ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE, ASK_TASKS = 14, ASK_PIDS, ASK_RECONFIGURE, ASK_STAT,
 	ASK_COMPLETION, ASK_MEMORY, ASK_UID, ASK_NODE_ID, ASK_ADOPT, ASK_X11_DISPLAY,
 	ASK_USER, ASK_GROUPS, ASK_NAMESPACE, ASK_HOST, ASK_NAMESPACES,
@@ -431,6 +431,65 @@ static bool answer_stat(struct caller *c)
 	return answer_put(c->fd, &b);
 }
 
+static bool get_addr(const struct caller *c, struct wire_addr *a)
+{
+	union {
+		struct sockaddr_storage any;
+		struct sockaddr_in four;
+		struct sockaddr_in6 six;
+	} u;
+
+	if (!stock_get(c->fd, &u, sizeof u))
+		return false;
+	*a = (struct wire_addr){ .family = u.any.ss_family, .port = ntohs(u.four.sin_port) };
+	if (u.any.ss_family == AF_INET6)
+		memcpy(a->ip, &u.six.sin6_addr, sizeof u.six.sin6_addr);
+	else
+		memcpy(a->ip, &u.four.sin_addr, sizeof u.four.sin_addr);
+	return true;
+}
+
+/* The answer to sattach lists the tasks' pids, then their numbers, then their programs. */
+static bool put_attached(const struct step *s, int fd, int rc)
+{
+	struct strbuf b = { 0 };
+	uint32_t n = rc ? 0 : s->task_count;
+
+	answer_add(&b, &rc, sizeof rc);
+	if (!rc)
+		answer_add(&b, &n, sizeof n);
+	for (uint32_t k = 0; k < n; k++)
+		answer_add(&b, &s->tasks[k].pid, sizeof s->tasks[k].pid);
+	for (uint32_t k = 0; k < n; k++)
+		answer_add(&b, &s->tasks[k].gtid, sizeof s->tasks[k].gtid);
+	for (uint32_t k = 0; k < n; k++) {
+		const char *name = s->tasks[k].argv ? s->tasks[k].argv[0] : "";
+		int len = (int)strlen(name) + 1;
+
+		answer_add(&b, &len, sizeof len);
+		answer_add(&b, name, (size_t)len);
+	}
+	return answer_put(fd, &b);
+}
+
+static bool take_attach(struct caller *c)
+{
+	struct peer p = { 0 };
+	char *certificate, *key;
+	uint16_t version;
+	uint32_t len;
+
+	if (!wire_version_in(c->version, SINCE(24_11)) ||
+	    (wire_version_in(c->version, SINCE(25_05)) && !get_text(c, &certificate, &len)) ||
+	    !get_addr(c, &p.io) || !get_addr(c, &p.resp) || !get_text(c, &key, &len) ||
+	    !stock_get(c->fd, &p.uid, sizeof p.uid) || !stock_get(c->fd, &version, sizeof version))
+		return false;
+	if (!wire_version_find(version, &p.version))
+		p.version = c->step->version;
+	p.key = key;
+	return put_attached(c->step, c->fd, (int)ctl_attach(c->step, &p));
+}
+
 /* pam_slurm_adopt: somebody who has a job here logs in, and what he does there
  * belongs to the job and ends with it. */
 static bool take_adopted(struct caller *c)
@@ -613,6 +672,8 @@ static bool stock_answer(struct caller *c)
 		return take_signal(c);
 	case ASK_STATE:
 		return stock_put(fd, &word, sizeof word);
+	case ASK_ATTACH:
+		return take_attach(c);
 	case ASK_PID_IN_STEP:
 		return answer_pid_in_step(fd);
 	case ASK_DAEMON_PID:
