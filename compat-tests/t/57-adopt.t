@@ -279,8 +279,18 @@ def handed_attach():
     cancel_all(own)
 
 
+def handed_memory():
+    if VER < (26, 5) or STOCK:
+        return skip("a job of ours gives memory back under a stock slurmd", "it needs 26.05, and this test our controller")
+    own, j = of_ours("--mem=100", PrologFlags="Contain")
+    handed(own, "c1")
+    r = run(f"scontrol update JobId={j} MinMemoryNode=50", c=own)
+    ok(wait_for(lambda: job(j, own).get("MinMemoryNode") == "50M"), "a job of ours gives memory back under a stock slurmd", r)
+    cancel_all(own)
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
      *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed,
-                             handed_manager, handed_usage, handed_attach]))
+                             handed_manager, handed_usage, handed_attach, handed_memory]))

@@ -43,7 +43,7 @@ enum question {
 	ASK_SLUID = 1, ASK_SIGNAL = 4, ASK_STATE, ASK_ATTACH = 7, ASK_PID_IN_STEP, ASK_DAEMON_PID,
 	ASK_SUSPEND, ASK_RESUME, ASK_TERMINATE, ASK_TASKS = 14, ASK_PIDS, ASK_RECONFIGURE, ASK_STAT,
 	ASK_COMPLETION, ASK_MEMORY, ASK_UID, ASK_NODE_ID, ASK_ADOPT, ASK_X11_DISPLAY,
-	ASK_USER, ASK_GROUPS, ASK_NAMESPACE, ASK_HOST, ASK_NAMESPACES,
+	ASK_USER, ASK_GROUPS, ASK_NAMESPACE, ASK_HOST, ASK_NAMESPACES, ASK_NEW_MEMORY = 30,
 	ASK_NOTIFY = REQUEST_JOB_NOTIFY
 };
 
@@ -413,6 +413,18 @@ static bool answer_memory(const struct caller *c)
 	       (wire_version_in(c->version, SINCE(26_05)) || stock_put(c->fd, &mb, sizeof mb));
 }
 
+/* The job gives memory back. */
+static bool take_memory(struct caller *c)
+{
+	uint64_t mb;
+	int rc;
+
+	if (!stock_get(c->fd, &mb, sizeof mb))
+		return false;
+	rc = mb > UINT32_MAX || stock_order(c, STEPD_MEMORY, 0, (uint32_t)mb, 0) ? -1 : 0;
+	return stock_put(c->fd, &rc, sizeof rc);
+}
+
 /* What the step uses is asked for sstat, and for the sum of a job that OverMemoryKill looks at. */
 static bool answer_stat(struct caller *c)
 {
@@ -696,6 +708,8 @@ static bool stock_answer(struct caller *c)
 		return take_completion(c);
 	case ASK_MEMORY:
 		return answer_memory(c);
+	case ASK_NEW_MEMORY:
+		return take_memory(c);
 	case ASK_UID:
 		word = s->uid;
 		return stock_put(fd, &word, sizeof word);
