@@ -125,11 +125,11 @@ def again():
     both("ours")
 
 
-def adopted(wrap=f"echo $PPID >stepd; sleep {MARK}", **conf):
+def adopted(wrap=f"echo $PPID >stepd; sleep {MARK}", output="none", **conf):
     """A job whose slurmstepd is Slurm's own, under our slurmd: the cluster, the job and that daemon's pid."""
     own = new_cluster(f"ctld={CTLD},q2=ours,{REL}", start=False, conf=conf)
     own.start(nodes=["c1"], clients=[REL], wait=60)
-    j = sbatch("-p normal -w c1 -o none", wrap=wrap, c=own)
+    j = sbatch(f"-p normal -w c1 -o {output}", wrap=wrap, c=own)
     stepd = int(slurp(shared("stepd", own), 20))
     own.kill("c1")
     own.start_node("c1", release="ours")
@@ -175,6 +175,13 @@ def suspended():
     wait_for(lambda: all(") T " in slurp(f"/proc/{p}/stat") for p in sleepers(own)), 20)
     run(f"scancel {j}", c=own)
     same(wait_state(j, "CANCELLED", 15, own), "CANCELLED", "an adopted job that is suspended ends without KillWait")
+
+
+def notified():
+    own, j, _ = adopted(output="told")
+    run(f"scontrol notify {j} the disk is full", c=own)
+    ok(wait_for(lambda: "the disk is full" in slurp(shared("told", own)), 10), "a message reaches the output of an adopted job")
+    cancel_all(own)
 
 
 def step_killed():
@@ -292,5 +299,5 @@ def handed_memory():
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
-     *([] if ALL_STOCK else [hung, killed, requeued, suspended, step_killed, managed,
+     *([] if ALL_STOCK else [hung, killed, requeued, suspended, notified, step_killed, managed,
                              handed_manager, handed_usage, handed_attach, handed_memory]))

@@ -164,6 +164,16 @@ static enum err ask_completion(struct link *l, const struct stepd_request *q, st
 	return get_result(l);
 }
 
+static enum err ask_notify(struct link *l, const char *text)
+{
+	size_t size = strlen(text) + 1;
+
+	put_int(l, REQUEST_JOB_NOTIFY);
+	put_int(l, (int)size);
+	stock_stepd_put(l, text, size);
+	return get_int(l) || l->broken ? E_D_JOB_NOTRUNNING : E_OK;
+}
+
 /* At once, or so that it can end by itself.  A suspended step takes no signal but SIGKILL. */
 static enum err ask_end(struct link *l, uint32_t sig, uint32_t word, uint32_t uid)
 {
@@ -196,6 +206,8 @@ static enum err ask_any(struct link *l, const struct stepd_request *q, struct st
 		return ask_plain(l, ASK_RESUME);
 	case STEPD_PIDS:
 		return ask_pids(l, r, mem);
+	case STEPD_NOTIFY:
+		return ask_notify(l, q->text ? q->text : "");
 	case STEPD_COMPLETE:
 		return ask_completion(l, q, mem);
 	case STEPD_MANAGE:
