@@ -240,6 +240,20 @@ def manager_is_away():
         wait_end(j, 30, c)
 
 
+def told_early():
+    c = begin()
+    c.write_conf(Prolog=site_program("prolog", "echo >began; until [ -e go ]; do sleep .1; done", c))
+    c.kill("c1")
+    c.start_node("c1")
+    j = sbatch("-p normal -w c1 -o told", wrap="sleep 100", c=c)
+    slurp(shared("began", c), 20)
+    run(f"scontrol notify {j} the disk is full", c=c)
+    time.sleep(1)
+    open(shared("go", c), "w").close()
+    ok(wait_for(lambda: "the disk is full" in slurp(shared("told", c)), 10), "a message for a job whose Prolog runs reaches its output")
+    run(f"scancel {j}", c=c)
+
+
 main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
-     *(stopped_srun, sent_again, given_up, boot_is_free, not_signed) * OURS,
+     *(stopped_srun, sent_again, given_up, boot_is_free, not_signed, told_early) * OURS,
      *(warned, records, not_signed_by_manager, manager_stands_still, manager_is_away) * (OURS and VER >= (24, 5)))

@@ -5,12 +5,14 @@
 #include "slurmd/job/early.h"
 
 #include <signal.h>
+#include <stdlib.h>
 #include <time.h>
 
 #include "slurmd/job/jobs.h"
 
 #define ORDERS 1024
 #define JOB_ORDERS 128          /* so that one job does not push out those of the others */
+#define TEXT_BYTES 4096
 #define HANDLER_SEC 1           /* for a new program to set up its handlers: a warning would kill it */
 
 static struct order {
@@ -19,6 +21,7 @@ static struct order {
 	enum stepd_op op;
 	uint32_t uid, signal, flags;
 	time_t came;
+	char *text;                     /* of a message; it is freed when the place is used again */
 } ring[ORDERS];
 static unsigned oldest;
 
@@ -44,8 +47,12 @@ static struct order *place_for(uint32_t job_id)
 
 		if (o->job_id != job_id || o->op == STEPD_SUSPEND)
 			continue;
-		if (last)
+		if (last) {
+			struct order dropped = *last;
+
 			*last = *o;
+			*o = dropped;
+		}
 		last = o;
 	}
 	return last ? last : order_at(0);
@@ -53,7 +60,11 @@ static struct order *place_for(uint32_t job_id)
 
 void early_keep(const struct stepd_request *q, uint32_t job_id, uint32_t step_id, uint32_t het_comp)
 {
-	*place_for(job_id) = (struct order){ job_id, step_id, het_comp, q->op, q->uid, q->signal, q->flags, time(NULL) };
+	struct order *o = place_for(job_id);
+
+	free(o->text);
+	*o = (struct order){ job_id, step_id, het_comp, q->op, q->uid, q->signal, q->flags, time(NULL),
+			     q->text ? mem_printf("%.*s", TEXT_BYTES, q->text) : NULL };
 }
 
 static bool order_is_for(const struct order *o, const struct step *s)
@@ -90,6 +101,7 @@ void early_deliver(const struct step *s, time_t granted)
 		a = ask_new(s->d, o->op, o->uid);
 		a->q.signal = o->signal;
 		a->q.flags = o->flags;
+		a->q.text = arena_strdup(&a->mem, o->text);
 		ask_add(a, s);
 		if (!is_for_handler(o) || event_base_once(s->d->base, -1, EV_TIMEOUT, on_due, a, &(struct timeval){ .tv_sec = HANDLER_SEC }))
 			ask_start(a);

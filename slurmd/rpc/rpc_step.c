@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "slurmd/rpc/rpc.h"
+#include "slurmd/job/early.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
@@ -158,6 +159,9 @@ void node_rpc_job_notify(struct req *q)
 	if (!s || !s->up) {
 		log_debug2("No steps running for jobid %u to send notification message",
 			   m->step_id.job_id);
+		if (site_trusts(q->site, q->who.uid))
+			early_keep(&(struct stepd_request){ .op = STEPD_NOTIFY, .uid = q->who.uid, .text = m->message },
+				   m->step_id.job_id, STEP_BATCH, NO_VAL);
 		return;
 	}
 	a = ask_new(q->d, STEPD_NOTIFY, q->who.uid);
