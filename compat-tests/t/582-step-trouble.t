@@ -254,6 +254,23 @@ def told_early():
     run(f"scancel {j}", c=c)
 
 
+def launch_fails_at_manager():
+    """The slurmd of the step manager's node goes away between the grant of a step and its launch."""
+    c = begin(MessageTimeout="2", **MANAGED)
+    j = sbatch("-p normal -w c1 -n1 -o none", wrap="sleep 200", c=c)
+    wait_state(j, "RUNNING", c=c)
+    pause = site_program("pause", "echo >granted; until [ -e go ]; do sleep .1; done", c)
+    step = popen(f"srun --jobid={j} -n1 --prolog={pause} true", c=c)
+    slurp(shared("granted", c), 20)
+    c.kill("c1")
+    open(shared("go", c), "w").close()
+    step.communicate(timeout=90)
+    time.sleep(8)
+    c.start_node("c1")
+    ok(wait_for(lambda: run(f"srun --jobid={j} -n1 -I1 true", c=c).rc == 0, 15), "a step manager hears later of a launch that has failed")
+    run(f"scancel {j}", c=c)
+
+
 main(many_wait, stopped_while_it_waits, killed_sbcast, whole_core,
      *(stopped_srun, sent_again, given_up, boot_is_free, not_signed, told_early) * OURS,
-     *(warned, records, not_signed_by_manager, manager_stands_still, manager_is_away) * (OURS and VER >= (24, 5)))
+     *(warned, records, not_signed_by_manager, manager_stands_still, manager_is_away, launch_fails_at_manager) * (OURS and VER >= (24, 5)))

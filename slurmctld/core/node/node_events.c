@@ -719,6 +719,12 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		if (j)
 			late_signal_note(c, j, ev, code, out);
 		break;
+	case REQUEST_STEP_COMPLETE:
+		if (j && (silent || ev->unsent)) {
+			late_end_note(j, ev);
+			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
+		}
+		break;
 	case REQUEST_SUSPEND_INT:
 		if (j && !silent && !ev->unsent)
 			job_suspension_known(c, j, n, ev->step_id, out);

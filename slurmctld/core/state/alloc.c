@@ -67,6 +67,10 @@ void alloc_free(struct job_alloc *a)
 	step_usage_free(&a->extern_usage);
 	free(a->nodes_failed);
 	free(a->nodes_given_up);
+	for (struct late_end *e = a->late_ends, *next; e; e = next) {
+		next = e->next;
+		free(e);
+	}
 	for (struct late_signal *s = a->late_signals, *next; s; s = next) {
 		next = s->next;
 		bitset_free(s->nodes);

@@ -526,6 +526,8 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 
 /* ---- completion -------------------------------------------------------- */
 
+#define LATE_ENDS_MAX 4096      /* of a job */
+
 static bool step_rpc_worse(uint32_t a, uint32_t b)
 {
 	return b == NO_VAL || status_worst(a, b) != b;
@@ -543,6 +545,34 @@ static void complete_pass_on(struct core *c, const struct job *j, const struct s
 	told->step_rc = m->step_rc;
 	told->send_to_stepmgr = true;
 	(void)manager_pass(c, j, REQUEST_STEP_COMPLETE, told, out);
+}
+
+void late_end_note(struct job *j, const struct core_event *ev)
+{
+	const struct step_complete_msg *m = ev->sent;
+	struct late_end **at;
+	uint32_t count = 0;
+
+	if (!m || m->step_id.sluid != j->sluid || !j->alloc)
+		return;
+	for (at = &j->alloc->late_ends; *at; at = &(*at)->next)
+		if (++count == LATE_ENDS_MAX)
+			return;
+	*at = mem_alloc(sizeof(**at));
+	**at = (struct late_end){ .step_id = m->step_id.step_id, .het_comp = m->step_id.step_het_comp,
+				  .first = m->range_first, .last = m->range_last, .status = m->step_rc };
+}
+
+void late_ends_send(struct core *c, struct job *j, const struct node *n, struct effects *out)
+{
+	for (struct late_end *e; (e = j->alloc->late_ends) && streq(n->name, job_str(j, JS_BATCH_HOST));) {
+		const struct step_complete_msg m = { .step_id = { .step_id = e->step_id, .step_het_comp = e->het_comp },
+						     .range_first = e->first, .range_last = e->last, .step_rc = e->status };
+
+		complete_pass_on(c, j, &m, out);
+		j->alloc->late_ends = e->next;
+		free(e);
+	}
 }
 
 void rpc_step_complete(struct core *c, const struct core_event *ev, struct effects *out)
