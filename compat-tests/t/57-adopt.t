@@ -296,8 +296,33 @@ def handed_memory():
     cancel_all(own)
 
 
+def epilog_in_job(was, to):
+    """Under PrologFlags=RunInJob, Slurm's extern step runs the Epilog, and ours leaves it to slurmd."""
+    if VER < (24, 11):
+        return skip("the Epilog under RunInJob", "it needs 24.11")
+    own = new_cluster(f"ctld={CTLD},q2=ours,{REL}", start=False, conf={"PrologFlags": "RunInJob"})
+    own.write_conf(Epilog=site_program("epilog", "sleep 1; echo $SLURM_JOB_ID $SLURM_JOB_USER $(ls last) >>epilogs", own))
+    own.start(nodes=[], clients=[REL], wait=0)
+    own.start_node("c1", release=was)
+    own.wait_idle(60, ["c1"], client=REL)
+    j = sbatch("-p normal -w c1 -o none", c=own, user="alice",
+               script=f"trap 'sleep 3; echo >last; exit' TERM; echo >began; sleep {MARK} & wait")
+    slurp(shared("began", own), 20)
+    own.kill("c1")
+    own.start_node("c1", release=to)
+    wait_for(lambda: run("scontrol show slurmd c1", c=own).rc == 0, 20)
+    run(f"scancel {j}", c=own)
+    same(wait_state(j, "CANCELLED", 20, own), "CANCELLED", f"RunInJob, {was} to {to}: the job ends")
+    time.sleep(2)
+    same(slurp(shared("epilogs", own)), f"{j} alice last\n", "its Epilog has run once, after its script")
+
+
+def adopted_epilog():
+    epilog_in_job(REL, "ours")
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
      *([] if ALL_STOCK else [hung, killed, requeued, suspended, notified, step_killed, managed,
-                             handed_manager, handed_usage, handed_attach, handed_memory]))
+                             handed_manager, handed_usage, handed_attach, handed_memory, adopted_epilog]))

@@ -18,6 +18,7 @@
 #include "slurmd/job/in_job.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/plugins.h"
+#include "slurmd/job/steps.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/site/gres.h"
 #include "wire/base/log.h"
@@ -354,6 +355,7 @@ struct prep {
 	struct req *q;
 	struct arena mem;
 	bool epilog, in_job;
+	bool ran;                       /* an adopted extern step has run the scripts and plugins */
 	char **env;
 	char **paths;
 	uint32_t count, next, cap;
@@ -479,7 +481,8 @@ static void prepare_run(struct work *w)
 
 	if (p->epilog)
 		namespace_remove(&p->q->site->ns, p->q->job_id);
-	paths_find(p, p->epilog ? &c->epilog : &c->prolog);
+	if (!p->ran)
+		paths_find(p, p->epilog ? &c->epilog : &c->prolog);
 	if (prep_job_fill(p->q, &j))
 		p->env = prep_env(p->q->site, &j, p->epilog, &p->mem);
 }
@@ -490,7 +493,7 @@ static void run_first(void *arg, enum err groups)
 
 	if (groups)
 		p->result = E_D_PROLOG_FAILED;
-	if (!groups && plugins_in_script(p->epilog))
+	if (!groups && !p->ran && plugins_in_script(p->epilog))
 		program_run(p, plugins_script_argv(p->q->site, p->epilog, &p->mem), plugins_done);
 	else
 		run_next(p);
@@ -533,6 +536,7 @@ void prep_run(struct req *q, bool epilog, void (*done)(void *arg, enum err e), v
 	q->d->preps++;
 	p->q = req_ref(q);
 	p->epilog = epilog;
+	p->ran = epilog && steps_ran_epilog(q->d, q->job_id);
 	p->done = done;
 	p->arg = arg;
 	p->work = (struct work){ .run = prepare_run, .done = prepare_done };

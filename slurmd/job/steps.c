@@ -26,9 +26,11 @@
 #include "slurmd/job/stock_stepd.h"
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
+#include "wire/states.h"
 
 struct steps {
 	struct step *first;
+	uint32_t *epilogs, epilog_count;        /* jobs whose adopted extern step has run the Epilog */
 };
 
 struct steps *steps_new(void)
@@ -111,6 +113,29 @@ void steps_drop(struct daemon *d, struct step *s)
 	free(s);
 }
 
+/* Under PrologFlags=RunInJob an extern step of Slurm's own runs the Epilog before it ends. */
+static void epilog_note(const struct step *s)
+{
+	struct steps *t = s->d->steps;
+
+	if (!s->stock || s->step_id != STEP_EXTERN || !(s->d->site->conf->prologflags & PROLOG_FLAG_RUN_IN_JOB))
+		return;
+	t->epilogs = mem_realloc(t->epilogs, (t->epilog_count + 1) * sizeof *t->epilogs);
+	t->epilogs[t->epilog_count++] = s->job_id;
+}
+
+bool steps_ran_epilog(struct daemon *d, uint32_t job_id)
+{
+	struct steps *t = d->steps;
+
+	for (uint32_t k = 0; k < t->epilog_count; k++)
+		if (t->epilogs[k] == job_id) {
+			t->epilogs[k] = t->epilogs[--t->epilog_count];
+			return true;
+		}
+	return false;
+}
+
 static void step_gone(struct step *s)
 {
 	struct daemon *d = s->d;
@@ -124,6 +149,8 @@ static void step_gone(struct step *s)
 	if (unlink(path) == 0) {
 		orphan_step(s);
 		cpufreq_release("", d->site->spool_dir);
+	} else {
+		epilog_note(s);
 	}
 	if (s->step_id == STEP_BATCH)
 		spool_job_remove(d->site->spool_dir, s->job_id);

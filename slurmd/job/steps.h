@@ -27,6 +27,8 @@ struct step {
 };
 
 struct steps *steps_new(void);
+/* Has the job's adopted extern step run the Epilog?  The answer is yes only once. */
+bool steps_ran_epilog(struct daemon *d, uint32_t job_id);
 /* A step is about to start; NULL when there is one of that name already. */
 struct step *steps_reserve(struct daemon *d, uint32_t job_id, uint32_t step_id,
 			   uint32_t het_comp, uint32_t uid);
