@@ -321,8 +321,12 @@ def adopted_epilog():
     epilog_in_job(REL, "ours")
 
 
+def handed_epilog():
+    epilog_in_job("ours", REL)
+
+
 # Jobs on nodes of ours find the srun of 22.05, which no newer slurmctld speaks to
 INSIDE = ALL_STOCK or CTLD == "ours" or REL == "22.05"
 main(up, first, *([back] if INSIDE else []), *([again] if INSIDE and not ALL_STOCK else []),
      *([] if ALL_STOCK else [hung, killed, requeued, suspended, notified, step_killed, managed,
-                             handed_manager, handed_usage, handed_attach, handed_memory, adopted_epilog]))
+                             handed_manager, handed_usage, handed_attach, handed_memory, adopted_epilog, handed_epilog]))

@@ -10,6 +10,7 @@
  *             behind is told all the same, and gets IO_WAIT_SEC more to read
  *   CHILDREN  step daemons below us in the tree have to report
  *   MANAGED   a step manager hears how the job's steps have ended; at most KillWait
+ *   EPILOG    an extern step runs the Epilog that a slurmd of Slurm's own leaves to it
  *   REPORT    srun and the controller are told
  *
  * life_check() is called after every event and moves on when it can. */
@@ -60,7 +61,7 @@
 #define KILL_RETRY_MS     100
 
 enum phase { PHASE_RUN, PHASE_KILL, PHASE_PROFILE, PHASE_CONTAINER, PHASE_KILL_AGAIN, PHASE_DRAIN,
-	     PHASE_SETTLE, PHASE_CHILDREN, PHASE_MANAGED, PHASE_REPORT };
+	     PHASE_SETTLE, PHASE_CHILDREN, PHASE_MANAGED, PHASE_EPILOG, PHASE_REPORT };
 
 static struct life {
 	bool bad_exit_told;
@@ -71,6 +72,8 @@ static struct life {
 	bool killed;            /* SIGKILL was ordered */
 	bool terminating;               /* extern: asked to end */
 	bool debug_told;                /* srun knows that the tasks have stopped */
+	bool epilog_owed;
+	pid_t epilog;                   /* the child that runs it; 0 none */
 	unsigned kill_tries, settles;
 	long sample_ms;                 /* how often use is measured, at least; 0 never */
 	bool unconfined;                /* CgroupPlugin names a version, and the groups could not be made: nothing runs */
@@ -181,7 +184,7 @@ static void kill_after(unsigned sec)
 
 int life_signal(struct step *s, int sig, bool by_command)
 {
-	int rc = proc_signal(sig, s->conf->cgroup.signalchildrenprocesses);
+	int rc = life.epilog ? 0 : proc_signal(sig, s->conf->cgroup.signalchildrenprocesses);
 
 	if (by_command && (sig == SIGTERM || sig == SIGKILL)) {
 		for (uint32_t i = 0; i < s->task_count; i++)
@@ -472,8 +475,18 @@ void life_debug_wake(const struct step *s)
 	}
 }
 
+static void epilog_ended(struct step *s, bool good)
+{
+	life.epilog = 0;
+	report_epilog(s, good ? E_OK : E_D_EPILOG_FAILED);
+}
+
 static void life_reaped(struct step *s, pid_t pid, int status, const struct rusage *ru)
 {
+	if (pid == life.epilog) {
+		epilog_ended(s, !status);
+		return;
+	}
 	for (uint32_t i = 0; i < s->task_count; i++) {
 		struct task *t = &s->tasks[i];
 
@@ -773,9 +786,13 @@ void life_check(struct step *s)
 		mpi_stop();
 		step_namespace_end(s);
 		cgroup_close();
-		life_enter(PHASE_REPORT);
+		life_enter(PHASE_EPILOG);
 		report_end(s);
+		if (life.epilog_owed && (life.epilog = step_epilog_start(s)) < 0)
+			epilog_ended(s, false);
 	}
+	if (life.phase == PHASE_EPILOG && !life.epilog)
+		life_enter(PHASE_REPORT);
 	if (life.phase == PHASE_REPORT && report_idle(s->reporter)) {
 		batch_cleanup(s, true);
 		event_base_loopexit(s->base, NULL);     /* also before it runs */
@@ -883,6 +900,12 @@ static void manager_start(struct step *s)
 		log_error("no step manager for job %u: %s", s->id.job_id, why.text);
 	else
 		log_verbose("step manager of job %u", s->id.job_id);
+}
+
+void life_owe_epilog(const struct step *s)
+{
+	if (life.phase == PHASE_RUN && !life.terminating)
+		life.epilog_owed = s->kind == KIND_EXTERN && s->conf->prologflags & PROLOG_FLAG_RUN_IN_JOB;
 }
 
 bool life_adopt(struct step *s, pid_t pid)

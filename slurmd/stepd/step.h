@@ -269,8 +269,12 @@ void proc_shield(pid_t pid);
 bool proc_any_shielded(void);
 void proc_shields_down(void);
 
+/* epilog.c: a child runs the Epilog, and ends with 0 when that has succeeded.  Returns its pid, or -1. */
+pid_t step_epilog_start(struct step *s);
+
 /* life.c: from start to end. */
 void life_start(struct step *s);        /* events set up; the loop may run */
+void life_owe_epilog(const struct step *s);     /* a slurmd of Slurm's own ends the step, and may leave the Epilog to it */
 bool life_adopt(struct step *s, pid_t pid);     /* extern: that process is the job's now; false: it is gone */
 void life_check(struct step *s);        /* something changed: is it over? */
 /* Signal every process; TERM and KILL by_command do not count as failures of

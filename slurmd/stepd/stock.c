@@ -33,6 +33,7 @@
 #include "wire/proto/cred.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/step.h"
+#include "wire/states.h"
 
 #define IDLE_MS 2000            /* between questions of one caller: a busy node is slow */
 #define QUESTIONS_MAX 64
@@ -222,6 +223,8 @@ static enum err stock_order(struct caller *c, enum stepd_op op, uint32_t sig, ui
 	q.signal = sig;
 	q.flags = flags;
 	q.uid = uid;
+	if (op == STEPD_TERMINATE || (op == STEPD_SIGNAL && sig == SIGTERM && !(flags & KILL_STEPS_ONLY) && !c->step->suspended))
+		life_owe_epilog(c->step);
 	return ctl_request(c->step, &q, &r, &c->mem, NULL);
 }
 

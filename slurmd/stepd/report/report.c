@@ -688,6 +688,20 @@ void report_over_memory(struct step *s)
 	report_kill_step(s, SIGKILL);
 }
 
+void report_epilog(struct step *s, enum err e)
+{
+	struct epilog_comp_msg *b;
+	struct message *m;
+	void *body;
+
+	m = message_for_ctld(s, MESSAGE_EPILOG_COMPLETE, &epilog_comp_msg_desc, &body);
+	b = body;
+	b->step_id = s->id;
+	b->node_name = arena_strdup(&m->mem, s->start.node_name);
+	b->return_code = (uint32_t)e;
+	report_post(s, m);
+}
+
 void report_drain(struct step *s, const char *reason)
 {
 	struct update_node_msg *b;

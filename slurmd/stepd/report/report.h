@@ -30,6 +30,8 @@ void report_complete(struct step *s, uint32_t step_rc);
 void report_batch(struct step *s, uint32_t job_rc);
 /* The step uses more than it has been given. */
 void report_over_memory(struct step *s);
+/* The extern step has run the Epilog in slurmd's place. */
+void report_epilog(struct step *s, enum err e);
 /* This node takes no more jobs, and why. */
 void report_drain(struct step *s, const char *reason);
 /* The kernel has ended a task for want of memory.  The controller hears that before srun does:
