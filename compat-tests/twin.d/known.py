@@ -145,8 +145,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, BOOKLESS, r"^job \S+ jobcomp CLUSTER$", "empty", "linux", "stock takes the cluster's name from the job's association"),
     Known(ANY, BOOKLESS, r"^job \S+ jobcomp DB_FLAGS$", r"Sched\w+", r"Sched\w+", "which scheduler starts a job is the daemon's own rhythm"),
     Known(ANY, r"--begin=\S+ .*-H ", r"^job \S+ Ages$", "later", "no", "no held job ages on ours; stock names the begin time until its first look"),
-    Known(ANY, "nodes=ALL .*maint", r"^job \S+ said$", r"srun: job \w+ queued[^\n]*", r"srun: Required node not available[^\n]*\nsrun: job \w+ queued[^\n]*",
-          "the whole cluster is reserved: ours says why the job waits"),
     Known(ANY, r"sbatch (?!.*job\.sh)", r"^sacct \S+ j\d+$", "", r"(\w+\|){2}FAILED\|1:0\|[^|]*\|[^|]*\|\|.*",
           "an srun or salloc that may not wait, and is not the next: stock's accounts do not always list it"),
     Known(ANY, "^in .*sbatch ", r"^job \S+ env SLURM_STEP_GPUS$", r"[\d,]+", "", "stock leaves a script the GPUs of the step that submitted it"),

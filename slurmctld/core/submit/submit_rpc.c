@@ -315,8 +315,14 @@ static bool waits_for_repair(struct core *c, const struct job *j)
 	return job_str(j, JS_STATE_DESC) && sched_lacks_nodes(c, j);
 }
 
+/* Does a reservation take all the nodes that the job could have? */
+static bool waits_for_maintenance(const struct job *j)
+{
+	return streq(job_str(j, JS_STATE_DESC), NODES_MAINTAINED_TEXT);
+}
+
 /* What srun and salloc print before "queued and waiting for resources": nothing
- * where the job only waits for its turn. */
+ * where the job only waits for its turn, or for the end of a maintenance. */
 static enum err waiting_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
 {
 	if (j->alloc)
@@ -325,7 +331,7 @@ static enum err waiting_code(struct core *c, const struct job *j, enum wire_vers
 		return E_JOB_HELD;
 	switch (j->reason) {
 	case WAIT_NODE_NOT_AVAIL:
-		return waits_for_turn(c, j) ? later : E_NODE_NOT_AVAIL;
+		return waits_for_maintenance(j) || waits_for_turn(c, j) ? later : E_NODE_NOT_AVAIL;
 	case WAIT_RESOURCES:
 		return waits_for_repair(c, j) ? E_NODE_NOT_AVAIL : later;
 	case WAIT_PART_DOWN:
@@ -394,7 +400,7 @@ static enum err not_now_code(struct core *c, const struct job *j, enum wire_vers
 	case WAIT_QOS:
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_NODE_NOT_AVAIL:
-		if (streq(job_str(j, JS_STATE_DESC), NODES_MAINTAINED_TEXT))
+		if (waits_for_maintenance(j))
 			return E_RESERVATION_BUSY;
 		return waits_for_turn(c, j) ? E_NOT_TOP_PRIORITY : E_NODE_NOT_AVAIL;
 	case WAIT_CONSTRAINTS:
