@@ -625,6 +625,8 @@ TABLE: tuple[Known, ...] = (
           "(CANCELLED|DEADLINE|FAILED) UNPLACED"),
     Known(ANY, r"-H |--hold|Priority=0|hold ", r"^job \S+ Dependency$", r"\S+\(unfulfilled\)\S*", r"\(null\)|\S+\((unfulfilled|failed)\)",
           "stock looks once a minute at what a held job waits for, ours at once"),
+    Known(ANY, r"sbatch(?=.* -d ).* -L ", r"^job \S+ Dependency$", r"\S+\(unfulfilled\)\S*", r"\(null\)|\S+\((unfulfilled|failed)\)",
+          "the same, where it is held because its licenses are gone", "UNLICENSED"),
     Known(ANY, r"scontrol (update jobid|u?hold|release)", r"^job \S+ CPUs/Task$", "1", r"\d+",
           "after any update stock shows the CPUs that were asked for, not those that come with GPUs"),
     Known(ANY, r"--time-min.* :", r"^job \S+\+\d+ TimeLimit$", r"\S+", r"\S+",
@@ -1843,11 +1845,13 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
 
 def state_of(seen: Seen, job: str) -> str:
     """Its state; BEHIND where others wait for nodes as well, and PASSED where the main scheduler passes one of these
-    by; UNPLACED where it waits, or has ended without nodes."""
+    by; UNLICENSED where it is held for licenses that are gone; UNPLACED where it waits, or has ended without nodes."""
     others = any(field == "Reason" and name != job and re.fullmatch(WAITS, why) for (name, field), why in seen.items())
     state = seen.get((job, "JobState")) or seen.get((job, "State"), "")
     passed = any(field == "Reason" and name != job and (re.fullmatch(KEPT, why) or "+" in name and why == "Resources") for (name, field), why in seen.items())
-    return state + (" BEHIND" + " PASSED" * passed) * (state == "PENDING" and others) + " UNPLACED" * (not node_names(seen.get((job, "NodeList"), "")))
+    unlicensed = state == "PENDING" and seen.get((job, "Reason"), "").startswith("License_request_")
+    return state + (" BEHIND" + " PASSED" * passed) * (state == "PENDING" and others) + \
+        " UNPLACED" * (not node_names(seen.get((job, "NodeList"), ""))) + " UNLICENSED" * unlicensed
 
 
 def topped_together(typed: list[str], seen: Seen) -> bool:
