@@ -1702,9 +1702,12 @@ def blames_others(stock: Seen, found: Differences, key: tuple[str, str]) -> bool
 def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """A job waits for a node that its group has already, which costs nothing under a limit on nodes.  Stock's main scheduler
     finds no node, counts a new one, tells the limit and goes on to the next job; its backfill plans the job and takes that
-    reason back.  Here the job waits for Resources, and the next behind it."""
-    if key[1] != "Reason" or not any(re.search(r"sacctmgr .*TRES\w*=\S*node=\d", line) for line in typed):
+    reason back.  Here the job waits for Resources, and the next behind it.  If it may not wait and the nodes are reserved, both
+    refuse it: stock for the limit, ours for the reservation."""
+    if key[1] not in ("Reason", "err") or not any(re.search(r"sacctmgr .*TRES\w*=\S*node=\d", line) for line in typed):
         return False
+    if key[1] == "err":
+        return "allocate resources: Job violates accounting/QOS policy" in values[0] and "Requested reservation is in use" in values[1]
     planned = [name for (name, field), why in stock.items() if field == "Reason" and re.fullmatch(rf"None|(?=\w*Node){LIMIT}", why) and
                stock.get((name, "JobState")) == "PENDING" and stock.get((name, PLANNED))]
     if values == ("Resources", "Priority"):
