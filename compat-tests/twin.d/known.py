@@ -1304,6 +1304,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p learn (?!.*job\.sh)", "NodeList", r"g\d", r"g\d",
           "for a job that may not wait stock wants all memory of a node, not that of DefMemPerGPU, and passes over nodes that are in use"),
     Apart(ANY, r"-p learn (?!.*job\.sh)", "NodeList", r"g\[(2-3|1,3)\]", r"g\[(1-2|1,3)\]", "the same"),
+    Apart(ANY, r"-p learn (?!.*(job\.sh|--mem))(?=.* -n\d).* -c\d", "NodeList", "g[23]", r"g\[1-2\]",
+          "the same: ours begins with the node that is in use, as both do for a batch job"),
     Apart(ANY, "sbatch", "JobState", "COMPLETED|FAILED", "COMPLETED|FAILED", "salloc gets SIGHUP, and may or may not see its command die of it first", "kill -HUP"),
     Apart(ANY, "--signal=TERM@400", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds", "TimeLimit=5$"),
     Apart(ANY, " -k .*prolog_slurmd", "JobState", "RUNNING", "COMPLETING|PENDING",
