@@ -1751,6 +1751,16 @@ def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> boo
         len(just_ended(before, seen)) > 1 and bool(node_names(seen.get((job, "NodeList"), "")) & just_left(before, seen))
 
 
+def trade_devices(before: Seen, seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """As many GPUs of the same types on a node that a job has just left, but others, and another job starts there too.  Ours
+    starts one of them on a GPU that was free, before those of the job that has ended are clean; stock waits for the node."""
+    job, field = key
+    counts = {re.sub(r"\(IDX:[^)]*\)", "", had) for had in found[key]}
+    starts = {name for name, other in (*seen, *found) if other == field and before.get((name, "JobState")) == "PENDING"}
+    return len(counts) == 1 and job in starts and len(starts) > 1 and field.split()[1] in just_left(before, seen) and \
+        not {(job, "AllocTRES"), (job, "NodeList")} & set(found)
+
+
 def taken_back(release: str, typed: list[str], stock: str) -> str:
     """The command that takes the last one back where it was carried out though stock refused it."""
     for row in BETTER:
@@ -1835,6 +1845,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):
         return True
     if re.fullmatch(r"on \w+ GRES|JOB_GRES", key[1]) and ends and other_devices(before, seen, found, key[0]):
+        return True
+    if re.fullmatch(r"on \w+ GRES", key[1]) and ends and trade_devices(before, seen, found, key):
         return True
     limit = any(re.search(r"(^|error: )(Assoc|QOS|Max)[A-Z]", found.get(k, ("", ""))[1]) for k in ((key[0], "Reason"), ("command", "err")))
     cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())
