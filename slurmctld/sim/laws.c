@@ -199,6 +199,8 @@ static bool takes_kept(const struct vcluster *v, const struct job *j, const stru
 	for (uint32_t k = 0; cores && k < s->cores; k++)
 		if (bitset_test(j->alloc->cores, s->core_off + k) && bitset_test(cores, k) != own && !(shared && bitset_test(shared, k)))
 			return true;
+	if (own && j->alloc->whole_node)        /* a whole node comes with the devices that no other reservation has */
+		return false;
 	for (uint32_t t = 0; gres && s->gres && t < v->w.c->gres_type_count; t++) {
 		uint64_t total = v->w.c->node[s->node]->gres[t].total;
 
