@@ -37,6 +37,7 @@ int main(int argc, char **argv)
 	if (argc == 1) {
 		run(1184, steps, true);         /* two reservations of GPUs have the same cores */
 		run(1397, steps, true);         /* a whole node in a reservation of one of its GPUs */
+		run(2110, steps, true);         /* a requeued job is cancelled before its script has ended */
 		run(2318, steps, true);         /* the cores that victims leave cost more than a limit allows */
 		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
 		run(62123, steps, true);        /* whole nodes, and one thread of each core */

@@ -39,8 +39,12 @@ static void begins(struct vcluster *v, struct vopen is)
 static bool is_told_again(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t step_id)
 {
 	const struct job *j = job_find(v->w.c, job_id);
+	const struct vwish *w = wish_at(v, job_id);
 
-	if (!j || !j->run->restart_cnt || index == j->sluid || (index != wish_at(v, job_id)->ended_as && !wish_at(v, job_id)->resized))
+	if (!j || !j->run->restart_cnt || index == j->sluid)
+		return false;
+	/* The next life may have been cancelled while the nodes of that run were not yet clean. */
+	if (index != w->ended_as && !(job_is_finished(j) && index == w->ended_before) && !w->resized)
 		return false;
 	for (uint32_t i = 0; i < v->agains; i++)
 		if (v->again[i].index == index && v->again[i].step_id == step_id)
@@ -59,8 +63,10 @@ static void ends(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t s
 		if (v->open[i].step_id == step_id && (v->open[i].index == index ||
 		    (step_id != NO_VAL && v->open[i].job_id == job_id && wish_at(v, job_id)->resized)))
 			v->open[i] = v->open[--v->opens];
-	if (step_id == NO_VAL)
+	if (step_id == NO_VAL && index != wish_at(v, job_id)->ended_as) {
+		wish_at(v, job_id)->ended_before = wish_at(v, job_id)->ended_as;
 		wish_at(v, job_id)->ended_as = index;
+	}
 	if (v->opens == before && (step_id == NO_VAL || !(v->reconfigs || is_told_again(v, index, job_id, step_id))))  /* told_forget_steps() */
 		vcluster_fault(v, "job %u, step %d ends in the accounts, where it is not open", job_id, (int)step_id);
 }

@@ -56,6 +56,7 @@ struct vmail {
 struct vwish {
 	uint8_t acked;          /* 1 acknowledged, 2 seen finished */
 	uint64_t ended_as;      /* the number under which the accounts have its last end */
+	uint64_t ended_before;          /* the record that ended before ended_as */
 	bool resized;           /* they have several records of one life */
 	bool script;            /* is in the store */
 	bool over, over_ok;             /* it ended (well), with all its tasks */
