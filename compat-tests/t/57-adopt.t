@@ -301,7 +301,7 @@ def epilog_in_job(was, to):
     if VER < (24, 11):
         return skip("the Epilog under RunInJob", "it needs 24.11")
     own = new_cluster(f"ctld={CTLD},q2=ours,{REL}", start=False, conf={"PrologFlags": "RunInJob"})
-    own.write_conf(Epilog=site_program("epilog", "sleep 1; echo $SLURM_JOB_ID $SLURM_JOB_USER $(ls last) >>epilogs", own))
+    own.write_conf(Epilog=site_program("epilog", "sleep 100 & sleep 1; kill $!; wait; echo $SLURM_JOB_ID $SLURM_JOB_USER $(ls last) >>epilogs", own))
     own.start(nodes=[], clients=[REL], wait=0)
     own.start_node("c1", release=was)
     own.wait_idle(60, ["c1"], client=REL)

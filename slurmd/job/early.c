@@ -21,7 +21,7 @@ static struct order {
 	enum stepd_op op;
 	uint32_t uid, signal, flags;
 	time_t came;
-	char *text;                     /* of a message; it is freed when the place is used again */
+	char *text;                     /* the text of a notification, freed when the place is used again */
 } ring[ORDERS];
 static unsigned oldest;
 

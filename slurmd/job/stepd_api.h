@@ -73,7 +73,7 @@ bool stepd_socket_parse(const char *name, const char *node, uint32_t *job_id,
 /* Send a descriptor with one byte; to: where, NULL for the other end.  False with errno. */
 struct sockaddr_un;
 bool stepd_pass_fd(int socket, int fd, struct sockaddr_un *to);
-/* Receive a descriptor that was sent in that way; -1 when none has come. */
+/* Receive a descriptor that stepd_pass_fd() has sent; -1 when none has come. */
 int stepd_take_fd(int socket);
 /* Blocking local frames with a time limit. */
 enum err stepd_send(int fd, const struct wire_desc *d, const void *msg);

@@ -80,6 +80,8 @@ struct step *steps_reserve(struct daemon *d, uint32_t job_id, uint32_t step_id,
 
 	if (steps_find(d, job_id, step_id, het_comp))
 		return NULL;
+	if (step_id == STEP_EXTERN)     /* the Epilog of the job's earlier run does not count for this one */
+		(void)steps_ran_epilog(d, job_id);
 	s = mem_zalloc(sizeof *s);
 	s->d = d;
 	s->job_id = job_id;

@@ -10,6 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "daemon/descriptors.h"
 #include "slurmd/job/prolog.h"
 #include "slurmd/job/stepd_api.h"
 #include "slurmd/site/site.h"
@@ -59,8 +60,11 @@ static bool epilog_script(const struct step *s, char *path, char **env)
 	pid = fork();
 	if (pid == 0) {
 		(void)setpgid(0, 0);
-		if (dup2(fds[1], STDOUT_FILENO) >= 0)
-			execve(path, (char *[]){ path, NULL }, env);
+		if (dup2(fds[1], STDOUT_FILENO) < 0)
+			_exit(127);
+		descriptors_close(3, NULL, 0);
+		signals_reset();
+		execve(path, (char *[]){ path, NULL }, env);
 		_exit(127);
 	}
 	close(fds[1]);
@@ -99,10 +103,12 @@ pid_t step_epilog_start(struct step *s)
 		.spank_env = m->spank_job_env, .spank_env_count = m->spank_job_env_count,
 	};
 	char **env = prep_env(&site, &j, true, &s->mem);
+	int log_fd = log_file_fd();
 	pid_t pid = fork();
 
 	if (pid)
 		return pid;
+	descriptors_close(3, &log_fd, 1);
 	while (others_run(s))
 		usleep(LOOK_AGAIN_MS * 1000);
 	_exit(!epilog_scripts(s, env));

@@ -72,8 +72,9 @@ static struct life {
 	bool killed;            /* SIGKILL was ordered */
 	bool terminating;               /* extern: asked to end */
 	bool debug_told;                /* srun knows that the tasks have stopped */
-	bool epilog_owed;
-	pid_t epilog;                   /* the child that runs it; 0 none */
+	bool stock_orders;              /* an order of a slurmd of Slurm's own is being carried out */
+	bool epilog_owed;               /* such an order has ended the extern step, under PrologFlags=RunInJob */
+	pid_t epilog;                   /* the child that runs the Epilog; 0 none */
 	unsigned kill_tries, settles;
 	long sample_ms;                 /* how often use is measured, at least; 0 never */
 	bool unconfined;                /* CgroupPlugin names a version, and the groups could not be made: nothing runs */
@@ -192,6 +193,8 @@ int life_signal(struct step *s, int sig, bool by_command)
 				s->tasks[i].killed_by_cmd = true;
 		if (s->state < STATE_CANCELLED)
 			s->state = STATE_CANCELLED;
+		if (life.stock_orders && !life.terminating)
+			life.epilog_owed = s->kind == KIND_EXTERN && s->conf->prologflags & PROLOG_FLAG_RUN_IN_JOB;
 		life.terminating = true;
 		life.killed |= sig == SIGKILL;
 		if (sig == SIGKILL && proc_any_shielded())
@@ -902,10 +905,9 @@ static void manager_start(struct step *s)
 		log_verbose("step manager of job %u", s->id.job_id);
 }
 
-void life_owe_epilog(const struct step *s)
+void life_stock_orders(bool yes)
 {
-	if (life.phase == PHASE_RUN && !life.terminating)
-		life.epilog_owed = s->kind == KIND_EXTERN && s->conf->prologflags & PROLOG_FLAG_RUN_IN_JOB;
+	life.stock_orders = yes;
 }
 
 bool life_adopt(struct step *s, pid_t pid)

@@ -227,6 +227,7 @@ bool step_login_env(struct step *s);      /* false: there was none to get */
 bool step_needs_login_env(const struct step *s);
 
 /* spawn.c */
+void signals_reset(void);       /* a child starts with the signals of a fresh process */
 enum err step_spawn(struct step *s);
 /* Let them exec. */
 void step_go(struct step *s);
@@ -274,7 +275,7 @@ pid_t step_epilog_start(struct step *s);
 
 /* life.c: from start to end. */
 void life_start(struct step *s);        /* events set up; the loop may run */
-void life_owe_epilog(const struct step *s);     /* a slurmd of Slurm's own ends the step, and may leave the Epilog to it */
+void life_stock_orders(bool yes);       /* around each order of a slurmd of Slurm's own, which may leave the Epilog to the extern step */
 bool life_adopt(struct step *s, pid_t pid);     /* extern: that process is the job's now; false: it is gone */
 void life_check(struct step *s);        /* something changed: is it over? */
 /* Signal every process; TERM and KILL by_command do not count as failures of
@@ -293,7 +294,7 @@ enum err life_resume(struct step *s);
 /* ctl.c: the control socket. */
 enum err ctl_open(struct step *s, struct err_text *why);
 void ctl_close(struct step *s);
-/* A further client gets the step's output and the ends of its tasks.  Its description is copied. */
+/* A further client gets the step's output and the ends of its tasks.  *client is copied. */
 enum err ctl_attach(struct step *s, const struct peer *client);
 /* What the step uses now, without its pids. */
 struct job_step_stat;

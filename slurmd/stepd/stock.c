@@ -19,6 +19,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "slurmd/stepd/given/abode.h"
 #include "slurmd/stepd/io/io.h"
 #include "slurmd/site/pid_space.h"
@@ -33,7 +34,6 @@
 #include "wire/proto/cred.h"
 #include "wire/proto/misc.h"
 #include "wire/proto/step.h"
-#include "wire/states.h"
 
 #define IDLE_MS 2000            /* between questions of one caller: a busy node is slow */
 #define QUESTIONS_MAX 64
@@ -216,6 +216,7 @@ static enum err stock_order(struct caller *c, enum stepd_op op, uint32_t sig, ui
 {
 	struct stepd_request q;
 	struct stepd_reply r;
+	enum err e;
 
 	wire_init(&stepd_request_desc, &q);
 	wire_init(&stepd_reply_desc, &r);
@@ -223,9 +224,10 @@ static enum err stock_order(struct caller *c, enum stepd_op op, uint32_t sig, ui
 	q.signal = sig;
 	q.flags = flags;
 	q.uid = uid;
-	if (op == STEPD_TERMINATE || (op == STEPD_SIGNAL && sig == SIGTERM && !(flags & KILL_STEPS_ONLY) && !c->step->suspended))
-		life_owe_epilog(c->step);
-	return ctl_request(c->step, &q, &r, &c->mem, NULL);
+	life_stock_orders(true);
+	e = ctl_request(c->step, &q, &r, &c->mem, NULL);
+	life_stock_orders(false);
+	return e;
 }
 
 static bool take_signal(struct caller *c)
@@ -318,13 +320,15 @@ static bool take_completion(struct caller *c)
 	return put_result(c->fd, e);
 }
 
-/* An answer to root may be longer than the socket has room for. */
+/* A step manager's answer may be longer than the socket has room for.  A slow reader gets IDLE_MS for all of it. */
 static bool put_long(int fd, const uint8_t *from, size_t n)
 {
 	struct pollfd p = { .fd = fd, .events = POLLOUT };
+	int64_t end = clock_mono_usec() / 1000 + IDLE_MS;
 
 	while (n) {
-		ssize_t sent = poll(&p, 1, IDLE_MS) > 0 ? send(fd, from, n, MSG_NOSIGNAL | MSG_DONTWAIT) : -1;
+		int64_t left = end - clock_mono_usec() / 1000;
+		ssize_t sent = left > 0 && poll(&p, 1, (int)left) > 0 ? send(fd, from, n, MSG_NOSIGNAL | MSG_DONTWAIT) : -1;
 
 		if (sent <= 0)
 			return false;
@@ -355,7 +359,7 @@ static bool put_managed(int fd, enum wire_version v, enum err e, struct stepd_re
 	return good;
 }
 
-/* The answer goes to the descriptor.  slurmd has decided who may ask, and does not say who it was. */
+/* The manager's answer goes to the descriptor `to`.  Who may ask is for slurmd to decide, which does not name the caller. */
 static bool serve_managed(struct caller *c, uint16_t type, uint16_t version, int to)
 {
 	struct wire_out o = { 0 };
@@ -387,7 +391,7 @@ static bool serve_managed(struct caller *c, uint16_t type, uint16_t version, int
 	return good;
 }
 
-/* A request for the job's step manager.  Before 25.05 slurmd hands over the client's connection with it. */
+/* A request for the job's step manager.  Before 25.05 slurmd hands over the client's connection, too. */
 static bool take_managed(struct caller *c, uint16_t type)
 {
 	uint16_t version;

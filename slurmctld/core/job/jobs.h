@@ -395,7 +395,7 @@ bool order_never_arrived(const struct core_event *ev, uint32_t code);
 /* late_signals.c: keep a signal whose result (code) says that it never arrived; send those of a node that has registered. */
 void late_signal_note(struct core *c, struct job *j, const struct core_event *ev, uint32_t code, struct effects *out);
 void late_signals_send(struct core *c, struct job *j, const struct node *n, struct effects *out);
-/* step/step_rpc.c: keep the end of a step that its manager may have missed; send those again when its node has registered. */
+/* step/step_rpc.c: keep the end of a step that its manager may have missed; send those again when the manager's node has registered. */
 void late_end_note(struct job *j, const struct core_event *ev);
 void late_ends_send(struct core *c, struct job *j, const struct node *n, struct effects *out);
 /* Suspend and resume a running job and its steps; for_good: until somebody resumes it. */

@@ -164,7 +164,7 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_STOPPED_FOR_GOOD BIT64(51)
 /* And: it was held after its submission, not with it. */
 #define JOB_HELD_LATER BIT64(50)
-/* And: the job was eligible when an update gave it a dependency.  Its release from a hold, or its start, ends that. */
+/* And: the job was eligible when an update gave it a dependency.  The note goes at a release from a hold, and at the start. */
 #define JOB_DEPENDS_LATER BIT64(49)
 #define JOB_NOTES (JOB_HELD_LATER | JOB_STOPPED_FOR_GOOD | JOB_REMOTE | JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
 		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED | JOB_DEPENDS_LATER)

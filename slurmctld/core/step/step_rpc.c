@@ -526,7 +526,7 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 
 /* ---- completion -------------------------------------------------------- */
 
-#define LATE_ENDS_MAX 4096      /* of a job */
+#define LATE_ENDS_MAX 4096      /* ends of steps that one job keeps for its step manager */
 
 static bool step_rpc_worse(uint32_t a, uint32_t b)
 {

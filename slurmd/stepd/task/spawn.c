@@ -30,8 +30,7 @@
 #define OUTPUT_MAX (1u << 20)           /* bytes kept of a script's output */
 #define LAST_WORDS_SEC 3
 
-/* A child starts with the signals of a fresh process. */
-static void signals_reset(void)
+void signals_reset(void)
 {
 	struct {
 		unsigned long handler, flags, restorer, mask[2];
