@@ -315,7 +315,7 @@ uint32_t cores_avail(const struct requirements *r, const struct node *n, const s
 		if (cpus > r->max_cpus_node - used) {
 			uint32_t all = tasks;
 
-			if (r->cpt > 1 && !r->tpn && !r->any_gres && cpus_for_tasks(r, cpus, tpc, &all) < least)
+			if ((r->cpt > 1 || r->tps) && !r->tpn && !r->any_gres && cpus_for_tasks(r, cpus, tpc, &all) < least)
 				return 0;       /* even without the limit, whole tasks would come to less than --mincpus */
 			cpus = r->max_cpus_node - used;
 			/* beside -n, --mincpus only says which nodes will do: the job takes no more than its tasks */

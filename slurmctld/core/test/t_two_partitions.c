@@ -72,6 +72,26 @@ static void quota_is_promised(void)
 	world_end(&W);
 }
 
+/* -n1 --ntasks-per-socket=1 --mincpus=4: only a node with four sockets will do, whatever the partition allows. */
+static void quota_changes_no_node(void)
+{
+	struct job_desc_msg *d;
+
+	world_begin(&W, SITE "NodeName=two Sockets=2 CoresPerSocket=4\n"
+		"PartitionName=some Nodes=two Default=YES MaxCPUsPerNode=4\nPartitionName=all Nodes=two\n");
+	register_all(&W);
+	for (int limited = 0; limited < 2; limited++) {
+		d = desc(&W, true);
+		d->partition = limited ? "some" : "all";
+		d->num_tasks = d->ntasks_per_socket = 1;
+		d->bitflags |= JOB_NTASKS_SET;
+		d->pn_min_cpus = 4;
+		ok(!submit_and_schedule(d), "-p %s: a job is refused whose --ntasks-per-socket leaves less than --mincpus", d->partition);
+	}
+	ok(state_of(&W, put("some", NULL, 1, 30)) == JOB_RUNNING, "it holds up nobody");
+	world_end(&W);
+}
+
 /* -N3, with a CPU on each node or with whole nodes. */
 static uint32_t put_wide(const char *partition, const char *nodes, bool whole, uint32_t minutes)
 {
@@ -283,6 +303,7 @@ int main(void)
 {
 	fits_one_of_two();
 	quota_is_promised();
+	quota_changes_no_node();
 	promise_takes_idle_node();
 	promise_of_user_stays();
 	keeps_turn_in_second("n1");
