@@ -42,7 +42,8 @@ void wild_edits(struct vcluster *v, char *text, size_t size)
 		{ "license/lic", "license/lic,gres/gpu:a" },
 	};
 	const char *const *e = edits[vcluster_rnd(v, sizeof(edits) / sizeof(edits[0]))];
-	char *at = strstr(text, e[0]), *rest = at ? mem_strdup(at + strlen(e[0])) : NULL;
+	bool twice = strstr(e[1], "NodeName=a[") && strstr(text, "NodeName=a[");        /* slurm.conf may name a node only once */
+	char *at = twice ? NULL : strstr(text, e[0]), *rest = at ? mem_strdup(at + strlen(e[0])) : NULL;
 
 	if (at)
 		snprintf(at, size - (size_t)(at - text), "%s%s", e[1], rest);
