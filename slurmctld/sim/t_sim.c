@@ -41,7 +41,7 @@ int main(int argc, char **argv)
 		run(2318, steps, true);         /* the cores that victims leave cost more than a limit allows */
 		run(3030, steps, true);         /* --ntasks-per-socket and --mincpus under MaxCPUsPerNode */
 		run(3242, steps, true);         /* a reservation of whole nodes ends before one of cores begins */
-		run(3730, steps, true);         /* the same holds up a partition without backfill */
+		run(3730, steps, true);         /* as 3030, and the job holds up a partition without backfill */
 		run(3976, steps, true);         /* the edit that adds nodes is drawn twice */
 		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
 		run(62123, steps, true);        /* whole nodes, and one thread of each core */
