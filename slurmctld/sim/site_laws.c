@@ -139,7 +139,8 @@ static void check_partition(struct vcluster *v, const struct job *j)
 		uint32_t node = j->alloc->share[i].node, cpus = 0;
 
 		for (const struct job *o = v->w.c->job_first; o; o = o->next) {
-			bool resumed = o->run->suspend_time >= j->start_time;
+			/* An administrator may have resumed a job on the cores of another, which would count twice. */
+			bool resumed = o->run->suspend_time >= j->start_time || (o != j && job_is_running(o) && o->alloc->shares_cores);
 			uint32_t k = job_is_running(o) && o->part == p && !resumed ? alloc_find(o->alloc, node) : UINT32_MAX;
 
 			if (k == UINT32_MAX)

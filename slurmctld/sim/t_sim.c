@@ -35,6 +35,7 @@ int main(int argc, char **argv)
 	for (uint64_t s = first; s < first + seeds; s++)
 		run(s, steps, true);
 	if (argc == 1) {
+		run(439, steps, true);          /* a job is resumed on the cores of another, under MaxCPUsPerNode */
 		run(1184, steps, true);         /* two reservations of GPUs have the same cores */
 		run(1397, steps, true);         /* a whole node in a reservation of one of its GPUs */
 		run(2110, steps, true);         /* a requeued job is cancelled before its script has ended */
