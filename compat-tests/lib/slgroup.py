@@ -9,6 +9,8 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import slcluster
@@ -172,6 +174,23 @@ class Group:
         run(f"scontrol takeover {place}", c=self.c)
 
     # ------------------------------------------------------------ links
+
+    @contextmanager
+    def second_replaced_at(self, when: float) -> Iterator[None]:
+        """The second controller leads, makes an entry at that time and stands still.  The body runs while the first leads."""
+        pid, member = self.c.pid("slurmctld2"), self.c.pid(f"engine-{slcluster.CTLDS['slurmctld2']}")
+        time.sleep(max(0, when - .2 - time.time()))
+        os.kill(member, signal.SIGSTOP)
+        time.sleep(.6)
+        os.kill(pid, signal.SIGSTOP)
+        os.kill(member, signal.SIGCONT)
+        try:
+            same(self.wait_leader(but="slurmctld2"), "slurmctld", "the first takes the lead")
+            yield
+        finally:
+            os.kill(pid, signal.SIGCONT)
+        ok(self.wait_follower("slurmctld2"), "the old leader follows")
+        time.sleep(1)
 
     def lose(self, sender: str, receiver: str, yes: bool = True) -> None:
         """What one host sends to the other is lost without a word, or arrives again."""

@@ -11,7 +11,6 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from slcluster import CTLDS  # noqa: E402
 from slgroup import Group  # noqa: E402
 from sltest import STOCK, main, ok, popen, run, same, sbatch, shared, skip, slurp, wait_for, wait_state  # noqa: E402
 
@@ -80,14 +79,7 @@ def late_order():
     time.sleep(1)
     busy = re.search(r"LastBusyTime=(\S+)", run("scontrol show node c1", c=c).out).group(1)
     due = time.mktime(time.strptime(busy, "%Y-%m-%dT%H:%M:%S")) + 14
-    pid, member = c.pid("slurmctld2"), c.pid(f"engine-{CTLDS['slurmctld2']}")
-    time.sleep(max(0, due - .2 - time.time()))
-    os.kill(member, signal.SIGSTOP)
-    time.sleep(.5)
-    os.kill(pid, signal.SIGSTOP)
-    os.kill(member, signal.SIGCONT)
-    try:
-        same(g.wait_leader(but="slurmctld2"), "slurmctld", "the first takes the lead")
+    with g.second_replaced_at(due):
         ok(wait_for(lambda: "POWERED_DOWN" in run("scontrol show node c1", c=c).out, 60), "the node counts as powered down")
         j = sbatch("-p normal -w c1 -o none", wrap="sleep 100", c=c)
         ok(wait_for(lambda: "resume c1" in slurp(log), 30), "it is resumed for a job")
@@ -95,10 +87,6 @@ def late_order():
         c.start_node("c1", "-b")
         wait_state(j, "RUNNING", 60, c)
         before = slurp(log)
-    finally:
-        os.kill(pid, signal.SIGCONT)
-    ok(g.wait_follower("slurmctld2"), "the old leader follows")
-    time.sleep(1)
     same(slurp(log), before, "and has not switched the node off under that job")
     c.stop()
 

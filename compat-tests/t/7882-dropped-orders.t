@@ -5,14 +5,10 @@
 # once
 # takes 20
 import os
-import signal
 import sys
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from slcluster import CTLDS  # noqa: E402
 from slgroup import Group  # noqa: E402
 from sltest import STOCK, done, main, ok, popen, run, same, sbatch, shared, skip, slurp, wait_for  # noqa: E402
 
@@ -54,24 +50,6 @@ def second_leads(g: Group) -> None:
     ok(g.wait_leader(but="slurmctld") == "slurmctld2" and g.wait_answer() and g.wait_copies(), "the second leads")
 
 
-@contextmanager
-def replaced_at(g: Group, when: float) -> Iterator[None]:
-    """The body runs while the first controller leads and the second, which has made an entry at that time, still stands."""
-    pid, member = g.c.pid("slurmctld2"), g.c.pid(f"engine-{CTLDS['slurmctld2']}")
-    time.sleep(max(0, when - .2 - time.time()))
-    os.kill(member, signal.SIGSTOP)
-    time.sleep(.6)
-    os.kill(pid, signal.SIGSTOP)
-    os.kill(member, signal.SIGCONT)
-    try:
-        same(g.wait_leader(but="slurmctld2"), "slurmctld", "the first takes the lead")
-        yield
-    finally:
-        os.kill(pid, signal.SIGCONT)
-    ok(g.wait_follower("slurmctld2"), "the old leader follows")
-    time.sleep(1)
-
-
 def not_late() -> None:
     g = controllers()
     g.wait_answer()
@@ -80,7 +58,7 @@ def not_late() -> None:
     second_leads(g)
     when = time.time() + 1
     client = popen(["sh", "-c", f"while [ $(date +%s%3N) -lt {when * 1000:.0f} ]; do sleep .02; done; scontrol release {j}"], c=g.c)
-    with replaced_at(g, when):
+    with g.second_replaced_at(when):
         before = len(noted(g))
     client.communicate(timeout=60)
     same([line for line in noted(g)[before:] if line.endswith("slurmctld2")], [], "the old leader makes no call")
