@@ -55,8 +55,10 @@ static bool epilog_script(const struct step *s, char *path, char **env)
 	int fds[2], status;
 	pid_t pid;
 
-	if (pipe2(fds, O_CLOEXEC) < 0)
+	if (pipe2(fds, O_CLOEXEC) < 0) {
+		log_error("epilog %s: pipe: %m", path);
 		return false;
+	}
 	pid = fork();
 	if (pid == 0) {
 		(void)setpgid(0, 0);
@@ -80,10 +82,13 @@ static bool epilog_scripts(struct step *s, char **env)
 	bool good = true;
 
 	for (uint32_t k = 0; good && k < s->conf->epilog.count; k++) {
+		const char *pattern = site_program(&s->mem, s->conf, s->conf->epilog.v[k]);
 		glob_t g;
 
-		if (glob(site_program(&s->mem, s->conf, s->conf->epilog.v[k]), GLOB_ERR, NULL, &g))
+		if (glob(pattern, GLOB_ERR, NULL, &g)) {
+			log_error("epilog: no script is found at %s", pattern);
 			return false;
+		}
 		for (size_t i = g.gl_pathc; good && i-- > 0;)
 			good = epilog_script(s, g.gl_pathv[i], env);
 		globfree(&g);
