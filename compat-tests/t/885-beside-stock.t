@@ -4,6 +4,7 @@
 import os
 import re
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
@@ -225,6 +226,15 @@ def beside():
         same(ours, stock, line)
 
 
+def sizes_told(c, release, jid, state, what):
+    def told():
+        return sorted(run(f"sacct -nDXP -j {jid} -E now+1hour -o jobname,state,timelimit,nodelist", c=c, rel=release).out.splitlines())
+
+    want = [f"new|{state}|00:20:00|c1", "old|RESIZING|00:10:00|c[1,3]"]
+    wait_for(lambda: told() == want, 15, .3)
+    same(told(), want, what)
+
+
 def smaller():
     """A job that has become smaller is updated: that belongs to the record of its new size."""
     for release in ("22.05", STOCK_DBD):
@@ -233,14 +243,15 @@ def smaller():
             continue
         c = new_cluster(daemons="ours", conf=sldbd.ACCT, start=False, part_lines="PartitionName=all Default=YES Nodes=ALL\n")
         sldbd.accounted(c, release)
-        jid = sbatch("-N2 -w c1,c3 -t 10 -J old -o /dev/null", wrap="sleep 100", c=c)
-        wait_state(jid, "RUNNING", 30, c)
-        run(f"scontrol update jobid={jid} nodelist=c1", c=c, cwd=shared("", c))
-        check(f"scontrol update jobid={jid} timelimit=20 jobname=new", c=c)
-        told = lambda: sorted(run("sacct -anDXP -E now+1hour -o state,jobname,timelimit,nodelist", c=c, rel=release).out.split())  # noqa: E731
-        want = ["RESIZING|old|00:10:00|c[1,3]", "RUNNING|new|00:20:00|c1"]
-        wait_for(lambda: told() == want, 15, .3)
-        same(told(), want, f"each size has its own record in the service of {release}")
+        for pause in (0, 2):        # A record is found by a time, and within one second the wrong time finds it too.
+            jid = sbatch("-N2 -w c1,c3 -t 10 -J old -o /dev/null", wrap="sleep 100", c=c)
+            wait_state(jid, "RUNNING", 30, c)
+            time.sleep(pause)
+            run(f"scontrol update jobid={jid} nodelist=c1", c=c, cwd=shared("", c))
+            check(f"scontrol update jobid={jid} timelimit=20 jobname=new", c=c)
+            sizes_told(c, release, jid, "RUNNING", f"each size has its own record in the service of {release}, {pause} s apart")
+            run(f"scancel {jid}", c=c)
+            sizes_told(c, release, jid, "CANCELLED by 0", "the job's end is that of its last size")
         c.stop()
 
 

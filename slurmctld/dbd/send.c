@@ -17,19 +17,43 @@
 #define REFUSED_JOB_USEC INT64_C(900000000)     /* so long a refused record of a job or a step is offered again */
 #define IMPATIENT_USEC INT64_C(3600000000)      /* after a record has waited in vain, none waits for this long */
 
+static bool record_parse(const struct outbox_record *r, struct arena *mem, const struct wire_type **t, void **body)
+{
+	enum wire_version v;
+
+	return r->len > 2 && wire_version_find((uint16_t)(r->bytes[0] << 8 | r->bytes[1]), &v) &&
+	       !wire_dbd_parse(r->bytes + 2, r->len - 2, v, mem, t, body);
+}
+
+/* Is r the end of a job's former size, for a service that finds that record only by its own number?  Then *job names it. */
+static bool needs_number(const struct dbd_conn *k, const struct outbox_record *r, struct dbd_old_job *job)
+{
+	struct arena mem = { 0 };
+	const struct dbd_job_complete *end;
+	const struct wire_type *t;
+	void *body;
+	bool needs;
+
+	if (!dbd_numbers_jobs(k->version))
+		return false;
+	end = record_parse(r, &mem, &t, &body) && t->number == DBD_JOB_COMPLETE ? body : NULL;
+	needs = end && end->job_state & JOB_RESIZING;
+	if (needs)
+		*job = (struct dbd_old_job){ end->job_id, end->submit_time, 0 };
+	arena_fini(&mem);
+	return needs;
+}
+
 /* A record in the service's own words; false: its release has no such record, or the row is
- * damaged. */
+ * damaged.  `number` is 0 except for a record that needs_number(). */
 static bool record_pack(struct dbd *d, struct dbd_conn *k, const struct outbox_record *r,
-			bool alone, struct wire_out *o)
+			bool alone, uint64_t number, struct wire_out *o)
 {
 	struct arena mem = { 0 };
 	const struct wire_type *t;
-	enum wire_version v;
 	void *body;
-	bool good;
+	bool good = record_parse(r, &mem, &t, &body);
 
-	good = r->len > 2 && wire_version_find((uint16_t)(r->bytes[0] << 8 | r->bytes[1]), &v) &&
-		!wire_dbd_parse(r->bytes + 2, r->len - 2, v, &mem, &t, &body);
 	if (good && t->number == DBD_NODE_STATE && wire_version_in(k->version, UNTIL(23_11)) &&
 	    ((struct dbd_node_state *)body)->new_state == DBD_NODE_UPDATE) {
 		arena_fini(&mem);
@@ -37,6 +61,8 @@ static bool record_pack(struct dbd *d, struct dbd_conn *k, const struct outbox_r
 	}
 	if (good) {
 		dbd_adapt(&d->names, t->number, body, k->version, &mem);
+		if (number)
+			((struct dbd_job_complete *)body)->db_index = number;
 		good = wire_dbd_build(o, t->number, body, k->version, alone);
 	}
 	if (!good)
@@ -238,11 +264,23 @@ static enum err send_one(struct dbd *d, struct dbd_conn *k, struct err_text *why
 {
 	struct wire_out o = { 0 };
 	struct arena mem = { 0 };
+	struct dbd_old_job job = { 0 };
 	const struct wire_type *t;
+	uint32_t code;
 	void *reply;
 	enum err e;
 
-	if (!record_pack(d, k, d->sending, true, &o)) {
+	if (needs_number(k, d->sending, &job)) {
+		e = dbd_ask_number(d, k, &job, &code, why);
+		if (e || code)
+			return e ? e : record_refused(d, k, code, why);
+		if (!job.db_index) {    /* The service would end the record of the new size instead. */
+			log_error("slurmdbd has no record of the former size of job %u: its end is left out", job.job_id);
+			record_over(d);
+			return E_OK;
+		}
+	}
+	if (!record_pack(d, k, d->sending, true, job.db_index, &o)) {
 		wire_out_fini(&o);
 		record_over(d);
 		return E_OK;
@@ -268,12 +306,13 @@ static enum err send_bundle(struct dbd *d, struct dbd_conn *k, struct err_text *
 
 	for (const struct outbox_record *r = d->sending; r && l.count < DBD_BUNDLE; r = r->next) {
 		struct wire_out *o = &out[l.count];
+		struct dbd_old_job job;
 
-		if (!record_pack(d, k, r, false, o))
+		if (needs_number(k, r, &job) || !record_pack(d, k, r, false, 0, o))
 			break;
 		part[l.count++].bytes = (struct wire_mem){ .p = o->base, .len = (uint32_t)o->len };
 	}
-	if (l.count < 2) {              /* the damaged one is first by now */
+	if (l.count < 2) {              /* a record that is damaged or goes alone is first by now */
 		e = send_one(d, k, why);
 	} else {
 		e = dbd_conn_ask(k, DBD_SEND_MULT_MSG, &l, &mem, &t, &reply, why);
