@@ -7,6 +7,8 @@ import json
 import os
 import shutil
 import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from sltest import REL, VER, check, main, new_cluster, ok, run, rx, same, sbatch, shared, site_program, skip, slurp, wait_for, wait_state  # noqa: E402
@@ -36,7 +38,14 @@ class Site:
         with open(f"{bundle}/config.json", "w") as f:
             json.dump({"ociVersion": "1.0.2", "root": {"path": "rootfs"}, "annotations": {},
                        "process": {"terminal": False, "args": [site_program(f"{name}/rootfs/program", script, self.c)], "cwd": "/", "env": ["PATH=/usr/bin:/bin"]}}, f)
-        same(self.scrun(f"create --bundle {bundle} {name} </dev/null >{name}.out 2>&1").rc, 0, f"{name} is created", slurp(f"{bundle}.out"))
+        # scrun gives up a job that is granted before scrun has set itself up, so the job first waits in the queue.
+        run("scontrol update partitionname=all state=down", c=self.c)
+        with ThreadPoolExecutor() as pool:
+            created = pool.submit(self.scrun, f"create --bundle {bundle} {name} </dev/null >{name}.out 2>&1")
+            ok(wait_for(lambda: self.job_state(name) == "PENDING", 30), f"{name} waits", slurp(f"{bundle}.out"))
+            time.sleep(.5)
+            run("scontrol update partitionname=all state=up", c=self.c)
+            same(created.result().rc, 0, f"{name} is created", slurp(f"{bundle}.out"))
 
     def becomes(self, name, status):
         ok(wait_for(lambda: f'"{status}"' in self.scrun(f"state {name}").out, 30), f"{name} is {status}", self.scrun(f"state {name}"),
