@@ -1520,6 +1520,18 @@ def planned_elsewhere(stock: Seen, ours: Seen, found: Differences, key: tuple[st
                0 < int(ours[name, START]) <= int(stock[name, START]) + 120 for (name, field), nodes in ours.items())
 
 
+def behind_a_leader(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Stock ranks each component of a job by itself, ours ranks them all as their leader.  Stock has started a job between
+    the two ranks, on a node that ours keeps for the lesser component."""
+    if key[1] != "JobState" or found[key] != ("RUNNING", "PENDING"):
+        return False
+    job = key[0]
+    taken = {node for (name, field), nodes in stock.items() if field == "NodeList" and name.split("+")[0] == job.split("+")[0]
+             for node in node_names(nodes)}
+    return any(field == PLANNED and "+" in name and taken & node_names(nodes) and behind(ours, name, job) and
+               behind(ours, job, name.split("+")[0] + "+0") for (name, field), nodes in ours.items())
+
+
 def passed_for_its_time(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """A job fits its partition's MaxTime by --time-min alone.  Of stock's schedulers only backfill counts with that, so the
     other one has given what came free to a job behind it.  Which of them comes first is chance; ours keeps the order."""

@@ -259,7 +259,7 @@ class Pair:
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
                  known.overtakes(self.told(), seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
                  known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
-                 known.opened_by_backfill(seen, self.ours, found, k) or
+                 known.opened_by_backfill(seen, self.ours, found, k) or known.behind_a_leader(seen, self.ours, found, k) or
                  known.passes_an_array(self.told(), seen, self.ours, found, k) or
                  breaches.of_stock_alone(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
                  known.plans_otherwise(seen, self.ours, found, k) or known.spreads(seen, self.ours, k) or
