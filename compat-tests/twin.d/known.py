@@ -1050,6 +1050,8 @@ BETTER: tuple[Better, ...] = (
            "where the first of several partitions is closed to the user, stock wants a task for each of 4294967295 nodes"),
     Better(ANY, r"sbatch -J (\w+) .*(-G ?|--gpus=)\S*\d(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))",
            "Requested node configuration is not available|Requested nodes are busy", r"\1", "stock keeps the job to the one node that its tasks fill, though none can hold it"),
+    Better(ANY, r"sbatch -J (\w+) .*-G\d -n1 --ntasks-per-node=1 --cpus-per-gpu=", "Requested node configuration is not available", r"\1",
+           "the same: ours cannot tell a -n of one node's tasks from what srun sends without -n"),
     Better("24.11|26.05", r"create reservationname=(\w+) (?!.*partitionname=).*(corecnt|tres)=", "Requested nodes are busy",
            r"root# scontrol delete reservationname=\1",
            "stock wants all memory of a node for some of its cores, unless a partition with DefMemPerCPU is named"),

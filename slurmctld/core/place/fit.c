@@ -410,10 +410,12 @@ static enum err fit_apart(struct core *c, struct requirements *r, enum fit_view 
 
 /* With --ntasks-per-node and without -N a job gets just the nodes that its tasks fill, and waits for them.  It gets more
  * only in a reservation, or if so few can never do, as for "--gpus=6" on nodes of four: without -n each further node
- * brings further tasks. */
+ * brings further tasks.  A job that has counted its tasks gets no more nodes than tasks.  A count of one node's tasks
+ * says nothing, because srun sends that without -n, too. */
 static enum err fit_unsized(struct core *c, struct requirements *r, enum fit_view view,
 			    struct arena *mem, struct placement *out)
 {
+	uint32_t most = r->max_nodes;
 	struct requirements few;
 	enum err e;
 
@@ -423,7 +425,13 @@ static enum err fit_unsized(struct core *c, struct requirements *r, enum fit_vie
 	few.max_nodes = few.want_nodes = r->min_nodes;
 	few.one_node = r->min_nodes == 1;
 	e = fit_apart(c, &few, view, mem, out);
-	return e == E_OK || (!r->own && fit_alone(c, &few)) ? e : fit_apart(c, r, view, mem, out);
+	if (e == E_OK || (!r->own && fit_alone(c, &few)))
+		return e;
+	if (r->tasks_set && r->tasks != r->tpn && r->tasks < most)
+		r->max_nodes = r->tasks > r->min_nodes ? r->tasks : r->min_nodes;
+	e = fit_apart(c, r, view, mem, out);
+	r->max_nodes = most;
+	return e;
 }
 
 /* "--nodes=1,3,8": the largest of these that can be had. */
