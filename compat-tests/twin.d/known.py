@@ -1415,16 +1415,25 @@ def delays_nobody(stock: Seen, ours: Seen, job: str) -> bool:
     return all(here <= there + 120 for there, here in starts if there)
 
 
+def still_to_run(seen: Seen, job: str) -> int:
+    """The longest time limit, in seconds, of the suspended jobs on the nodes that are planned for this one."""
+    limits = [re.fullmatch(r"(?:(\d+)-)?(\d+):(\d+):\d+", seen[name, "TimeLimit"]) for (name, field), state in seen.items()
+              if (field, state) == ("JobState", "SUSPENDED") and node_names(seen[name, "NodeList"]) & node_names(seen.get((job, PLANNED), ""))]
+    return max((int(m[1] or 0) * 86400 + int(m[2]) * 3600 + int(m[3]) * 60 for m in limits if m), default=0)
+
+
 def delays_a_first(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """A job runs here alone, on a node that stock keeps for the first of its partition, and that one begins later here.  No row
-    excuses that."""
+    excuses that.  Stock's plan forgets that a suspended job goes on when the others on its nodes have ended, so ours may be
+    later by that job's time."""
     job, part = key[0], ours.get((key[0], "Partition"))
     if found.get((job, "JobState")) != ("PENDING", "RUNNING"):
         return False
     ahead = [name for (name, field), nodes in stock.items()
              if field == PLANNED and nodes and part in stock[name, "Partition"].split(",") and behind(stock, job, name) and behind(ours, job, name)]
     return any(node_names(stock[name, PLANNED]) & node_names(ours[job, "NodeList"]) and not any(behind(stock, name, other) for other in ahead) and
-               0 < int(stock[name, START]) < int(ours.get((name, START), "0")) - 240 for name in ahead if "+" not in name)
+               0 < int(stock[name, START]) < int(ours.get((name, START), "0")) - 240 - still_to_run(ours, name)
+               for name in ahead if "+" not in name)
 
 
 def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
