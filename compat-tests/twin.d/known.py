@@ -770,7 +770,6 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "TimeMin=", r"^job \S+ Reason$", "PartitionTimeLimit", f"BadConstraints|{WAITS}", TWO),
     Known(ANY, "--time-min", r"^job \S+ Reason$", "PartitionTimeLimit", f"{WAITS}|AssocMaxJobsLimit",
           "its least time fits the partition: stock's main scheduler does not count with that"),
-    Known(ANY, "minnodes=3 maxnodes=2", r"^job \S+ Reason$", "None", "PartitionNodeLimit", "stock's backfill takes the reason back"),
     Known(ANY, r" -a \S+%", r"^job \S+ EligibleTime$", "Unknown", TIME, "the tasks have waited for their throttle and for a limit", "CANCELLED UNPLACED"),
     Known(ANY, ANY, r"^job \S+ Reason$", "Resources|Priority", "Resources|Priority",
           "which job is the first that waits: stock's main scheduler counts neither those for kept nodes nor heterogeneous ones", "PASSED"),
@@ -1755,6 +1754,19 @@ def weighs_a_thread(typed: list[str], stock: Seen, key: tuple[str, str], values:
     return stock[key[0], "NumCPUs"][-1] in "13579" and "0" not in values and abs(int(values[0]) - int(values[1])) <= int(weights[-1]) / cpus / 2 + 1
 
 
+def fits_no_size(typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """A partition of the job has MinNodes above MaxNodes.  Stock says PartitionConfig at submission and PartitionNodeLimit
+    when its main scheduler comes to the job, and its backfill takes either back.  A job that was cancelled keeps its reason
+    when the partition changes again."""
+    if key[1] != "Reason" or values[0] not in ("None", "PartitionConfig") or values[1] != "PartitionNodeLimit":
+        return False
+    if seen.get((key[0], "JobState")) == "CANCELLED" and any(re.search("(?i)minnodes=", line) for line in typed):
+        return True
+    bounds = [[seen.get((f"partition {part}", field), "") for field in ("MinNodes", "MaxNodes")]
+              for part in seen.get((key[0], "Partition"), "").split(",")]
+    return any(least.isdigit() and most.isdigit() and int(least) > int(most) for least, most in bounds)
+
+
 def just_ended(before: Seen, seen: Seen) -> list[str]:
     """The jobs that have just ended."""
     return [name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and seen.get((name, field)) != "RUNNING"]
@@ -1960,6 +1972,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock writes the list in its own way when it has read it again"
     if counted_as_new(typed, seen, key, values):
         return "stock's two schedulers disagree on whether a job that waits for a node of its group is beyond a limit on nodes"
+    if fits_no_size(typed, seen, key, values):
+        return "MinNodes is above MaxNodes: stock's reason depends on what has looked at the job last"
     if weighs_a_thread(typed, seen, key, values):
         return "the priority of a waiting job counts the second thread of its last core or not, by what has looked at it last"
     for order in orders:
