@@ -1689,14 +1689,16 @@ def second_factor(typed: list[str], found: Differences, key: tuple[str, str]) ->
 
 def short_of_cpus(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """NumTasks= leaves a job of several CPUs a task one CPU for each, and stock never starts it.  Here it runs with all that
-    its tasks need."""
+    its tasks need, or it tells the limit of its account or QOS that forbids so much."""
     job = key[0]
-    if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING") or \
+    limited = key[1] == "Reason" and bool(re.fullmatch(r"(QOS|Assoc|Max)\w*(Cpu|CPU|Mem|Billing|Node)\w*", found[key][1]))
+    if not (limited or key[1] == "JobState" and found[key] == ("PENDING", "RUNNING")) or \
             not any(re.search(rf"jobid=\{{{job[4:]}\}} NumTasks=", line) for line in typed):
         return False
     asked, tasks, each, has = (int(value) if value.isdigit() else 0 for value in
                                (*(stock.get((job, field), "") for field in ("NumCPUs", "NumTasks", "CPUs/Task")), ours[job, "NumCPUs"]))
-    return bool(re.fullmatch(f"Resources|Licenses|{KEPT}", stock[job, "Reason"])) and 1 < asked == tasks < tasks * each <= has
+    return bool(re.fullmatch(f"Resources|Licenses|{KEPT}", stock.get((job, "Reason"), ""))) and 1 < asked == tasks < tasks * each and \
+        (limited or tasks * each <= has)
 
 
 def out_of_service(seen: Seen, part: str) -> tuple[set[str], set[str]]:
