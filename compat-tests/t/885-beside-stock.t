@@ -255,4 +255,28 @@ def smaller():
         c.stop()
 
 
-main(beside, smaller)
+def smaller_with_manager():
+    """A step manager's steps reach the accounts after their job has become smaller."""
+    if STOCK or not sldbd.available(STOCK_DBD):
+        return skip("a managed step after a change of size", "it takes our controller and a stock service")
+    c = new_cluster(daemons="ours", conf={**sldbd.ACCT, "SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain"},
+                    start=False, part_lines="PartitionName=all Default=YES Nodes=ALL\n")
+    sldbd.accounted(c, STOCK_DBD)
+    jid = sbatch("-N2 -w c1,c3 --mem=10 -o /dev/null", wrap="sleep 200", c=c, rel=STOCK_DBD)
+    wait_state(jid, "RUNNING", 30, c)
+
+    def step(options):
+        return run(f"srun --jobid={jid} -N1 -n1 {options}", c=c, rel=STOCK_DBD)
+
+    def told():
+        return run(f"sacct -nDP -j {jid} -o jobname,state,exitcode", c=c, rel=STOCK_DBD).out.splitlines()
+
+    same(step("-w c3 true").rc, 0, "a step on the second node")
+    run(f"scontrol update jobid={jid} nodelist=c1", c=c, cwd=shared("", c))
+    ok(wait_for(lambda: step("-w c3 true").rc, 30), "the step manager knows that this node has left")
+    step("-J after sh -c 'exit 3'")
+    ok(wait_for(lambda: "after|FAILED|3:0" in told(), 15, .3), "the accounts have a step that began since", told())
+    c.stop()
+
+
+main(beside, smaller, smaller_with_manager)

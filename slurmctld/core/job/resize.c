@@ -152,8 +152,10 @@ static void resize_done(struct core *c, struct job *j)
 	has = mem_strdup(job_str(j, JS_TRES_ALLOC));    /* from now on it has asked for no more */
 	job_str_set(j, JS_TRES_REQ, has);
 	free(has);
-	job_run(j)->resize_time = record_new_time(c, j);
-	record_job_resized(c, j);
+	if (!c->stepmgr) {              /* A step manager is not told the job's new record, so it keeps to the one it knows. */
+		job_run(j)->resize_time = record_new_time(c, j);
+		record_job_resized(c, j);
+	}
 	job_dirty(c, j);
 	if (c->placer)                  /* a step manager has none */
 		holders_shrunk(c->placer);
