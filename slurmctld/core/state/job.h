@@ -74,6 +74,12 @@ struct late_signal {
 /* In the state of a job that was completing at an import, and that Slurm would have requeued when clean.  Nobody is told of it. */
 #define JOB_REQUEUE_DUE JOB_REQUEUE
 
+/* One record of a job in the accounts.  A service finds it by the number, or before 24.11 by the time. */
+struct record_key {
+	uint64_t db_index;
+	int64_t submit_time;
+};
+
 /* What the accounts know a run of a job by. */
 struct run_keys {
 	uint64_t sluid, db_index;       /* sluid 0: there is no such run */
@@ -360,6 +366,7 @@ struct step {
 	bool overlap, external, whole;
 	bool recorded;                  /* its start was told to the accounting service */
 	bool saved;                     /* its own row is up to date */
+	struct record_key told;         /* the record of its job that got its start; 0 after a restart, for it is not saved */
 	uint32_t row;                   /* the number of its own row; 0: its job's row holds it */
 	struct jobacctinfo *usage;      /* sum of what its nodes reported; NULL nothing yet */
 	struct step_order *order;       /* of a waiting step of srun --async; else NULL */

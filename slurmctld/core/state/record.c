@@ -502,12 +502,35 @@ void record_job_resized(struct core *c, struct job *j)
 
 /* ---- steps ------------------------------------------------------------- */
 
-static void step_start_put(struct core *c, const struct job *j, struct dbd_step_start *m)
+/* The record of a run's first size, or of its present one. */
+static struct record_key run_record(struct run_keys run, bool first)
+{
+	return first ? (struct record_key){ run.sluid, run.submit_time } :
+		(struct record_key){ run.db_index, run.resize_time ? run.resize_time : run.submit_time };
+}
+
+/* The script and the extern step begin with their run, so they belong to its first size. */
+static struct record_key own_step_record(const struct job *j)
+{
+	const struct run_keys run = run_keys_of(j);
+
+	return run_record(run, run.resize_time && run.start_time <= run.resize_time);
+}
+
+/* A step ends in the record in which it began.  Where a restart has forgotten that one, the times tell. */
+static struct record_key step_record(const struct job *j, const struct step *s)
+{
+	const struct run_keys run = run_keys_of(j);
+
+	return s->told.submit_time ? s->told : run_record(run, s->start_time && s->start_time < run.resize_time);
+}
+
+static void step_start_put(struct core *c, const struct job *j, struct record_key key, struct dbd_step_start *m)
 {
 	m->assoc_id = j->assoc_id;
-	m->db_index = record_index(j);
-	m->job_submit_time = record_submit(j);
-	if (m->start_time && m->start_time < j->run->resize_time)
+	m->db_index = key.db_index;
+	m->job_submit_time = key.submit_time;
+	if (m->start_time && m->start_time < j->run->resize_time && key.submit_time == j->run->resize_time)
 		m->start_time = j->run->resize_time;
 	m->state = m->start_time ? JOB_RUNNING : JOB_PENDING;
 	m->step_id.job_id = j->id;
@@ -544,7 +567,8 @@ void record_step_start(struct core *c, struct job *j, struct step *s)
 	m.time_limit = s->time_limit_min;
 	m.total_tasks = s->num_tasks;
 	m.tres_alloc_str = tres_text(c, s->tres_alloc);
-	step_start_put(c, j, &m);
+	s->told = (struct record_key){ record_index(j), record_submit(j) };
+	step_start_put(c, j, s->told, &m);
 	s->recorded = true;
 	s->saved = false;
 }
@@ -568,22 +592,20 @@ static void energy_charge(struct core *c, struct job *j, const struct dbd_step_c
 		record_job_end(c, j, job_base(j), j->run->end_time);
 }
 
-static void step_end_put(struct core *c, struct job *j, struct dbd_step_complete *m,
+static void step_end_put(struct core *c, struct job *j, struct record_key key, struct dbd_step_complete *m,
 			 const struct jobacctinfo *usage)
 {
 	const struct run_keys run = run_keys_of(j);
-	/* one that began before the job's size changed is the earlier record's */
-	bool earlier = m->start_time && m->start_time < run.resize_time;
 
 	m->assoc_id = j->assoc_id;
-	m->db_index = earlier ? run.sluid : run.db_index;
+	m->db_index = key.db_index;
 	/* the last pause of a job that ends suspended counts as none */
 	m->end_time = run.paused_end > m->start_time ? run.paused_end : c->now;
 	if (usage)
 		m->jobacct = *usage;
 	/* the accounts keep the mean of what nodes have summed */
 	m->jobacct.act_cpufreq = m->jobacct.act_cpufreq == UINT32_MAX || !m->total_tasks ? 0 : m->jobacct.act_cpufreq / m->total_tasks;
-	m->job_submit_time = earlier || !run.resize_time ? run.submit_time : run.resize_time;
+	m->job_submit_time = key.submit_time;
 	m->step_id.job_id = j->id;
 	m->step_id.sluid = run.sluid;
 	record_put(c, DBD_STEP_COMPLETE, m);
@@ -608,7 +630,7 @@ void record_step_end(struct core *c, struct job *j, struct step *s)
 	m.step_id.step_het_comp = s->het_comp;
 	m.total_tasks = s->num_tasks;
 	m.req_uid = s->req_uid;
-	step_end_put(c, j, &m, s->usage);
+	step_end_put(c, j, step_record(j, s), &m, s->usage);
 }
 
 static uint8_t own_bit(uint32_t step_id)
@@ -663,7 +685,7 @@ void record_own_step_start(struct core *c, struct job *j, uint32_t step_id)
 			tres_add_gres(c, t, c->node[s->node]->gres[t].no_consume ? 0 : s->gres[t], v);
 	}
 	m.tres_alloc_str = tres_numbers(c, v, false, &c->record_mem);
-	step_start_put(c, j, &m);
+	step_start_put(c, j, own_step_record(j), &m);
 }
 
 void record_own_step_end(struct core *c, struct job *j, uint32_t step_id, uint32_t status,
@@ -684,7 +706,7 @@ void record_own_step_end(struct core *c, struct job *j, uint32_t step_id, uint32
 	m.start_time = run_keys_of(j).start_time;
 	m.step_id.step_id = step_id;
 	m.total_tasks = step_id == STEP_BATCH ? 1 : j->run->total_nodes;
-	step_end_put(c, j, &m, usage);
+	step_end_put(c, j, own_step_record(j), &m, usage);
 }
 
 static void extern_over(struct core *c, struct job *j)

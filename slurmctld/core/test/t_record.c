@@ -107,6 +107,70 @@ static void test_requeue(struct world *w)
 	   "the next one has a number of its own");
 }
 
+static void shrink_to(struct world *w, uint32_t id, const char *nodes)
+{
+	struct job_desc_msg *d = update_desc(w, id);
+
+	d->req_nodes = nodes;
+	rpc_as(w, 0, REQUEST_UPDATE_JOB, d);
+}
+
+static struct dbd_step_start step_begun(struct world *w, uint32_t id)
+{
+	struct job_step_create_request_msg *m = step_desc(w, id);
+	const struct dbd_step_start *s;
+
+	m->node_list = "c1";
+	rpc_as(w, w->uid, REQUEST_JOB_STEP_CREATE, m);
+	s = record(w, DBD_STEP_START, 0);
+	return s ? *s : (struct dbd_step_start){ 0 };
+}
+
+static bool ends_where_it_began(const struct world *w, const struct dbd_step_start *s)
+{
+	const struct dbd_step_complete *e = record(w, DBD_STEP_COMPLETE, 0);
+
+	return e && e->step_id.step_id == s->step_id.step_id && e->db_index == s->db_index &&
+	       e->job_submit_time == s->job_submit_time;
+}
+
+/* Slurm's service looks for a step only in the record of the job that its end names. */
+static void test_steps_of_sizes(uint32_t sizes, int64_t queued_sec, int64_t gap_sec)
+{
+	struct dbd_step_start batch, begun[3];
+	struct step_complete_msg done;
+	struct job_desc_msg *d;
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, conf_text);
+	register_all(&w);
+	d = desc(&w, true);
+	d->min_nodes = d->min_cpus = d->num_tasks = 3;
+	d->cpus_per_task = 3;
+	id = submit(&w, d);
+	w.now += queued_sec;
+	sched(&w);
+	batch = *(const struct dbd_step_start *)record(&w, DBD_STEP_START, 1);
+	for (uint32_t i = 0; i < sizes; i++) {
+		if (i)
+			shrink_to(&w, id, i == 1 ? "c[1-2]" : "c1");
+		begun[i] = step_begun(&w, id);
+		w.now += gap_sec;
+	}
+	ok(begun[sizes - 1].db_index != begun[sizes - 2].db_index, "a step begins in the record of its job's present size");
+	wire_init(&step_complete_msg_desc, &done);
+	done.step_id.job_id = id;
+	for (uint32_t i = 0; i < sizes; i++) {
+		done.step_id.step_id = i;
+		rpc_as(&w, 0, REQUEST_STEP_COMPLETE, &done);
+		ok(ends_where_it_began(&w, &begun[i]), "step %u ends in the record in which it began, %d s apart", i, (int)gap_sec);
+	}
+	batch_complete(&w, id, 0);
+	ok(ends_where_it_began(&w, &batch), "so does the script");
+	world_end(&w);
+}
+
 static void test_cancel_after_restart(void)
 {
 	const struct dbd_job_start *s;
@@ -312,6 +376,10 @@ int main(void)
 	register_all(&w);
 	test_node_fail(&w);
 	world_end(&w);
+	test_steps_of_sizes(2, 0, 0);
+	test_steps_of_sizes(2, 5, 0);
+	test_steps_of_sizes(3, 5, 0);
+	test_steps_of_sizes(3, 5, 5);
 	test_cancel_after_restart();
 	test_later_dependency();
 	arena_fini(&mem);
