@@ -9,7 +9,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
 from slmove import Site, WAIT  # noqa: E402
 from sltest import (OURS, REL, check, done, job, new_cluster, ok, popen, run, same, sbatch,  # noqa: E402
-                    wait_end, wait_for, wait_state)
+                    slurp, wait_end, wait_for, wait_state)
 
 # own
 # takes 95
@@ -38,6 +38,9 @@ args = sbatch(["-J", "args", "-o", "/dev/null", "-p", "normal", "-t", "60", "-H"
               c=c, user="alice")
 srun = popen("srun -J srun -t 60 -p normal --mem=50 -w c1 bash -c '" + WAIT % {"dir": s.dir, "gate": "gate"} +
              "; echo end of srun'", c=c, user="alice")
+ended = {sbatch(f"-p quantum -o /dev/null {o}", wrap=f"echo ran >> {s.dir}/{name}", c=c, user="alice"): name
+         for o, name in (("", "ended-job"), ("--array=0", "ended-task"))}
+ok(all(wait_end(j, 30, c=c) == "COMPLETED" for j in ended), "two jobs have ended")
 runs = (two, code, gone, gres, het)
 ok(all(wait_state(j, "RUNNING", 30, c=c) == "RUNNING" for j in runs), "jobs run", run("squeue", c=c))
 wait_for(lambda: len(s.steps()) >= 3, 10)
@@ -62,6 +65,11 @@ same(wait_end(gone, 60, c=c), "FAILED", "a job that ended meanwhile")
 same(job(gone, c).get("ExitCode"), "4:0", "has its own exit code")
 s.changing = {gone, "c2"}
 s.compare(before, "are as they were")
+for j, name in ended.items():
+    check(f"scontrol requeue {j}", c=c)
+    run(f"scontrol update jobid={j} starttime=now", c=c)
+    ok(wait_for(lambda: slurp(f"{s.dir}/{name}") == "ran\nran\n", 30), f"{name} runs again when it is requeued after the move")
+    wait_end(j, 30, c=c)
 
 new = s.submit("new", "-p normal --mem=50 -w c2", STEP, code="5")
 wait_state(new, "RUNNING", c=c)

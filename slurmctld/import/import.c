@@ -126,17 +126,18 @@ static enum err effects_write(struct store *st, struct effects *eff, struct err_
 	return e;
 }
 
-/* One record of an array has the script of all: the first that still needs it. */
+/* A job that has ended can be requeued, so it keeps its script.  One record of an array has the script of all: the first
+ * that has not ended, or else the first. */
 static bool brings_script(const struct core *c, const struct job *j)
 {
-	if (!j->batch || het_is_part(j) || job_is_finished(j))
+	if (!j->batch || het_is_part(j))
 		return false;
 	if (!j->array_job_id)
 		return true;
 	for (struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t))
 		if (!job_is_finished(t))
 			return t == j;
-	return false;
+	return job_array_first(c, j->array_job_id) == j;
 }
 
 static enum err job_write(struct import *im, struct store *st, const struct job *j,
@@ -154,7 +155,7 @@ static enum err job_write(struct import *im, struct store *st, const struct job 
 	if (!e)
 		e = store_effect(st, &put, why);
 	else if (!job_is_pending(j))
-		e = E_OK;               /* it has it already; it cannot run again, though */
+		e = E_OK;               /* it has it already, or has ended; it cannot run again, though */
 	effects_reset(eff);
 	return e;
 }
