@@ -14,7 +14,7 @@ import sldbd  # noqa: E402
 ACCT = {"AccountingStorageType": "accounting_storage/slurmdbd",
         "AccountingStorageHost": ADDR["a"],
         "AccountingStoragePass": "socket={dir}/munge/sock", "MpiDefault": "none",
-        "JobAcctGatherType": "jobacct_gather/linux", "JobRequeue": "1",
+        "JobAcctGatherType": "jobacct_gather/linux", "JobRequeue": "1", "ScronParameters": "enable",
         "AccountingStoreFlags": "job_script,job_env"}
 FIELDS = "jobid,jobname,state,exitcode"
 c = dbd = None
@@ -128,6 +128,17 @@ def stored():
     cancel_all(c)
 
 
+def stored_of_crontab():
+    if VER < (23, 2):
+        return skip("scripts of a crontab", "Debian's 22.05 has no scrontab")
+    check("scrontab -", c=c, user="alice", out=None, input="".join(f"#SCRON -J {n}\n0 3 1 1 * true of-{n}\n" for n in ("early", "late")))
+    for name in ("early", "late"):
+        jid = run(f"squeue -h -n {name} -o %A", c=c).out.strip()
+        ok(wait_for(lambda: f"true of-{name}" in run(f"sacct -B -j {jid}", c=c).out, 30, .3), f"the script of the crontab's entry {name}")
+    ok(wait_for(lambda: "SLURM_" in run(f"sacct --env-vars -j {jid}", c=c).out, 30, .3), "and its environment")
+    check("scrontab -r", c=c, user="alice")
+
+
 def nodes():
     run("scontrol update nodename=c4 state=down reason=broken", c=c)
     look = "sacctmgr -n -P list event nodes=c4 format=state,reason,end"
@@ -163,4 +174,4 @@ def away():
     same(run("sacct -n -a -X -s running -S now-1hour -o jobid", c=c).out, "", "none runs for ever")
 
 
-main(start, batch, interactive, orders, arrays, components, stored, nodes, away)
+main(start, batch, interactive, orders, arrays, components, stored, stored_of_crontab, nodes, away)

@@ -161,23 +161,35 @@ static const struct job_desc_msg *batch_desc(const struct request *r)
 	return r->frame.header.type == REQUEST_SUBMIT_BATCH_JOB ? r->body : NULL;
 }
 
+static struct script_hashes hashes_of(const struct job_desc_msg *d, uint32_t store, struct arena *mem)
+{
+	struct script_hashes h = { 0 };
+	struct strbuf env = { 0 };
+
+	if (store & CONF_FLAG_STORE_SCRIPT && d->script)
+		h.script = hash_text(d->script, strlen(d->script), mem);
+	if (!(store & CONF_FLAG_STORE_ENV) || !d->environment_count)
+		return h;
+	for (uint32_t i = 0; i < d->environment_count; i++)
+		strbuf_printf(&env, "%s\n", d->environment[i] ? d->environment[i] : "");
+	h.env = hash_text(env.s, env.len, mem);
+	strbuf_fini(&env);
+	return h;
+}
+
 /* AccountingStoreFlags=job_script,job_env: equal ones are stored once, and found by their hash. */
 static void hash_script(const struct ctld *c, struct request *r, struct core_event *ev)
 {
-	uint32_t store = c->conf->accountingstoreflags;
-	const struct job_desc_msg *d = batch_desc(r);
-	struct strbuf env = { 0 };
+	const struct crontab_update_request_msg *tab = r->frame.header.type == REQUEST_UPDATE_CRONTAB ? r->body : NULL;
+	const struct job_desc_msg *d = tab ? tab->jobs.tmp_msg : batch_desc(r);
+	uint32_t count = !tab ? 1 : tab->crontab ? tab->jobs.cnt : 0;
+	struct script_hashes *hashes;
 
-	if (!d || !c->dbd)
+	if (!d || !count || !c->dbd)
 		return;
-	if (store & CONF_FLAG_STORE_SCRIPT && d->script)
-		ev->script_hash = hash_text(d->script, strlen(d->script), &r->mem);
-	if (!(store & CONF_FLAG_STORE_ENV) || !d->environment_count)
-		return;
-	for (uint32_t i = 0; i < d->environment_count; i++)
-		strbuf_printf(&env, "%s\n", d->environment[i] ? d->environment[i] : "");
-	ev->env_hash = hash_text(env.s, env.len, &r->mem);
-	strbuf_fini(&env);
+	ev->hashes = hashes = arena_alloc(&r->mem, count * sizeof(*hashes));
+	for (uint32_t i = 0; i < count; i++)
+		hashes[i] = hashes_of(&d[i], c->conf->accountingstoreflags, &r->mem);
 }
 
 /* Who changes the label of a job may be another than its owner.  Rare: it may take its time. */

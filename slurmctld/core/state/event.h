@@ -68,6 +68,11 @@ struct event_name {
 	uint32_t uid_count;
 };
 
+/* By these the accounting service stores a script and its environment.  NULL: it does not store that. */
+struct script_hashes {
+	const char *script, *env;
+};
+
 struct core_event {
 	enum event_kind kind;
 	int64_t now;                    /* wall clock, seconds */
@@ -81,7 +86,7 @@ struct core_event {
 	struct caller caller;
 	uint16_t type;                  /* enum msg_type */
 	const void *body;               /* the message's structure, borrowed */
-	const char *script_hash, *env_hash;     /* of a script to be stored by the accounting service */
+	const struct script_hashes *hashes;     /* of the request's script, or of each entry of its crontab; NULL: none */
 	const struct event_name *names; /* of reservation requests: users, groups */
 	uint32_t name_count;
 	/* EV_NODE_RESULT: the message that was sent, the node's answer */

@@ -163,11 +163,13 @@ static enum err crontab_update(struct core *c, const struct core_event *ev,
 	if (q->crontab && strlen(q->crontab) > CRONTAB_LONGEST)
 		return E_PATHNAME_TOO_LONG;
 	for (uint32_t i = 0; i < n; i++) {
+		struct core_event one = *ev;
 		enum err rc;
 
 		d[i] = q->jobs.tmp_msg[i];
+		one.hashes = ev->hashes ? &ev->hashes[i] : NULL;
 		assoc_fellows_set(c, &checked);
-		rc = entry_build(c, ev, q, &d[i], &made[i], &why);
+		rc = entry_build(c, &one, q, &d[i], &made[i], &why);
 		assoc_fellows_set(c, NULL);
 		if (rc == E_OK && (rc = submit_room(c, ev, i + 1)) != E_OK)
 			job_free(made[i]);

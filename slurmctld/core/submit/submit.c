@@ -732,8 +732,10 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 		goto out;
 	j = job_new();
 	copy_strings(c, j, &t);
-	job_str_set(j, JS_SCRIPT_HASH, ev->script_hash);
-	job_str_set(j, JS_ENV_HASH, ev->env_hash);
+	if (ev->hashes) {
+		job_str_set(j, JS_SCRIPT_HASH, ev->hashes->script);
+		job_str_set(j, JS_ENV_HASH, ev->hashes->env);
+	}
 	j->uid = t.uid;
 	submit_mail_user(c, j, ev);
 	if (t.uid == ev->caller.uid)
