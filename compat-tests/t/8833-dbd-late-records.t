@@ -15,6 +15,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slclock  # noqa: E402
 import sldbd  # noqa: E402
+import slmove  # noqa: E402
 from sltest import REL, STOCK, check, main, new_cluster, ok, run, same, sbatch, skip, wait_for, wait_state  # noqa: E402
 
 
@@ -246,4 +247,33 @@ def upgraded():
     c.stop()
 
 
-main(comes_again, told_twice, nodes_missed, came_and_went, nodes_wanted_in_vain, hours_counted_again, answer_lost, upgraded)
+def smaller_before_move():
+    """A job becomes smaller under a stock controller while its service is away, and ours takes over the unsent records."""
+    old = "22.05"
+    if STOCK or not sldbd.available(old):
+        return skip("records that a stock controller has left", "it takes our controller and a stock service")
+    c = new_cluster(old, start=False, part_lines="PartitionName=all Default=YES Nodes=ALL\n", conf=sldbd.ACCT)
+    c.install()
+    dbd = sldbd.accounted(c, old)
+    jid = sbatch("-N2 -w c1,c3 -o /dev/null", wrap="sleep 200", c=c, rel=old)
+
+    def told():
+        return sorted(run(f"sacct -nDXP -j {jid} -E now+1hour -o state,nodelist", c=c, rel=old).out.split())
+    ok(wait_for(lambda: told() == ["RUNNING|c[1,3]"], 60, .3), "the service knows that the job runs")
+    c.kill("slurmdbd")
+    time.sleep(1)       # the new size has another time than the submission
+    run(f"scontrol update jobid={jid} nodelist=c1", c=c, rel=old, cwd=c.path("shared"))
+    moving = slmove.Site(c)
+    moving.stop()
+    moving.move_in()
+    dbd.start_dbd()
+    dbd.wait()
+    moving.start()
+    want = ["RESIZING|c[1,3]", "RUNNING|c1"]
+    wait_for(lambda: told() == want, 20, .3)
+    same(told(), want, "the record of its former size has an end")
+    c.stop()
+
+
+main(comes_again, told_twice, nodes_missed, came_and_went, nodes_wanted_in_vain, hours_counted_again, answer_lost, upgraded,
+     smaller_before_move)

@@ -54,6 +54,25 @@ static enum err ask_jobs(struct dbd *d, struct dbd_conn *k, uint32_t job_id, str
 	return e;
 }
 
+/* The end of a size that a stock controller has left unsent names only the time of the new size.  It is meant for the
+ * job's last record before that time, unless that has its end. */
+static uint64_t number_among(const struct dbd_job_list *l, const struct dbd_old_job *job)
+{
+	const struct slurmdb_job_rec *last = NULL;
+
+	for (uint32_t i = 0; i < l->count && l->count != NO_VAL; i++) {
+		const struct slurmdb_job_rec *r = &l->list[i];
+
+		if (r->jobid != job->job_id || r->submit > job->submit)
+			continue;
+		if (r->submit == job->submit)
+			return r->db_index;
+		if (!last || r->submit > last->submit)
+			last = r;
+	}
+	return last && !last->end ? last->db_index : 0;
+}
+
 enum err dbd_ask_number(struct dbd *d, struct dbd_conn *k, struct dbd_old_job *job, uint32_t *code, struct err_text *why)
 {
 	struct arena mem = { 0 };
@@ -64,11 +83,7 @@ enum err dbd_ask_number(struct dbd *d, struct dbd_conn *k, struct dbd_old_job *j
 	job->db_index = 0;
 	*code = 0;
 	if (!e && t->number == DBD_GOT_JOBS) {
-		const struct dbd_job_list *l = reply;
-
-		for (uint32_t i = 0; i < l->count && l->count != NO_VAL; i++)
-			if (l->list[i].jobid == job->job_id && l->list[i].submit == job->submit)
-				job->db_index = l->list[i].db_index;
+		job->db_index = number_among(reply, job);
 	} else if (!e) {
 		*code = t->number == DBD_RC ? ((const struct slurm_persist_rc_msg *)reply)->rc : (uint32_t)E_UNEXPECTED_MSG_ERROR;
 	}
