@@ -255,6 +255,28 @@ def smaller():
         c.stop()
 
 
+def many_fail_together():
+    """A job outlives five nodes that fail in one second: its last record does not begin five seconds later."""
+    for service in ("ours", "22.05", STOCK_DBD):
+        if STOCK or not sldbd.available(service):
+            skip("nodes that fail together", "it takes our controller and that service")
+            continue
+        c = new_cluster(daemons="ours", conf=sldbd.ACCT, start=False, part_lines="PartitionName=all Default=YES Nodes=ALL\n")
+        sldbd.accounted(c, service, nodes=("c1", "c2", "c3", "c4", "q1", "q2"))
+        jid = sbatch("-N6 --no-kill --mem=10 -o /dev/null", wrap="sleep 100", c=c)
+        wait_state(jid, "RUNNING", 30, c)
+        check("scontrol update nodename=c[2-4],q[1-2] state=down reason=switch", c=c)
+        failed = time.time()
+
+        def last():
+            return run(f"sacct -nXP -j {jid} -s running -S now-1hour -E now+1hour -o state,nodelist,allocnodes,start", c=c,
+                       rel="22.05" if service == "22.05" else STOCK_DBD, env={"SLURM_TIME_FORMAT": "%s"}).out.split("RUNNING|")[-1].split("|")
+
+        ok(wait_for(lambda: last()[:2] == ["c1", "1"], 15, .3), f"the last record in the service {service} has the node that is left", last())
+        ok(int(last()[2]) <= failed + 1, "and begins within a second of the failure", last(), failed)
+        c.stop()
+
+
 def smaller_with_manager():
     """A step manager's steps reach the accounts after their job has become smaller."""
     if STOCK or not sldbd.available(STOCK_DBD):
@@ -279,4 +301,4 @@ def smaller_with_manager():
     c.stop()
 
 
-main(beside, smaller, smaller_with_manager)
+main(beside, smaller, many_fail_together, smaller_with_manager)

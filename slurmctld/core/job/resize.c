@@ -144,7 +144,7 @@ void job_shrink_again(struct core *c, const struct job *j, const struct node *n,
 	(void)manager_pass(c, j, SRUN_NODE_FAIL, m, out);
 }
 
-static void resize_done(struct core *c, struct job *j)
+static void resize_done(struct core *c, struct job *j, bool new_record)
 {
 	char *has;
 
@@ -152,10 +152,12 @@ static void resize_done(struct core *c, struct job *j)
 	has = mem_strdup(job_str(j, JS_TRES_ALLOC));    /* from now on it has asked for no more */
 	job_str_set(j, JS_TRES_REQ, has);
 	free(has);
-	if (!c->stepmgr) {              /* A step manager is not told the job's new record, so it keeps to the one it knows. */
+	/* A step manager is not told the job's new record, so it keeps to the one it knows. */
+	if (new_record && !c->stepmgr) {
 		job_run(j)->resize_time = record_new_time(c, j);
 		record_job_resized(c, j);
 	}
+	j->updated |= !new_record;
 	job_dirty(c, j);
 	if (c->placer)                  /* a step manager has none */
 		holders_shrunk(c->placer);
@@ -171,13 +173,16 @@ void job_shrink_memory(struct core *c, struct job *j, uint64_t mb, struct effect
 	if (j->rare->asked_cpus)        /* also for its next run */
 		job_rare(j)->asked_mem = j->pn_min_memory;
 	job_str_set(j, JS_MEM_PER_TRES, NULL);
-	resize_done(c, j);
+	resize_done(c, j, true);
 }
 
 void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool failed,
 		struct effects *out)
 {
 	struct bitset *cut = bitset_dup(gone), *cores;
+	/* Each record needs a second of its own.  One that has not begun yet takes the new size, so that many nodes which
+	 * fail together do not push the job's time into the future. */
+	bool new_record = !failed || j->run->resize_time <= c->now;
 	char *nodes;
 
 	bitset_and(cut, j->alloc->nodes);
@@ -185,9 +190,10 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 		bitset_free(cut);
 		return;
 	}
-	if (!c->stepmgr)
+	if (new_record && !c->stepmgr)
 		jobcomp_note(c, j, JOB_RESIZING, out);
-	record_job_resizing(c, j);
+	if (new_record)
+		record_job_resizing(c, j);
 	steps_leave(c, j, cut, failed, out);
 	/* a step manager speaks of steps only */
 	if (!c->stepmgr)
@@ -208,7 +214,7 @@ void job_shrink(struct core *c, struct job *j, const struct bitset *gone, bool f
 	job_str_set(j, JS_NODES, nodes);
 	free(nodes);
 	c->license_turn++;              /* those that go by nodes */
-	resize_done(c, j);
+	resize_done(c, j, new_record);
 	/* the nodes given up may have been the last whose prolog was awaited */
 	if (j->alloc->prolog && bitset_next(j->alloc->prolog, 0) == UINT32_MAX)
 		job_prolog_done(c, j, out);
