@@ -1,0 +1,59 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Steps that begin after their job has become smaller, in our accounting service and in a stock one."""
+# own
+# once
+# takes 50
+import os
+import signal
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import sldbd  # noqa: E402
+from sltest import DAEMONS, main, new_cluster, run, same, sbatch, shared, skip, slurp, wait_for  # noqa: E402
+
+CLIENT = "26.05"
+
+
+def running(service, **conf):
+    """A cluster with that service, and a job on its three nodes."""
+    c = new_cluster(start=False, conf={**sldbd.ACCT, **conf})
+    sldbd.accounted(c, service, nodes=["c1", "c2", "c3"])
+    j = sbatch("-p normal -w c[1-3] -o none", wrap="echo >began; sleep 200", c=c, rel=CLIENT)
+    slurp(shared("began", c), 30)
+    time.sleep(1.1)             # records are told apart by their seconds
+    return c, j
+
+
+def is_there(service):
+    if DAEMONS == "ours" and sldbd.available(service):
+        return True
+    skip(f"steps of a smaller job in the service of {service}", "it takes our daemons and that service")
+    return False
+
+
+def told(c, service, options, want, why):
+    def got():
+        return run(f"sacct -anDP {options}", c=c, rel=CLIENT if service == "ours" else service).out.splitlines()
+    wait_for(lambda: got() == want, 15, .3)
+    same(got(), want, f"{why}: {service}")
+
+
+def manager_hears_late():
+    for service in filter(is_there, ("ours", "24.11")):
+        c, j = running(service, SlurmctldParameters="enable_stepmgr", PrologFlags="Contain")
+        os.kill(c.pid("c1"), signal.SIGSTOP)
+        try:
+            run(f"scontrol update jobid={j} nodelist=c1", c=c, rel=CLIENT, cwd=shared("", c))
+            time.sleep(1.1)
+        finally:
+            os.kill(c.pid("c1"), signal.SIGCONT)
+        time.sleep(2)
+        run(f"srun --jobid={j} --overlap -N1 sh -c 'exit 4'", c=c, rel=CLIENT)
+        told(c, service, f"-j {j}.0 -o state,exitcode", ["FAILED|4:0"], "a step manager's step is in the accounts")
+        told(c, service, f"-X -j {j} -o state,nnodes", ["RESIZING|3", "RUNNING|1"], "and its job has a record for each size")
+        c.stop()
+
+
+main(manager_hears_late)
