@@ -11,7 +11,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
-from sltest import DAEMONS, main, new_cluster, run, same, sbatch, shared, skip, slurp, wait_for  # noqa: E402
+from sltest import DAEMONS, main, new_cluster, popen, run, same, sbatch, shared, skip, slurp, wait_for  # noqa: E402
 
 CLIENT = "26.05"
 
@@ -56,4 +56,21 @@ def manager_hears_late():
         c.stop()
 
 
-main(manager_hears_late)
+def between_sizes():
+    for service in filter(is_there, ("ours", "26.05")):
+        c, j = running(service)
+        run(f"scontrol update jobid={j} nodelist=c1,c2", c=c, rel=CLIENT, cwd=shared("", c))
+        time.sleep(1.1)
+        run(f"srun --jobid={j} --overlap -N1 -w c1 sh -c 'exit 4'", c=c, rel=CLIENT)
+        told(c, service, f"-j {j}.0 -o state,exitcode", ["FAILED|4:0"], "a step that began after a change of size has its end")
+        step = popen(f"srun --jobid={j} --overlap -N1 -w c1 sh -c 'echo up; until [ -e go ]; do sleep .1; done; exit 5'", c=c, rel=CLIENT)
+        step.stdout.readline()
+        time.sleep(1.1)
+        run(f"scontrol update jobid={j} nodelist=c1", c=c, rel=CLIENT, cwd=shared("", c))
+        open(shared("go", c), "w").close()
+        step.communicate(timeout=60)
+        told(c, service, f"-j {j}.1 -o state,exitcode", ["FAILED|5:0"], "and so has one that ran over the next change")
+        c.stop()
+
+
+main(manager_hears_late, between_sizes)

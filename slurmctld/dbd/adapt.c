@@ -257,6 +257,8 @@ void dbd_adapt(const struct dbd_names *n, uint16_t type, void *body, enum wire_v
 	case DBD_STEP_COMPLETE:
 		sc->job_tres_alloc_str = dbd_adapt_tres(n, sc->job_tres_alloc_str, mem);
 		sc->db_index = job_index(n, v, sc->db_index, sc->step_id.job_id, sc->job_submit_time);
+		/* Slurm's service takes this sluid for the number of the record, though only a job's first record has it. */
+		sc->step_id.sluid = sc->db_index;
 		adapt_usage(n, &sc->jobacct);
 		break;
 	case DBD_JOB_SUSPEND:
