@@ -3,9 +3,11 @@
 """A running job gives up nodes: on request, and because one failed."""
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)),
                                 "..", "lib"))
+import sldbd  # noqa: E402
 from sltest import *  # noqa: E402,F403
 
 
@@ -116,7 +118,27 @@ def no_kill():
     ok(wait_end(j, 20, c=c), "cancelled")
 
 
+def logged_runs():
+    """A job becomes smaller and is requeued, with accounts and without."""
+    if STOCK:
+        return skip("the times of a smaller job's runs", "stock begins a record of a size at its end")
+    for accounts in sldbd.ACCT, {}:
+        c = new_cluster(start=False, conf={**accounts, "JobCompType": "jobcomp/filetxt", "JobCompLoc": "{dir}/log/ended",
+                                           "SchedulerParameters": QUICK["SchedulerParameters"] + ",requeue_delay=1"})
+        sldbd.accounted(c, "ours", nodes=["c1", "c2"]) if accounts else c.start(nodes=["c1", "c2"])
+        j = sbatch("-p normal -N2 -o none", wrap='[ "$SLURM_RESTART_COUNT" ] || { echo >began; sleep 300; }', c=c)
+        slurp(shared("began", c), 20)
+        for order in f"update jobid={j} numnodes=1", f"requeue {j}":
+            time.sleep(1.1)
+            run(f"scontrol {order}", c=c, cwd=shared("", c))
+        wait_for(lambda: "COMPLETED" in slurp(c.path("log", "ended")), 40)
+        large, small, again = map(fields, slurp(c.path("log", "ended")).splitlines())
+        same(small["StartTime"], large["EndTime"], "jobcomp: the record of a smaller size begins where the last has ended")
+        same(again["StartTime"], job(j, c)["StartTime"], "and that of the next run at its start")
+        c.stop()
+
+
 if not INNER:
     print("1..0 # SKIP the jobs here have no srun that the controller understands")
     sys.exit(0)
-main(shrink, first_node_lost, no_kill)
+main(shrink, first_node_lost, no_kill, logged_runs)

@@ -512,6 +512,13 @@ int64_t job_requeue_delay(const struct core *c)
 	return conf_cred_expire_sec(c->conf) + 1;
 }
 
+/* The next run has no times yet, and no record of a smaller size. */
+static void run_times_forget(struct job *j)
+{
+	j->start_time = job_run(j)->end_time = job_run(j)->preempt_time = job_run(j)->resize_time = 0;
+	job_run(j)->db_index = 0;
+}
+
 void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
 		 struct effects *out)
 {
@@ -574,7 +581,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	job_run(j)->out_of_memory = false;
 	job_run(j)->used_mem_mb = 0;
 	job_run(j)->used_cpu_ms = 0;
-	j->start_time = job_run(j)->end_time = job_run(j)->preempt_time = 0;
+	run_times_forget(j);
 	job_run(j)->suspend_time = job_run(j)->tot_sus_sec = job_run(j)->pre_sus_sec = 0;
 	j->submit_time = submit_time;
 	job_rare(j)->begin_time = begin_again(c, j, j->bitflags & EXPEDITED_REQUEUE ? 0 : delay_sec);
@@ -612,7 +619,7 @@ void job_requeue_imported(struct core *c, struct job *j)
 	j->state &= ~JOB_REQUEUE_DUE;
 	j->submit_time = submit_time;
 	j->sluid = job_next_sluid(c);
-	j->start_time = job_run(j)->end_time = job_run(j)->preempt_time = 0;
+	run_times_forget(j);
 	job_run(j)->next_step_id = 0;
 	job_rare(j)->begin_time = begin_again(c, j, job_requeue_delay(c));
 	j->eligible_time = j->accrue_time = j->rare->begin_time;

@@ -428,8 +428,6 @@ void record_back(struct core *c, struct job *j)
 	if (!job_is_finished(j))
 		record_job_end(c, j, record_state_back(j), j->run->end_time);
 	j->record_hash = 0;             /* the service does not know the next life yet */
-	job_run(j)->db_index = 0;
-	job_run(j)->resize_time = 0;
 }
 
 const char *record_started_by(const struct job *j)
