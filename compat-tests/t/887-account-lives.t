@@ -120,6 +120,19 @@ def resized_in_a_pause():
     ok(len(pauses) == 2 and all("00:00:02" <= p < "00:01:00" for p in pauses), "and each has its part of the pause", pauses)
 
 
+def held_after_a_requeue():
+    k = new_cluster(nodes=["c1"], conf={"AuthInfo": "socket={dir}/munge/sock,cred_expire=5"})
+    j = sbatch("-p normal -w c1 -o /dev/null", wrap="sleep 100", c=k)
+    wait_state(j, "RUNNING", 30, k)
+    run(f"scontrol requeuehold {j}", c=k)
+    time.sleep(9)               # the delay of a requeue is over
+    released = time.strftime("%Y-%m-%dT%H:%M:%S")
+    run(f"scontrol release {j}", c=k)
+    wait_state(j, "RUNNING", 30, k)
+    ok(released <= job(j, k)["EligibleTime"] < "9", "a job that was requeued and held is eligible from its release", released, job(j, k))
+    k.stop()
+
+
 def cancelled():
     j = submit("", "srun sleep 100\n")
     runs(j, 0)
@@ -159,4 +172,4 @@ def asked():
         check("sacctmgr ping", c=c, out=rx(" is UP"))
 
 
-main(start, resized, resized_twice, requeued, requeued_in_a_pause, resized_in_a_pause, cancelled, remembered, asked)
+main(start, resized, resized_twice, requeued, requeued_in_a_pause, resized_in_a_pause, held_after_a_requeue, cancelled, remembered, asked)

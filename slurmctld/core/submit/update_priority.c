@@ -25,6 +25,8 @@ static void update_release(struct core *c, struct job *j)
 {
 	if (!j->priority && j->run->exit_code && job_is_pending(j) && !job_is_completing(j))
 		job_run(j)->exit_code = 0;      /* the last run's code is shown only while the job is held */
+	if (!j->priority && job_is_pending(j) && j->eligible_time < c->now)
+		j->eligible_time = 0;           /* a requeue or the controller has held it: that was no time in the queue */
 	if (!j->priority)
 		j->bitflags &= ~JOB_DEPENDS_LATER;
 	j->direct_prio = false;
