@@ -35,6 +35,7 @@ def stopped_job(c: Any) -> tuple[str, int]:
     """A job, and its slurmstepd, which is stopped."""
     jid = sbatch("-p normal -w c1 -o none", c=c, user="alice", wrap="exec sleep 900")
     wait_state(jid, "RUNNING", 30, c)
+    wait_for(lambda: processes("sleep 900", c), 30)     # slurmstepd has its name before it has a socket or a task
     stepd = wait_for(lambda: processes(rf"slurmstepd: \[{jid}\.batch\]", c), 30)[0]
     os.kill(stepd, signal.SIGSTOP)
     return jid, stepd
