@@ -1353,6 +1353,8 @@ PARTED: tuple[Known, ...] = (
           "when stock starts anew it forgets the state of a node that does not answer"),
     Known(ANY, "state=down", r"^node \S+ State$", "IDLE|MIXED|ALLOCATED", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
     Known(ANY, r"\.fail", r"^node \S+ Reason$", "", "Epilog error.*", "stock overlooks that an Epilog has failed when the node was set down meanwhile"),
+    Known(ANY, ANY, r"^node \S+ State$", r"(MIXED|ALLOCATED)\+REBOOT_ISSUED", r"DOWN\+REBOOT_ISSUED",
+          "when stock starts anew it gives jobs a node that is rebooting with nextstate=resume"),
     Known(ANY, r"duration\+=", r"^reservation \S+ Duration$", r"00:\d9:00", r"365-\S+", "stock adds to its number for infinite, which runs over"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
