@@ -1355,6 +1355,8 @@ PARTED: tuple[Known, ...] = (
     Known(ANY, r"\.fail", r"^node \S+ Reason$", "", "Epilog error.*", "stock overlooks that an Epilog has failed when the node was set down meanwhile"),
     Known(ANY, ANY, r"^node \S+ State$", r"(MIXED|ALLOCATED)\+REBOOT_ISSUED", r"DOWN\+REBOOT_ISSUED",
           "when stock starts anew it gives jobs a node that is rebooting with nextstate=resume"),
+    Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED|DOWN)(\+DRAIN)?\+POWERING_UP", r"DOWN\+POWERED_DOWN",
+          "when stock starts anew it forgets that a node which is powering up has not answered, and ResumeTimeout does not end the wait"),
     Known(ANY, r"duration\+=", r"^reservation \S+ Duration$", r"00:\d9:00", r"365-\S+", "stock adds to its number for infinite, which runs over"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
