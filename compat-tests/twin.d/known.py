@@ -198,7 +198,7 @@ TABLE: tuple[Known, ...] = (
           "the PrologSlurmctld of its last run goes on: ours tells what it waits for after that"),
     Known(ANY, "prolog_slurmd", r"^job \S+ Reason$", "None", "Prolog", "ours says what the job is waiting for on its other nodes"),
     Known(ANY, " away|^restart slurmctld|reconfigure|^set ", r"^job \S+ NumTasks$", "0", "N/A", "stock has no number after it has read its state again"),
-    Known(ANY, "state=down", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|([^|]*\|){3}billing.*", r"(\S+\|){2}PENDING\|([^|]*\|){3}\|.*",
+    Known(ANY, "state=down|Resume.sh", r"^sacct \S+ [^.]+$", r"(\S+\|){2}PENDING\|([^|]*\|){3}billing.*", r"(\S+\|){2}PENDING\|([^|]*\|){3}\|.*",
           "stock's record of a requeued job has what it had in its last run"),
     Known(ANY, "srun .*-K1", " DerivedExitCode$", "0:15|2:0", "0:15|2:0", "the task that failed counts, or those that were killed for it"),
     Known(ANY, "hook.sh", r"^job \S+\+\d+ prolog_slurmd-\w+ SLURM_(HET|PACK)_JOB_ID$", r"j\d+", "",
