@@ -1269,8 +1269,6 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", " away"),
     Apart(ANY, "--time-min", "TimeLimit", "0[23]:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
     Apart(ANY, "prolog_slurmd", "JobState", "RUNNING", "FAILED", "a signal for a script that has not begun: ours sends it then, stock never", lately=r"rm .*on\.wait"),
-    Apart(ANY, "conf .*Suspend.sh", "JobState", "RUNNING", "PENDING", "when the clock jumps a job and the powering down of its nodes are due together",
-          "^pass ", "BeginTime"),
     Apart(ANY, " -k", "JobState", "RUNNING", "STOPPED", "the node of its script is down: stock does not note the signal", "-s STOP"),
     Apart(ANY, r"-d afternotok:\S+ \./job\.sh", "JobState", "RUNNING", "", "it waits for a job that was refused, of which stock alone keeps a record"),
     Apart(ANY, " -q small -t 2:00:00", "JobState", "PENDING", "RUNNING", "with a least time the job fits its MaxWall: stock takes that into account at submission alone",
@@ -1372,6 +1370,20 @@ def parted(typed: list[str], found: Differences) -> bool:
     """Is one of the differences in PARTED?"""
     return any(re.search(row.typed, typed[-1]) and re.search(row.where, " ".join(key)) and re.fullmatch(row.stock, stock) and
                re.fullmatch(row.ours, ours) for row in PARTED for key, (stock, ours) in found.items())
+
+
+def powering_down(seen: Seen) -> set[str]:
+    """The nodes that are on their way down."""
+    return {name[5:] for (name, field), state in seen.items() if name.startswith("node ") and field == "State" and "POWERING_DOWN" in state}
+
+
+def due_together(typed: list[str], before: Seen, stock: Seen, ours: Seen) -> bool:
+    """When the clock jumps, a job's begin and the powering down of a node are due together.  Stock may start the job first, and
+    then counts the node's idle time anew."""
+    saved = powering_down(ours) - powering_down(stock)
+    return typed[-1].startswith("pass ") and any(
+        (field, why) == ("Reason", "BeginTime") and stock.get((job, "JobState")) == "RUNNING" and node_names(stock.get((job, "NodeList"), "")) & saved
+        for (job, field), why in before.items())
 
 
 def wholly(seen: Seen, job: str) -> bool:

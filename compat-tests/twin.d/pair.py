@@ -200,7 +200,8 @@ class Pair:
         seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
         if known.scans(found) or found and line.split()[2:3] == ["away"]:       # stock purges a minute after its start
             seen, found = self.after_scan(quiet)
-        if known.parted(self.told(), found) or found and known.other_victims(self.before, seen, self.ours, self.told()):
+        if known.parted(self.told(), found) or found and (known.other_victims(self.before, seen, self.ours, self.told()) or
+                                                          known.due_together(self.typed, self.before, seen, self.ours)):
             self.clean(True)
             return self.settle()
         words = self.answers(said)
