@@ -1386,6 +1386,14 @@ def due_together(typed: list[str], before: Seen, stock: Seen, ours: Seen) -> boo
         for (job, field), why in before.items())
 
 
+def left_by_survivor(typed: list[str], before: Seen, stock: Seen, ours: Seen) -> bool:
+    """A node has failed, and a job with --no-kill goes on without it.  Stock does not note that the node was busy until now, and
+    powers it down at once; ours waits for SuspendTime."""
+    early = powering_down(stock) - powering_down(ours)
+    jobs = [f"job {name}" for line in typed for name in re.findall(r"-J (j\d+) .*-k ", line)]
+    return any(early & node_names(before.get((job, "NodeList"), "")) for job in jobs)
+
+
 def wholly(seen: Seen, job: str) -> bool:
     """Does ours plan whole nodes for this job, too?  It does where more matters than how many CPUs are free."""
     labelled = any(field == "MCS_label" and name.startswith("node") and label != "N/A" for (name, field), label in seen.items())
