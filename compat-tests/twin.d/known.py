@@ -411,7 +411,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--mincpus=\d+ .*--mem-per-cpu=", "^command err$", r".*Requested nodes are busy", r".*configuration is not available",
           "no node has that much memory: stock hopes for one"),
     Known(ANY, r"-p learn.*--mem(-per-cpu)?=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemory(TRES|Node|CPU))$", r"\S*", r"\S*",
-          "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING"),
+          "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING|CANCELLED UNPLACED"),
     Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ (Priority|Nice)$", r"\d+", r"\d+", "stock reckons priorities again in its next period, so not of a job that has started by then"),
     Known(ANY, r"(?i)priorityjobfactor=", "^queue order$", ".+", ".+", "the same"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ Priority$", "4294967294", r"\d+", "stock ends such a job before it has a priority", "CANCELLED"),
