@@ -1394,6 +1394,19 @@ def left_by_survivor(typed: list[str], before: Seen, stock: Seen, ours: Seen) ->
     return any(early & node_names(before.get((job, "NodeList"), "")) for job in jobs)
 
 
+def lost_to_backfill(typed: list[str], stock: Seen, ours: Seen) -> bool:
+    """Has our backfill woken a node that was powered down by force?  Stock's does not see such a node until it has been up again."""
+    forced = {node for line in typed for names in re.findall(r"nodename=(\S+) state=power_down_force", line) for node in node_names(names)}
+    asleep = {node for node in forced if stock.get((f"node {node}", "State")) == "IDLE+POWERED_DOWN"}
+    return any((field, state) == ("JobState", "CONFIGURING") and ours.get((job, SCHEDULER)) == "Backfill" and
+               node_names(ours.get((job, "NodeList"), "")) & asleep for (job, field), state in ours.items())
+
+
+def powered_otherwise(typed: list[str], before: Seen, stock: Seen, ours: Seen) -> bool:
+    """Has power saving taken another way with a node, for one of those reasons?  The round is over then."""
+    return due_together(typed, before, stock, ours) or left_by_survivor(typed, before, stock, ours) or lost_to_backfill(typed, stock, ours)
+
+
 def wholly(seen: Seen, job: str) -> bool:
     """Does ours plan whole nodes for this job, too?  It does where more matters than how many CPUs are free."""
     labelled = any(field == "MCS_label" and name.startswith("node") and label != "N/A" for (name, field), label in seen.items())

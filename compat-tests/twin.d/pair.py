@@ -201,8 +201,7 @@ class Pair:
         if known.scans(found) or found and line.split()[2:3] == ["away"]:       # stock purges a minute after its start
             seen, found = self.after_scan(quiet)
         if known.parted(self.told(), found) or found and (known.other_victims(self.before, seen, self.ours, self.told()) or
-                                                          known.due_together(self.typed, self.before, seen, self.ours) or
-                                                          known.left_by_survivor(self.typed, self.before, seen, self.ours)):
+                                                          known.powered_otherwise(self.typed, self.before, seen, self.ours)):
             self.clean(True)
             return self.settle()
         words = self.answers(said)
