@@ -1799,6 +1799,12 @@ def weighs_a_thread(typed: list[str], stock: Seen, key: tuple[str, str], values:
     return stock[key[0], "NumCPUs"][-1] in "13579" and "0" not in values and abs(int(values[0]) - int(values[1])) <= int(weights[-1]) / cpus / 2 + 1
 
 
+def mails_early(seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """The waiting tasks of an array were cancelled while others run.  Stock mails the array's end then, and again at its end."""
+    return key[1].startswith("mail-Ended ") and not values[1] and seen.get((key[0], "JobState")) == "CANCELLED" and \
+        any(name.startswith(f"{key[0]}_") and (field, state) == ("JobState", "RUNNING") for (name, field), state in seen.items())
+
+
 def fits_no_size(typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """A partition of the job has MinNodes above MaxNodes.  Stock says PartitionConfig at submission and PartitionNodeLimit
     when its main scheduler comes to the job, and its backfill takes either back.  A job that was cancelled keeps its reason
@@ -2017,6 +2023,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock writes the list in its own way when it has read it again"
     if counted_as_new(typed, seen, key, values):
         return "stock's two schedulers disagree on whether a job that waits for a node of its group is beyond a limit on nodes"
+    if mails_early(seen, key, values):
+        return "stock mails the end of an array of which tasks still run; ours waits for these"
     if fits_no_size(typed, seen, key, values):
         return "MinNodes is above MaxNodes: stock's reason depends on what has looked at the job last"
     if weighs_a_thread(typed, seen, key, values):
