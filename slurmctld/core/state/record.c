@@ -565,7 +565,7 @@ void record_step_start(struct core *c, struct job *j, struct step *s)
 	m.time_limit = s->time_limit_min;
 	m.total_tasks = s->num_tasks;
 	m.tres_alloc_str = tres_text(c, s->tres_alloc);
-	s->told = (struct record_key){ record_index(j), record_submit(j) };
+	s->told = s->recorded ? step_record(j, s) : (struct record_key){ record_index(j), record_submit(j) };
 	step_start_put(c, j, s->told, &m);
 	s->recorded = true;
 	s->saved = false;
@@ -841,9 +841,12 @@ void record_everything(struct core *c, bool nodes_only)
 		if (job_is_finished(j))
 			continue;
 		record_job_start(c, j);
-		for (struct step *s = j->steps; s; s = s->next)
-			if (s->id != STEP_PENDING)
-				record_step_start(c, j, s);
+		for (struct step *s = j->steps; s; s = s->next) {
+			if (s->id == STEP_PENDING)
+				continue;
+			s->recorded = false;    /* The service knows only the record of the job's present size. */
+			record_step_start(c, j, s);
+		}
 		if (job_base(j) == JOB_SUSPENDED)       /* its steps are with it */
 			record_suspend(c, j);
 	}

@@ -276,7 +276,9 @@ static bool async_try(struct core *c, struct job *j, struct step *waiting, struc
 		s->id = waiting->id;
 		s->time_limit_min = waiting->time_limit_min;    /* scontrol may have changed that */
 		step_limit_follow(c, j, s);
-		waiting->recorded = false;                      /* its record goes on */
+		s->told = waiting->told;                        /* The waiting step's record goes on. */
+		s->recorded = waiting->recorded;
+		waiting->recorded = false;
 		step_begin(c, j, s);
 		async_launch(c, j, s, ev.body, out);
 	} else {

@@ -138,6 +138,8 @@ static bool ends_where_it_began(const struct world *w, const struct dbd_step_sta
 static void test_steps_of_sizes(uint32_t sizes, int64_t queued_sec, int64_t gap_sec)
 {
 	struct dbd_step_start batch, begun[3];
+	const struct dbd_step_start *again;
+	struct update_job_step_msg longer;
 	struct step_complete_msg done;
 	struct job_desc_msg *d;
 	struct world w;
@@ -159,6 +161,12 @@ static void test_steps_of_sizes(uint32_t sizes, int64_t queued_sec, int64_t gap_
 		w.now += gap_sec;
 	}
 	ok(begun[sizes - 1].db_index != begun[sizes - 2].db_index, "a step begins in the record of its job's present size");
+	wire_init(&update_job_step_msg_desc, &longer);
+	longer.step_id = begun[0].step_id;
+	longer.time_limit = 10;
+	rpc_as(&w, 0, REQUEST_UPDATE_JOB_STEP, &longer);
+	again = record(&w, DBD_STEP_START, 0);
+	ok(again && again->db_index == begun[0].db_index, "a step's new time limit goes to the record in which it began");
 	wire_init(&step_complete_msg_desc, &done);
 	done.step_id.job_id = id;
 	for (uint32_t i = 0; i < sizes; i++) {
