@@ -63,6 +63,7 @@ struct dbd {
 	int64_t refused_since;          /* monotonic: since when a database that can be written refuses that record */
 	int64_t impatient_until;        /* monotonic: until then no record waits for room in the database */
 	unsigned old_jobs_failures;     /* how often in a row the service has not told its unfinished jobs */
+	unsigned number_failures;       /* how often in a row it has not answered dbd_ask_number() */
 	struct outbox *box;
 	int64_t begun;                  /* monotonic */
 	int64_t refreshed;              /* the main thread's: when it last had the accounts read unasked */
@@ -87,7 +88,7 @@ bool dbd_wait(struct dbd *d, int fd, int sec);
 enum err dbd_load_tres(struct dbd *d, struct dbd_conn *k, struct err_text *why);
 /* Learn the numbers that the service gave to unfinished jobs before it was upgraded. */
 enum err dbd_load_old_jobs(struct dbd *d, struct dbd_conn *k, struct err_text *why);
-/* Sets job->db_index to the service's number for that record, 0 if it has none.  *code is the service's refusal, or 0. */
+/* Sets job->db_index to the service's number for that record, 0 if it has none or never answers.  *code is the service's refusal, or 0. */
 enum err dbd_ask_number(struct dbd *d, struct dbd_conn *k, struct dbd_old_job *job, uint32_t *code, struct err_text *why);
 /* Send the first records of d->sending; those that were acknowledged are taken out of it. */
 enum err dbd_send(struct dbd *d, struct dbd_conn *k, struct err_text *why);

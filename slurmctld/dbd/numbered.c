@@ -78,10 +78,16 @@ enum err dbd_ask_number(struct dbd *d, struct dbd_conn *k, struct dbd_old_job *j
 	struct arena mem = { 0 };
 	const struct wire_type *t;
 	void *reply;
-	enum err e = ask_jobs(d, k, job->job_id, &mem, &t, &reply, why);
+	enum err e;
 
 	job->db_index = 0;
 	*code = 0;
+	if (d->number_failures >= FAILURES_MAX) {       /* other records must not wait for ever */
+		d->number_failures = 0;
+		return E_OK;
+	}
+	e = ask_jobs(d, k, job->job_id, &mem, &t, &reply, why);
+	d->number_failures = e ? d->number_failures + 1 : 0;
 	if (!e && t->number == DBD_GOT_JOBS) {
 		job->db_index = number_among(reply, job);
 	} else if (!e) {

@@ -275,7 +275,7 @@ static enum err send_one(struct dbd *d, struct dbd_conn *k, struct err_text *why
 		if (e || code)
 			return e ? e : record_refused(d, k, code, why);
 		if (!job.db_index) {    /* The service would end the record of the new size instead. */
-			log_error("slurmdbd has no record of the former size of job %u: its end is left out", job.job_id);
+			log_error("slurmdbd tells no record of the former size of job %u: its end is left out", job.job_id);
 			record_over(d);
 			return E_OK;
 		}
