@@ -134,10 +134,12 @@ static bool brings_script(const struct core *c, const struct job *j)
 		return false;
 	if (!j->array_job_id)
 		return true;
+	if (job_is_finished(j) && job_array_first(c, j->array_job_id) != j)
+		return false;
 	for (struct job *t = job_array_first(c, j->array_job_id); t; t = job_array_next(t))
 		if (!job_is_finished(t))
 			return t == j;
-	return job_array_first(c, j->array_job_id) == j;
+	return true;
 }
 
 static enum err job_write(struct import *im, struct store *st, const struct job *j,
