@@ -11,10 +11,13 @@ struct job_span jobcomp_span(const struct core *c, const struct job *j, uint32_t
 {
 	/* A job that was requeued after its end still shows the size of that run, which is not for the record of the next. */
 	bool ran = job_str(j, JS_NODES);
+	int64_t until = state == JOB_RESIZING ? c->now : j->run->end_time, resized = j->run->resize_time;
 
+	if (until && resized > until)   /* The accounts may have put the change into the next second. */
+		resized = until;
 	return (struct job_span){
-		.since = j->run->resize_time ? j->run->resize_time : j->start_time,
-		.until = state == JOB_RESIZING ? c->now : j->run->end_time,
+		.since = resized ? resized : j->start_time,
+		.until = until,
 		.cpus = ran ? j->run->total_cpus : 0, .nodes = ran ? j->run->total_nodes : 0,
 	};
 }
