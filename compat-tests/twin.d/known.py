@@ -73,6 +73,7 @@ class Better(NamedTuple):
 
 
 ANY = r".*"
+ANEW = "reconfigure|^set |^edit |^restart slurmctld| away"    # a line with which slurmctld starts anew
 OLDER = " with older clients"      # after the release
 WARNED = r"(\n(srun|salloc): warning: [^\n]*)*"    # the client says this by itself; sorted, it follows the refusal
 THEIRS = "ours answers a client as the daemons of its own release do"
@@ -1358,9 +1359,10 @@ PARTED: tuple[Known, ...] = (
     Known(ANY, "state=down", r"^node \S+ State$", "IDLE|MIXED|ALLOCATED", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
     Known(ANY, r"\.fail", r"^node \S+ Reason$", "", "Epilog error.*", "stock overlooks that an Epilog has failed when the node was set down meanwhile"),
     Known(ANY, ANY, r"^node \S+ State$", r"(MIXED|ALLOCATED)\+REBOOT_ISSUED", r"DOWN\+REBOOT_ISSUED",
-          "when stock starts anew it gives jobs a node that is rebooting with nextstate=resume"),
+          "when stock starts anew it gives jobs a node that is rebooting with nextstate=resume", site=ANEW),
     Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED|DOWN)(\+DRAIN)?\+POWERING_UP", r"DOWN\+POWERED_DOWN",
-          "when stock starts anew it forgets that a node which is powering up has not answered, and ResumeTimeout does not end the wait"),
+          "when stock starts anew it forgets that a node which is powering up has not answered, and ResumeTimeout does not end the wait",
+          site=ANEW),
     Known(ANY, r"duration\+=", r"^reservation \S+ Duration$", r"00:\d9:00", r"365-\S+", "stock adds to its number for infinite, which runs over"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
@@ -1373,9 +1375,9 @@ def scans(found: Differences) -> bool:
 
 
 def parted(typed: list[str], found: Differences) -> bool:
-    """Is one of the differences in PARTED?"""
+    """Is one of the differences in PARTED?  There a row's site may match any line of the round."""
     return any(re.search(row.typed, typed[-1]) and re.search(row.where, " ".join(key)) and re.fullmatch(row.stock, stock) and
-               re.fullmatch(row.ours, ours) for row in PARTED for key, (stock, ours) in found.items())
+               re.fullmatch(row.ours, ours) and any(re.search(row.site, line) for line in typed) for row in PARTED for key, (stock, ours) in found.items())
 
 
 def powering_down(seen: Seen) -> set[str]:
@@ -1397,7 +1399,8 @@ def left_by_survivor(typed: list[str], before: Seen, stock: Seen, ours: Seen) ->
     powers it down at once; ours waits for SuspendTime."""
     early = powering_down(stock) - powering_down(ours)
     jobs = [f"job {name}" for line in typed for name in re.findall(r"-J (j\d+) .*-k ", line)]
-    return any(early & node_names(before.get((job, "NodeList"), "")) for job in jobs)
+    return any(stock.get((job, "JobState")) in ("RUNNING", "CONFIGURING") and
+               early & (node_names(before.get((job, "NodeList"), "")) - node_names(stock[job, "NodeList"])) for job in jobs)
 
 
 def lost_to_backfill(typed: list[str], stock: Seen, ours: Seen) -> bool:
@@ -1811,8 +1814,9 @@ def fits_no_size(typed: list[str], seen: Seen, key: tuple[str, str], values: tup
     when the partition changes again."""
     if key[1] != "Reason" or values[0] not in ("None", "PartitionConfig") or values[1] != "PartitionNodeLimit":
         return False
-    if seen.get((key[0], "JobState")) == "CANCELLED" and any(re.search("(?i)minnodes=", line) for line in typed):
-        return True
+    if seen.get((key[0], "JobState")) == "CANCELLED":
+        least, most = ([int(n) for line in typed for n in re.findall(rf"(?i){word}=(\d+)", line)] for word in ("minnodes", "maxnodes"))
+        return bool(least and most) and max(least) > min(most)
     bounds = [[seen.get((f"partition {part}", field), "") for field in ("MinNodes", "MaxNodes")]
               for part in seen.get((key[0], "Partition"), "").split(",")]
     return any(least.isdigit() and most.isdigit() and int(least) > int(most) for least, most in bounds)
