@@ -13,7 +13,8 @@ import sldbd  # noqa: E402
 
 # own
 # once
-# limit 200
+# takes 80
+# limit 400
 STOCK_DBD = "24.11"             # the release of the service beside ours, and of both clients
 ORDERS = """\
 add account phys,bio description=d organization=o
