@@ -74,8 +74,6 @@ void nodes_reboot(struct core *c, const struct bitset *set, const struct reboot_
 
 /* ---- power.c ---------------------------------------------------------------- */
 
-/* ResumeTimeout or SuspendTimeout of a node, in seconds. */
-int64_t power_timeout(const struct core *c, const struct node *n, bool resume);
 /* After the configuration, or a partition, changed. */
 void power_setup(struct core *c);
 /* SuspendExc*: become what slurm.conf says; was one changed by scontrol; a start finds such a change. */

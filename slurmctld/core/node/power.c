@@ -61,23 +61,6 @@ int64_t power_idle_limit(const struct core *c, const struct node *n)
 	return t == NO_VAL ? c->conf->suspendtime : t;
 }
 
-int64_t power_timeout(const struct core *c, const struct node *n, bool resume)
-{
-	uint16_t t = NO_VAL16;
-
-	for (uint32_t i = 0; n->parts && i < c->part_count; i++) {
-		const struct part *p = c->part[i];
-		uint16_t own = !p ? NO_VAL16 : resume ? p->resume_timeout : p->suspend_timeout;
-
-		if (p && !p->deleted && bitset_test(n->parts, i) && own != NO_VAL16 &&
-		    (t == NO_VAL16 || own > t))
-			t = own;
-	}
-	if (t == NO_VAL16)
-		t = resume ? c->conf->resumetimeout : c->conf->suspendtimeout;
-	return resume && t == UINT16_MAX ? INT32_MAX : t;       /* INFINITE */
-}
-
 static uint32_t program_timeout(const struct core *c)
 {
 	uint32_t t = c->conf->suspendtimeout > c->conf->resumetimeout ?

@@ -186,6 +186,15 @@ static void parts_count(const struct core *c, struct backfill *b, const struct p
 	}
 }
 
+/* The main pass goes by a job that cannot do without a rebooting node.  So the next one is the first, and needs a promise, too. */
+static bool is_passed_for_reboot(const struct core *c, const struct job *j, const struct placement *pl)
+{
+	for (uint32_t i = 0; j->reason == WAIT_NODE_NOT_AVAIL && i < pl->node_count; i++)
+		if (node_resumes_after_reboot(c->node[pl->share[i].node]))
+			return true;
+	return false;
+}
+
 static void attempt_count(struct backfill *b, const struct part_queue *q, const struct job *j)
 {
 	b->attempts++;
@@ -462,7 +471,8 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 	if (!preempt_enabled(c) && !b->plan.refused)    /* else somebody may give way to the next of its kind, or no limit stops that */
 		misses_add(c, &b->misses, e->group, j);
 	promise_note(c, b, ops, j, &e->tree.key, &a.place, a.start, a.limit_sec);
-	parts_count(c, b, q, j, a.start);
+	if (!is_passed_for_reboot(c, j, &a.place))
+		parts_count(c, b, q, j, a.start);
 	/* the other tasks of an array are behind the first */
 	return j->array && make_room(c, b, ops, out, e) == BF_STARTED ? BF_STARTED : BF_PROMISED;
 }

@@ -168,7 +168,7 @@ static enum err request_in(struct core *c, struct plan *p, struct requirements *
 	c->placer->load = p->prof.load;
 	c->placer->load_cores = profile_cores_at(c, &p->prof, r, at);
 	c->placer->load_devices = profile_devices_at(c, &p->prof, r, at);
-	c->placer->coming = c->placer->usable;
+	c->placer->coming = profile_nodes_at(c, &p->prof, at);
 	c->placer->busy_first = p->busy_first;
 	e = fit_request(c, r, FIT_LOAD, &p->place, out);
 	c->placer->busy_first = false;

@@ -375,6 +375,7 @@ enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 	outlook_begin(c, &own);
 	own.resolution_sec = 1;
 	plan_renew(c, &own);
+	own.prof.returns = NULL;        /* as in stock, --test-only does not count on nodes that reboot */
 	own.not_before = licenses_free_at(c, j);
 	if (j->rare->begin_time > own.not_before)
 		own.not_before = j->rare->begin_time;

@@ -298,6 +298,59 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 	p->end[p->end_count++] = (struct profile_end){ end, sum };
 }
 
+/* When the last job leaves a drained node, where nobody is preempted.  FAR: one is suspended, hangs or has no limit. */
+static int64_t emptied_at(const struct core *c, const struct profile *p, const struct node *n)
+{
+	int64_t last = c->now;
+	uint32_t ends = 0;
+
+	for (uint32_t i = p->head[n->index]; i; i = p->ev[i].next) {
+		const struct job *j = p->ev[i].job;
+		int64_t end = j && p->claimant && !job_is_completing(j) ? planned_end(c, j) : p->ev[i].at;
+
+		ends += j != NULL;
+		if (j && end > last)
+			last = end;
+	}
+	return ends < (uint32_t)n->run_jobs + n->comp_jobs ? FAR : last;
+}
+
+/* A reboot is planned with ResumeTimeout, as a job is with its time limit. */
+static void returns_note(const struct core *c, struct profile *p, int64_t step)
+{
+	p->returns = NULL;
+	for (uint32_t i = 0; (c->reboot_waiting || !c->reboots_over) && i < c->node_count; i++) {
+		const struct node *n = c->node[i];
+		struct profile_return *back;
+		int64_t at;
+
+		if (!node_resumes_after_reboot(n))
+			continue;
+		at = n->state & NODE_STATE_REBOOT_ISSUED ? n->reboot_time : emptied_at(c, p, n);
+		if (at == FAR)
+			continue;
+		back = arena_alloc(&p->mem, sizeof(*back));
+		*back = (struct profile_return){ p->returns, round_up(at + power_timeout(c, n, true), c->now, step), i };
+		p->returns = back;
+		time_note(p, back->at);
+	}
+}
+
+const struct bitset *profile_nodes_at(struct core *c, const struct profile *p, int64_t at)
+{
+	struct bitset *set;
+
+	if (!p->returns || at <= c->now)        /* A node that is overdue still cannot take a job now. */
+		return c->placer->usable;
+	set = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
+	bitset_init(set, c->node_count);
+	bitset_copy(set, c->placer->usable);
+	for (const struct profile_return *back = p->returns; back; back = back->next)
+		if (back->at <= at)
+			bitset_set(set, back->node);
+	return set;
+}
+
 static void base_read(const struct core *c, struct profile *p, uint32_t node)
 {
 	const struct node *n = c->node[node];
@@ -390,6 +443,7 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n; i++)
 		if (c->placer->stopped[i]->job->alloc)
 			stopped_ends(c, p, c->placer->stopped[i]->job, resolution_sec);
+	returns_note(c, p, resolution_sec);
 	times_sort(p);
 	p->holder_count = c->placer->holder_count;
 	p->holders_gen = c->placer->holders_gen;

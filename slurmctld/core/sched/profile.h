@@ -29,6 +29,13 @@ struct profile_end {
 	uint64_t cpus;
 };
 
+/* When a node that reboots with nextstate=resume serves again at the latest. */
+struct profile_return {
+	struct profile_return *next;
+	int64_t at;
+	uint32_t node;
+};
+
 /* The jobs of a node that share cores.  Until `sum` has fallen below `held`, the end of one is not sure to free any. */
 struct profile_sharers {
 	uint32_t held;                  /* CPUs of all their cores, each counted once */
@@ -47,8 +54,9 @@ struct profile {
 	uint32_t *head;                 /* first event of each node */
 	struct profile_event *ev;       /* from 1 on */
 	uint32_t ev_count, ev_cap;
-	int64_t *time;                  /* when running jobs end, ascending, distinct */
+	int64_t *time;                  /* when running jobs end or nodes return, ascending, distinct */
 	uint32_t time_count, time_cap;
+	struct profile_return *returns; /* in mem */
 	struct profile_end *end;        /* in no order */
 	uint32_t end_count, end_cap;
 	struct load *load;              /* answer of profile_loads */
@@ -108,6 +116,8 @@ struct bitset **profile_cores_at(struct core *c, const struct profile *p, const 
 /* By node, in scratch space: a copy of the node with the devices that are still in use at that time, where it matters to the
  * request which they are.  NULL where it does not. */
 struct node **profile_devices_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at);
+/* The nodes that serve at that time: those that do now, and those that are back from a reboot.  May be in scratch space. */
+const struct bitset *profile_nodes_at(struct core *c, const struct profile *p, int64_t at);
 /* Does a promise of the node begin before that time? */
 bool profile_is_promised(const struct profile *p, uint32_t node, int64_t before);
 struct promise *promise_new(struct core *c, struct arena *mem, const struct job *j,

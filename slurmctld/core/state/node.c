@@ -174,6 +174,37 @@ bool node_boots_for_job(const struct node *n)
 	return (n->state & NODE_BOOTS_FOR_JOB) == NODE_BOOTS_FOR_JOB;
 }
 
+bool node_resumes_after_reboot(const struct node *n)
+{
+	uint32_t base = n->state & NODE_STATE_BASE;
+
+	if (n->next_state == NO_VAL || !(n->next_state & NODE_RESUME) ||
+	    n->state & (NODE_STATE_FAIL | NODE_STATE_INVALID_REG | NODE_STATE_POWER_DOWN | NODE_STATE_POWERING_DOWN |
+			NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_UP))
+		return false;
+	if (n->state & NODE_STATE_REBOOT_ISSUED)
+		return n->reboot_time != 0;
+	return n->state & NODE_STATE_REBOOT_REQUESTED && n->state & NODE_STATE_DRAIN && !(n->state & NODE_STATE_NO_RESPOND) &&
+	       (base == NODE_STATE_IDLE || base == NODE_STATE_MIXED || base == NODE_STATE_ALLOCATED);
+}
+
+int64_t power_timeout(const struct core *c, const struct node *n, bool resume)
+{
+	uint16_t t = NO_VAL16;
+
+	for (uint32_t i = 0; n->parts && i < c->part_count; i++) {
+		const struct part *p = c->part[i];
+		uint16_t own = !p ? NO_VAL16 : resume ? p->resume_timeout : p->suspend_timeout;
+
+		if (p && !p->deleted && bitset_test(n->parts, i) && own != NO_VAL16 &&
+		    (t == NO_VAL16 || own > t))
+			t = own;
+	}
+	if (t == NO_VAL16)
+		t = resume ? c->conf->resumetimeout : c->conf->suspendtimeout;
+	return resume && t == UINT16_MAX ? INT32_MAX : t;       /* INFINITE */
+}
+
 uint16_t node_cpus_held(const struct node *n)
 {
 	uint32_t per = n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;

@@ -148,6 +148,10 @@ bool node_in_epilog(const struct core *c, const struct node *n);
 /* The marks of a node that reboots for a job (--reboot); one that does so for an administrator is DOWN. */
 #define NODE_BOOTS_FOR_JOB (NODE_STATE_REBOOT_ISSUED | NODE_STATE_POWERING_UP)
 bool node_boots_for_job(const struct node *n);
+/* Is the node out of service only for a reboot with nextstate=resume: drained for it, or booting? */
+bool node_resumes_after_reboot(const struct node *n);
+/* ResumeTimeout or SuspendTimeout of a node, in seconds. */
+int64_t power_timeout(const struct core *c, const struct node *n, bool resume);
 /* Is a node in this state drained or failing, and left by its last job?  Only then the accounts count it as down. */
 bool node_is_emptied(uint32_t state);
 /* Will it come back without an admin (counts for "can ever run")? */

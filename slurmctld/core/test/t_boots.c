@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A job with --reboot boots no node under another job. */
+ * A job with --reboot boots no node under another job.  Promises count on nodes that reboot with nextstate=resume. */
 #include "slurmctld/core/test/crowd.h"
 
 static void site(const char *sharing, const char *more)
@@ -52,6 +52,75 @@ static const struct job *suspended(const char *partition)
 	return j;
 }
 
+static const struct job *put_whole(uint32_t nodes, const char *named, uint32_t minutes)
+{
+	struct job_desc_msg *d = desc(&W, true);
+	uint32_t id;
+
+	d->min_nodes = d->min_cpus = d->num_tasks = nodes;
+	d->shared = JOB_SHARED_NONE;
+	d->req_nodes = named;
+	d->time_limit = minutes;
+	id = submit(&W, d);
+	tick(&W, 10);
+	passes();
+	return job_find(W.c, id);
+}
+
+/* Of four nodes n1 is in use for 30 minutes and then reboots, for ten at most.  n4 is in use for two hours.  Returns the job of n1. */
+static const struct job *rolling(uint32_t next_state)
+{
+	const struct reboot_msg m = { .node_list = "n1", .next_state = next_state, .flags = 1 };       /* ASAP */
+	const struct job *j;
+
+	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\nSlurmdTimeout=0\n"
+		    "RebootProgram=/sbin/reboot\nResumeTimeout=600\nNodeName=n[1-4] CPUs=4\nPartitionName=all Nodes=ALL Default=YES\n");
+	register_all(&W);
+	j = put_whole(1, "n1", 30);
+	put_whole(1, "n4", 120);
+	rpc_as(&W, 0, REQUEST_REBOOT_NODES, &m);
+	return j;
+}
+
+static void reboots_are_planned(void)
+{
+	const struct job *last = rolling(NODE_RESUME), *wide = put_whole(3, NULL, 60), *brief;
+
+	ok(job_is_pending(put_whole(1, NULL, 100)), "a promise counts on a node that is drained for its reboot");
+	brief = put_whole(1, NULL, 35);
+	ok(job_is_running(brief), "a job that ends within ResumeTimeout passes");
+	job_gone(brief->id);
+	job_gone(last->id);
+	ok(job_is_pending(put_whole(1, NULL, 90)) && job_is_pending(wide), "the promise stays while the node boots");
+	tick(&W, 60);
+	register_node(&W, "n1", 1, NULL, 0);
+	passes();
+	ok(job_is_running(wide), "and is kept when the node is back");
+	crowd_end();
+
+	job_gone(rolling(NODE_RESUME)->id);
+	put_whole(3, NULL, 60);
+	tick(&W, 700);
+	ok(job_is_running(put_whole(1, NULL, 100)), "nothing is kept for a node whose reboot has timed out");
+	crowd_end();
+
+	crowd_suspend(rolling(NODE_RESUME)->id);
+	put_whole(3, NULL, 60);
+	ok(job_is_running(put_whole(1, NULL, 100)), "nor for one whose reboot waits for a suspended job");
+	crowd_end();
+
+	rolling(NODE_STATE_DOWN);
+	put_whole(3, NULL, 60);
+	ok(job_is_running(put_whole(1, NULL, 100)), "nor for one that is to stay down");
+	crowd_end();
+
+	rolling(NODE_RESUME);
+	put_whole(1, "n1", 500);
+	put_whole(3, NULL, 60);
+	ok(job_is_pending(put_whole(1, NULL, 200)), "a job that names the node leaves the next one its promise");
+	crowd_end();
+}
+
 int main(void)
 {
 	const char *requeue = "PreemptType=preempt/partition_prio\nPreemptMode=REQUEUE\n";
@@ -84,5 +153,6 @@ int main(void)
 	passes();
 	ok(job_is_running(other) && W.c->node[0]->run_jobs == 1, "a suspended job that it may requeue leaves");
 	crowd_end();
+	reboots_are_planned();
 	return tap_done();
 }
