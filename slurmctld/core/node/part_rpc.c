@@ -307,9 +307,13 @@ static bool part_rpc_admin(const struct core_event *ev, struct effects *out)
 /* Jobs whose partition was not there when slurmctld started wait for it. */
 static void orphans_adopt(struct core *c)
 {
-	for (struct job *j = c->job_first; j; j = j->next)
-		if (!j->part && part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL) == E_OK && job_is_pending(j) && !job_is_completing(j))
+	for (struct job *j = c->job_first; j; j = j->next) {
+		if (j->part || part_list_of(c, job_str(j, JS_PARTITION), &j->part, NULL) != E_OK)
+			continue;
+		assoc_job_follow(c, j);         /* The partition's QOS counts the job from now on. */
+		if (job_is_pending(j) && !job_is_completing(j))
 			sched_job_changed(c, j);
+	}
 }
 
 void rpc_create_part(struct core *c, const struct core_event *ev, struct effects *out)
