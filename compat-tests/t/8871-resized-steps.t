@@ -3,7 +3,7 @@
 """Steps that begin after their job has become smaller, in our accounting service and in a stock one."""
 # own
 # once
-# takes 50
+# takes 70
 import os
 import signal
 import sys
@@ -73,4 +73,27 @@ def between_sizes():
         c.stop()
 
 
-main(manager_hears_late, between_sizes)
+def waiting_step(c, j):
+    """A step on c1 that runs until the file "go" is there, and fails then."""
+    step = popen(f"srun --jobid={j} --overlap -N1 -w c1 sh -c 'echo up; until [ -e go ]; do sleep .1; done; exit 5'", c=c, rel=CLIENT)
+    step.stdout.readline()
+    return step
+
+
+def let_end(c, step):
+    open(shared("go", c), "w").close()
+    step.communicate(timeout=60)
+
+
+def new_limit():
+    for service in filter(is_there, ("ours", "26.05")):
+        c, j = running(service)
+        step = waiting_step(c, j)
+        run(f"scontrol update jobid={j} nodelist=c1", c=c, rel=CLIENT, cwd=shared("", c))
+        run(f"scontrol update stepid={j}.0 timelimit=50", c=c, rel=CLIENT)
+        let_end(c, step)
+        told(c, service, f"-j {j}.0 -o state,exitcode", ["FAILED|5:0"], "a step that gets a new limit in a smaller job is booked once")
+        c.stop()
+
+
+main(manager_hears_late, between_sizes, new_limit)
