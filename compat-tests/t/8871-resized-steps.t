@@ -3,7 +3,7 @@
 """Steps that begin after their job has become smaller, in our accounting service and in a stock one."""
 # own
 # once
-# takes 70
+# takes 90
 import os
 import signal
 import sys
@@ -11,14 +11,15 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
+import slmove  # noqa: E402
 from sltest import DAEMONS, main, new_cluster, popen, run, same, sbatch, shared, skip, slurp, wait_for  # noqa: E402
 
 CLIENT = "26.05"
 
 
-def running(service, **conf):
+def running(service, daemons=None, **conf):
     """A cluster with that service, and a job on its three nodes."""
-    c = new_cluster(start=False, conf={**sldbd.ACCT, **conf})
+    c = new_cluster(daemons, start=False, conf={**sldbd.ACCT, **conf})
     sldbd.accounted(c, service, nodes=["c1", "c2", "c3"])
     j = sbatch("-p normal -w c[1-3] -o none", wrap="echo >began; sleep 200", c=c, rel=CLIENT)
     slurp(shared("began", c), 30)
@@ -96,4 +97,20 @@ def new_limit():
         c.stop()
 
 
-main(manager_hears_late, between_sizes, new_limit)
+def from_stock():
+    if not is_there("26.05"):
+        return
+    c, j = running("26.05", "26.05")
+    run(f"scontrol update jobid={j} nodelist=c1", c=c, rel=CLIENT, cwd=shared("", c))
+    step = waiting_step(c, j)
+    site = slmove.Site(c)
+    site.stop()
+    c.install()
+    site.move_in()
+    site.start()
+    let_end(c, step)
+    told(c, "26.05", f"-j {j}.0 -o state,exitcode", ["FAILED|5:0"], "a step that a stock controller began in a smaller job has its end")
+    c.stop()
+
+
+main(manager_hears_late, between_sizes, new_limit, from_stock)

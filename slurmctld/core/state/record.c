@@ -565,8 +565,9 @@ void record_step_start(struct core *c, struct job *j, struct step *s)
 	m.time_limit = s->time_limit_min;
 	m.total_tasks = s->num_tasks;
 	m.tres_alloc_str = tres_text(c, s->tres_alloc);
-	s->told = s->recorded ? step_record(j, s) : (struct record_key){ record_index(j), record_submit(j) };
-	step_start_put(c, j, s->told, &m);
+	if (!s->recorded)
+		s->told = (struct record_key){ record_index(j), record_submit(j) };
+	step_start_put(c, j, step_record(j, s), &m);
 	s->recorded = true;
 	s->saved = false;
 }
@@ -613,6 +614,7 @@ static void step_end_put(struct core *c, struct job *j, struct record_key key, s
 
 void record_step_end(struct core *c, struct job *j, struct step *s)
 {
+	const struct record_key first = run_record(run_keys_of(j), true);
 	struct dbd_step_complete m;
 
 	if (!c->records || !(s->recorded || (is_requeued(j) && s->exit_code != NO_VAL)) || s->id == STEP_PENDING)
@@ -629,6 +631,12 @@ void record_step_end(struct core *c, struct job *j, struct step *s)
 	m.total_tasks = s->num_tasks;
 	m.req_uid = s->req_uid;
 	step_end_put(c, j, step_record(j, s), &m, s->usage);
+	/* After a restart that record is a guess.  A stock controller of 26.05 keeps all steps of a run in the first one. */
+	if (!s->told.submit_time && m.job_submit_time != first.submit_time) {
+		m.db_index = first.db_index;
+		m.job_submit_time = first.submit_time;
+		record_put(c, DBD_STEP_COMPLETE, &m);
+	}
 }
 
 static uint8_t own_bit(uint32_t step_id)
