@@ -39,7 +39,7 @@ struct notice {                         /* from the service's thread to the main
 	struct work work;               /* first member */
 	struct outbox *box;
 	uint64_t number;
-	bool connection, up;
+	bool at_once, connection, up;
 };
 
 static uint32_t outbox_count(struct outbox *b)
@@ -102,8 +102,8 @@ void outbox_await(struct outbox *b, uint64_t number, struct commit *o)
 
 /* ---- rows that are not needed any more --------------------------------- */
 
-/* Not each by itself: deleting costs a write.  One that is sent again after a crash changes nothing
- * in the service's database. */
+/* Not each by itself: deleting costs a write.  Most records change nothing in the service's database when
+ * they are sent again after a restart; the others are deleted at once. */
 static void sweep(struct outbox *b)
 {
 	struct core_event ev = { .kind = EV_RECORDED, .record = b->acknowledged };
@@ -223,7 +223,7 @@ static void notice_done(struct work *w)
 		b->acknowledged = n->number;
 		b->slow &= b->acknowledged < b->put;
 		answer_due(b, false);
-		if (b->acknowledged - b->swept >= SWEEP_AFTER)
+		if (n->at_once || b->acknowledged - b->swept >= SWEEP_AFTER)
 			sweep(b);
 		if (!b->sweep_armed)
 			watch_wait(&b->sweep, 0, SWEEP_USEC);
@@ -243,9 +243,9 @@ static void notice_post(struct outbox *b, struct notice what)
 	mailbox_post(b->ctld->home, &n->work);
 }
 
-void outbox_acknowledge(struct outbox *b, uint64_t number)
+void outbox_acknowledge(struct outbox *b, uint64_t number, bool at_once)
 {
-	notice_post(b, (struct notice){ .number = number });
+	notice_post(b, (struct notice){ .number = number, .at_once = at_once });
 }
 
 void outbox_connected(struct outbox *b, bool yes)

@@ -39,8 +39,8 @@ void outbox_await(struct outbox *b, uint64_t number, struct commit *o);
 /* Up to max records, in order; the caller frees them (outbox_record_free).  NULL: none now. */
 struct outbox_record *outbox_take(struct outbox *b, uint32_t max);
 void outbox_record_free(struct outbox_record *r);
-/* Everything up to this number is in the service's database. */
-void outbox_acknowledge(struct outbox *b, uint64_t number);
+/* Everything up to this number is in the service's database.  at_once: the journal forgets it without delay. */
+void outbox_acknowledge(struct outbox *b, uint64_t number, bool at_once);
 /* The connection stands, or is gone. */
 void outbox_connected(struct outbox *b, bool yes);
 

@@ -72,13 +72,19 @@ static bool record_pack(struct dbd *d, struct dbd_conn *k, const struct outbox_r
 	return good;
 }
 
+static unsigned record_type(const struct outbox_record *r)
+{
+	return r->len >= 4 ? (unsigned)(r->bytes[2] << 8 | r->bytes[3]) : 0;
+}
+
 static void record_over(struct dbd *d)
 {
 	struct outbox_record *r = d->sending;
 
 	d->sending = r->next;
 	d->refused = 0;
-	outbox_acknowledge(d->box, r->number);
+	/* Slurm's service subtracts each time of a suspension or resumption from the sum before, so none may come twice. */
+	outbox_acknowledge(d->box, r->number, !d->inside && record_type(r) == DBD_JOB_SUSPEND);
 	outbox_record_free(r);
 }
 
@@ -190,8 +196,7 @@ static enum err writing_try(struct dbd *d, struct dbd_conn *k, uint32_t *code, s
  * rows of jobs and steps with the code of a bad record.  Many records that are really bad must not each hold up the others. */
 static bool may_lack_room(const struct dbd *d, uint32_t code)
 {
-	const struct outbox_record *r = d->sending;
-	unsigned type = r->len >= 4 ? (unsigned)(r->bytes[2] << 8 | r->bytes[3]) : 0;
+	unsigned type = record_type(d->sending);
 
 	return code == (uint32_t)E_FAIL && !d->inside && clock_mono_usec() >= d->impatient_until &&
 	       (type == DBD_JOB_START || type == DBD_JOB_COMPLETE || type == DBD_STEP_START || type == DBD_STEP_COMPLETE);
