@@ -51,6 +51,18 @@ def in_grace():
     same(wait_state(j, "PENDING", 30, c=c), "PENDING", "a script that ends in its GraceTime is requeued")
 
 
+def over_before():
+    c, s = site(AuthInfo="socket={dir}/munge/sock,cred_expire=5")
+    c.start(nodes=["c1"], wait=60)
+    j = s.submit("over", "--mem=50", run="true")
+    wait_end(j, 60, c)
+    c.wait_idle(60, nodes=["c1"])
+    go_back(s)
+    same(job(j, c)["NumNodes"], "1", "a job that has ended keeps its size")
+    run(f"scontrol requeue {j}", c=c)
+    ok(wait_for(lambda: s.began() == {"over": 2}, 90), "it runs again when it is requeued", job(j, c))
+
+
 if not OURS:
     skip("the way back", "it begins with our slurmctld")
-main(*[in_prolog] * OURS, *[in_grace] * (OURS and VER >= (24, 5)))
+main(*[in_prolog, over_before] * OURS, *[in_grace] * (OURS and VER >= (24, 5)))

@@ -345,7 +345,9 @@ static void holdings_fill(struct export *x, const struct job *j, struct job_reco
 		return;
 	job_record_resources(c, &x->eff, j, m);
 	m->resources.core_bitmap_used = a->cores_step;
-	m->node_cnt = a->node_count;
+	/* After a requeue stock waits until so many nodes have said that they are clean. */
+	if (job_is_running(j) || job_base(j) == JOB_SUSPENDED || job_is_completing(j))
+		m->node_cnt = a->node_count;
 	if (job_is_completing(j))
 		m->nodes_completing = nodes_list(c, &x->eff, a->completing);
 	if (a->prolog) {
