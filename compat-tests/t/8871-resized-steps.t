@@ -3,7 +3,7 @@
 """Steps that begin after their job has become smaller, in our accounting service and in a stock one."""
 # own
 # once
-# takes 90
+# takes 110
 import os
 import signal
 import sys
@@ -21,7 +21,7 @@ def running(service, daemons=None, **conf):
     """A cluster with that service, and a job on its three nodes."""
     c = new_cluster(daemons, start=False, conf={**sldbd.ACCT, **conf})
     sldbd.accounted(c, service, nodes=["c1", "c2", "c3"])
-    j = sbatch("-p normal -w c[1-3] -o none", wrap="echo >began; sleep 200", c=c, rel=CLIENT)
+    j = sbatch("-p normal -w c[1-3] -o none", wrap="echo >began; sleep 200", c=c, rel=daemons or CLIENT)
     slurp(shared("began", c), 30)
     time.sleep(1.1)             # records are told apart by their seconds
     return c, j
@@ -97,20 +97,39 @@ def new_limit():
         c.stop()
 
 
+def move_in(c):
+    site = slmove.Site(c)
+    site.stop()
+    c.install()
+    site.move_in()
+    c.start_ctld()
+
+
 def from_stock():
     if not is_there("26.05"):
         return
     c, j = running("26.05", "26.05")
     run(f"scontrol update jobid={j} nodelist=c1", c=c, rel=CLIENT, cwd=shared("", c))
     step = waiting_step(c, j)
-    site = slmove.Site(c)
-    site.stop()
-    c.install()
-    site.move_in()
-    site.start()
+    move_in(c)
     let_end(c, step)
     told(c, "26.05", f"-j {j}.0 -o state,exitcode", ["FAILED|5:0"], "a step that a stock controller began in a smaller job has its end")
     c.stop()
 
 
-main(manager_hears_late, between_sizes, new_limit, from_stock)
+def requeued_by_stock():
+    old = "24.11"
+    if not is_there(old):
+        return
+    c, j = running(old, old)
+    run(f"scontrol update jobid={j} nodelist=c1", c=c, rel=old, cwd=shared("", c))
+    time.sleep(1.1)
+    run(f"scontrol requeue {j}", c=c, rel=old)
+    told(c, old, f"-X -j {j} -o state", ["RESIZING", "REQUEUED", "PENDING"], "stock has requeued a smaller job")
+    move_in(c)
+    run(f"scontrol update jobid={j} starttime=now", c=c, rel=old)
+    told(c, old, f"-X -j {j} -o state", ["RESIZING", "REQUEUED", "RUNNING"], "its next run after the move is in the accounts")
+    c.stop()
+
+
+main(manager_hears_late, between_sizes, new_limit, from_stock, requeued_by_stock)

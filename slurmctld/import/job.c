@@ -485,6 +485,9 @@ bool import_job(struct import *im, const struct job_record *m)
 	/* Slurm notes that time for a suspension, too; here it means that the job's GraceTime runs */
 	if (job_base(j) == JOB_SUSPENDED)
 		job_run(j)->preempt_time = 0;
+	/* Slurm 24.11 keeps the time of a change of size over a requeue; here it names the job's record in the accounts. */
+	if (j->run->resize_time && (j->run->resize_time < j->submit_time || (job_is_pending(j) && !job_is_completing(j))))
+		job_run(j)->resize_time = 0;
 	identity_take(c->conf, j, m);
 	if (!j->sluid)
 		j->sluid = job_next_sluid(c);
