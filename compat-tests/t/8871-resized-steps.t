@@ -4,6 +4,7 @@
 # own
 # once
 # takes 110
+# limit 400
 import os
 import signal
 import sys
