@@ -517,7 +517,7 @@ static void prepare_done(struct work *w)
 static void on_slow(evutil_socket_t fd, short what, void *arg)
 {
 	struct prep *p = arg;
-	char *text = mem_printf("Prolog hung on node %s", p->q->site->name);
+	char *text = mem_printf(PROLOG_HUNG "%s", p->q->site->name);
 
 	(void)fd, (void)what;
 	ctld_job_tell(p->q->d, p->q->job_id, text);

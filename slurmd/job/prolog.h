@@ -6,6 +6,9 @@
 
 #include "slurmd/net/req.h"
 
+/* The user is told so, with the node's name, when a Prolog takes long. */
+#define PROLOG_HUNG "Prolog hung on node "
+
 struct cred;
 struct gres_prep;
 

@@ -12,6 +12,7 @@
 
 #include "slurmd/rpc/rpc.h"
 #include "slurmd/job/early.h"
+#include "slurmd/job/prolog.h"
 #include "slurmd/job/steps.h"
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
@@ -159,7 +160,8 @@ void node_rpc_job_notify(struct req *q)
 	if (!s || !s->up) {
 		log_debug2("No steps running for jobid %u to send notification message",
 			   m->step_id.job_id);
-		if (site_trusts(q->site, q->who.uid))
+		/* The warning about a slow Prolog is out of date when the script begins. */
+		if (site_trusts(q->site, q->who.uid) && m->message && strncmp(m->message, PROLOG_HUNG, strlen(PROLOG_HUNG)))
 			early_keep(&(struct stepd_request){ .op = STEPD_NOTIFY, .uid = q->who.uid, .text = m->message },
 				   m->step_id.job_id, STEP_BATCH, NO_VAL);
 		return;
