@@ -743,6 +743,8 @@ TABLE: tuple[Known, ...] = (
     Known("22.05", "--mem-per-gpu", r"^job \S+ MinMemoryNode$", "", "0", "the job's memory comes with its GPUs: there is none for a node"),
     Known("22.05|24.11", "scancel", r"^job \S+ output$", r".*CANCELLED AT TIME \*\*\*", ".*DUE to SIGNAL Terminated.*", "our node daemons say why, as those of 25.05 and later"),
     Known(ANY, "StartTime=now$", r"^job \S+ EligibleTime$", TIME, "Unknown", "stock calls a job eligible from then on though it waits for another", "PENDING|CANCELLED"),
+    Known(ANY, r"StartTime=now\+|--begin=now\+", r"^job \S+ EligibleTime$", TIME, "Unknown",
+          "stock calls a job eligible from its begin time on though its dependency can never be satisfied", "HOPELESS"),
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?\d+(,gres\S+)?", r"(cpu=)?\d+(,gres\S+)?", "the same"),
     Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?(\d\d|6|9)\b.*", r"(cpu=)?3\b.*",
           "stock asks for a CPU a task then, as ours, but reckons again with -c where the job has GPUs", "PENDING|CANCELLED"),
@@ -1957,13 +1959,15 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
 
 def state_of(seen: Seen, job: str) -> str:
     """Its state; BEHIND where others wait for nodes as well, and PASSED where the main scheduler passes one of these
-    by; UNLICENSED where it is held for licenses that are gone; UNPLACED where it waits, or has ended without nodes."""
+    by; UNLICENSED where it is held for licenses that are gone; UNPLACED where it waits, or has ended without nodes;
+    HOPELESS where its dependency can never be satisfied."""
     others = any(field == "Reason" and name != job and re.fullmatch(WAITS, why) for (name, field), why in seen.items())
     state = seen.get((job, "JobState")) or seen.get((job, "State"), "")
     passed = any(field == "Reason" and name != job and (re.fullmatch(KEPT, why) or "+" in name and why == "Resources") for (name, field), why in seen.items())
     unlicensed = state == "PENDING" and seen.get((job, "Reason"), "").startswith("License_request_")
     return state + (" BEHIND" + " PASSED" * passed) * (state == "PENDING" and others) + \
-        " UNPLACED" * (not node_names(seen.get((job, "NodeList"), ""))) + " UNLICENSED" * unlicensed
+        " UNPLACED" * (not node_names(seen.get((job, "NodeList"), ""))) + " UNLICENSED" * unlicensed + \
+        " HOPELESS" * (seen.get((job, "Reason")) == "DependencyNeverSatisfied")
 
 
 def topped_together(typed: list[str], seen: Seen) -> bool:
