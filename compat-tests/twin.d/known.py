@@ -219,6 +219,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),
     Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|9|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
     Known(ANY, r"requeue|\.fail|^kill ", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING|CANCELLED"),
+    Known(ANY, r"nodename=\S+ state=down", r"^job \S+ EligibleTime$", TIME, TIME,
+          "the same for a job that has lost a node, while an Epilog runs on another", "COMPLETING", site="Epilog=.*slow"),
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "(^set |JobDefaults=).*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
