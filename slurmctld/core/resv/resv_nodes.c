@@ -240,14 +240,28 @@ bool resv_lacks_features(struct change *k, const struct feat_expr *f, const stru
 	return k->r->features && bitset_count(with) < want;
 }
 
+/* A suspended job outlasts its end time: a reservation that begins at once takes nodes without one, if there are enough. */
+static bool pick_beside_suspended(struct change *k, const struct part *p, const struct bitset *from, uint32_t want)
+{
+	struct bitset *rest = mem_set(k, from);
+
+	if (resv_start(k->c, k->r) > k->c->now)
+		return false;
+	for (const struct job *j = k->c->job_first; j; j = j->next)
+		if (job_base(j) == JOB_SUSPENDED && j->alloc)
+			bitset_and_not(rest, j->alloc->nodes);
+	return bitset_count(rest) < bitset_count(from) && bitset_count(rest) >= want && resv_pick_as_job(k, p, rest, want);
+}
+
 /* The nodes that a job would get.  With IGNORE_JOBS, or where no job fits, the first; those that are powered down last. */
 static void resv_nodes_take(struct change *k, struct bitset *from, uint32_t *want)
 {
 	const struct core *c = k->c;
+	const struct part *p = part_find(c, k->r->partition);
 	struct bitset *to = k->r->nodes;
 
 	bitset_and_not(from, to);
-	if (!(k->r->flags & RESV_IGN_JOBS) && resv_pick_as_job(k, part_find(c, k->r->partition), from, *want))
+	if (!(k->r->flags & RESV_IGN_JOBS) && (pick_beside_suspended(k, p, from, *want) || resv_pick_as_job(k, p, from, *want)))
 		*want = 0;
 	for (int off = 0; off < 2; off++)
 		bitset_foreach(i, from) {
