@@ -69,12 +69,22 @@ static bool held_as_impossible(const struct job *j)
 	return job_is_pending(j) && !j->priority && j->reason == FAIL_BAD_CONSTRAINTS;
 }
 
+/* The job has been eligible all along, unlike one that somebody releases. */
+static void release_impossible(struct core *c, struct job *j)
+{
+	int64_t since = j->eligible_time;
+
+	update_release(c, j);
+	if (since && j->eligible_time)
+		j->eligible_time = since;
+}
+
 void jobs_release_impossible(struct core *c)
 {
 	for (struct job *j = c->job_first; j; j = j->next) {
 		if (!held_as_impossible(j))
 			continue;
-		update_release(c, j);
+		release_impossible(c, j);
 		job_dirty(c, j);
 		if (j->listed)
 			sched_job_changed(c, j);
@@ -87,7 +97,7 @@ enum err update_priority(struct core *c, struct job *j, const struct change *k)
 	uint32_t want = k->d->priority;
 
 	if (want == NO_VAL && held_as_impossible(j))    /* it may be possible now */
-		update_release(c, j);
+		release_impossible(c, j);
 	if (want == NO_VAL)
 		return E_OK;
 	if (want == j->priority) {
