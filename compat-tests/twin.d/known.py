@@ -1362,6 +1362,8 @@ PARTED: tuple[Known, ...] = (
           "when stock starts anew it forgets the state of a node that does not answer"),
     Known(ANY, "state=down", r"^node \S+ State$", "IDLE|MIXED|ALLOCATED", "DOWN", "with ReturnToService=2 the node is back when its daemon happens to be asked"),
     Known(ANY, r"\.fail", r"^node \S+ Reason$", "", "Epilog error.*", "stock overlooks that an Epilog has failed when the node was set down meanwhile"),
+    Known(ANY, r"\.fail", r"^node \S+ State$", "DOWN", r"DOWN\+DRAIN", "the same, where the node keeps the administrator's reason",
+          site=r"nodename=\S+ state=down"),
     Known(ANY, ANY, r"^node \S+ State$", r"(MIXED|ALLOCATED)\+REBOOT_ISSUED", r"DOWN\+REBOOT_ISSUED",
           "when stock starts anew it gives jobs a node that is rebooting with nextstate=resume", site=ANEW),
     Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED|DOWN)(\+DRAIN)?\+POWERING_UP", r"DOWN\+POWERED_DOWN",
