@@ -1322,7 +1322,9 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p learn (?!.*(job\.sh|--mem))(?=.* -n\d).* -c\d", "NodeList", "g[23]", r"g\[1-2\]",
           "the same: ours begins with the node that is in use, as both do for a batch job"),
     Apart(ANY, "sbatch", "JobState", "COMPLETED|FAILED", "COMPLETED|FAILED", "salloc gets SIGHUP, and may or may not see its command die of it first", "kill -HUP"),
-    Apart(ANY, "--signal=TERM@400", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds", "TimeLimit=5$"),
+    Apart(ANY, "--signal=(TERM|B:USR1)@400", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds", "TimeLimit=5$"),
+    Apart(ANY, "--signal=B:USR1@400", "JobState", "TIMEOUT", "FAILED", "the signal and the limit have both come due while slurmctld was away: "
+          "ours hears the nodes before it ends a job, and the script dies of the signal meanwhile", r"^pass \d+ away"),
     Apart(ANY, " -k .*prolog_slurmd", "JobState", "RUNNING", "COMPLETING|PENDING",
           "the node of its script is lost before the script has begun: ours requeues the job, stock keeps it without one", "state=down"),
     Apart(ANY, "-p short -w a1 --exclusive", "JobState", "PENDING", "", "MaxCPUsPerNode never allows it: stock does not look while the node is down"),
