@@ -7,7 +7,7 @@ import functools
 import re
 from typing import NamedTuple
 
-from sight import MOMENT, PLANNED, PROMISED, SCHEDULER, START, Seen, node_names
+from sight import MOMENT, PLANNED, PROMISED, SCHEDULER, START, Seen, node_names, stamp
 
 Differences = dict[tuple[str, str], tuple[str, str]]    # (object, field): stock's value, ours
 compiled = functools.cache(re.compile)                  # the table has more patterns than `re` keeps
@@ -1816,6 +1816,16 @@ def mails_early(seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bo
         any(name.startswith(f"{key[0]}_") and (field, state) == ("JobState", "RUNNING") for (name, field), state in seen.items())
 
 
+def past_both_ends(typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """The clock has jumped over the end of a job's reservation, and then over its own limit.  Stock looks at the limit first."""
+    limit = re.fullmatch(r"(\d\d):(\d\d):00", seen.get((key[0], "TimeLimit"), ""))
+    if key[1] != "output" or not limit or seen.get((key[0], "JobState")) != "TIMEOUT" or not any(line.startswith("pass ") for line in typed):
+        return False
+    ran = stamp(seen.get((key[0], "EndTime"), "")) - stamp(seen.get((key[0], "StartTime"), ""))
+    return ran >= (int(limit[1]) * 60 + int(limit[2])) * 60 and \
+        values[0] == re.sub(r"\nerror: \*\*\* REASON: Reservation \S+ which this job was running under, has ended \*\*\*", "", values[1])
+
+
 def fits_no_size(typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """A partition of the job has MinNodes above MaxNodes.  Stock says PartitionConfig at submission and PartitionNodeLimit
     when its main scheduler comes to the job, and its backfill takes either back.  A job that was cancelled keeps its reason
@@ -2039,6 +2049,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock's two schedulers disagree on whether a job that waits for a node of its group is beyond a limit on nodes"
     if mails_early(seen, key, values):
         return "stock mails the end of an array of which tasks still run; ours waits for these"
+    if past_both_ends(typed, seen, key, values):
+        return "the clock has jumped over the end of the reservation and the job's limit: ours names the earlier, stock the limit"
     if fits_no_size(typed, seen, key, values):
         return "MinNodes is above MaxNodes: stock's reason depends on what has looked at the job last"
     if weighs_a_thread(typed, seen, key, values):
