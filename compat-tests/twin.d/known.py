@@ -1857,6 +1857,14 @@ def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
     return len(just_ended(before, seen)) > 1 and (there - here <= left or bool(here - there) and here - there <= left)
 
 
+def follows_allocation(before: Seen, seen: Seen, job: str, stock: str, ours: str) -> bool:
+    """A job has waited at a limit for one of srun or salloc that has just ended.  Ours starts it at once, beside the nodes that
+    are being cleaned; stock comes to it when they are clean, and takes them."""
+    left = {node for name in just_ended(before, seen) if before.get((name, "BatchFlag")) == "0" for node in node_names(before.get((name, "NodeList"), ""))}
+    only_there = node_names(stock) - node_names(ours)
+    return bool(re.fullmatch(LIMIT, before.get((job, "Reason"), "")) and only_there) and only_there <= left
+
+
 def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> bool:
     """As many GPUs on the same nodes, but others: of several jobs that have just ended, ours starts the next job when
     the first is clean, stock some moments later."""
@@ -1954,6 +1962,8 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if key[1] == "NodeList" and stock and ours and typed[-1].startswith("pass ") and just_left(before, seen):
         return True         # ends and starts are due in one moment
     if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or ends and cleaned(before, seen, stock, ours)):
+        return True
+    if key[1] == "NodeList" and stock and ours and ends and follows_allocation(before, seen, key[0], stock, ours):
         return True
     if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):
         return True
