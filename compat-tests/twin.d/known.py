@@ -411,6 +411,8 @@ TABLE: tuple[Known, ...] = (
           "could not start at once: all that it named, or the first"),
     Known(ANY, "update jobid=", "^command err$", r"Job has already finished.*|.*Invalid job id specified", r"Job has already finished.*|"
           r".*Invalid job id specified", "of a submission that was refused either keeps a record, or none"),
+    Known(ANY, "update jobid=", "^command err$", r"Job has already finished for job j\d+", "Invalid job id specified for job ID",
+          "the same for salloc and srun: the id has no name on ours, where no job has had it"),
     Known(ANY, r"--mincpus=\d+ .*--mem-per-cpu=", "^command err$", r".*Requested nodes are busy", r".*configuration is not available",
           "no node has that much memory: stock hopes for one"),
     Known(ANY, r"-p learn.*--mem(-per-cpu)?=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemory(TRES|Node|CPU))$", r"\S*", r"\S*",
