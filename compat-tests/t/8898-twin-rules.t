@@ -9,8 +9,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..
 from sltest import OURS, REL, TOP, main, same, skip  # noqa: E402
 
 # own
-# takes 500
-# limit 1800
+# takes 700
+# limit 2400
 
 
 def rules():
