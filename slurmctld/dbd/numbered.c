@@ -17,7 +17,7 @@
 #define NUMBERED "slurm_acct_db.numbered"       /* in StateSaveLocation: the service has numbered jobs itself */
 #define FAILURES_MAX 5
 #define JOBS_UNFINISHED 0x0bu   /* slurmdb_job_cond.flags: all records of jobs that have no end, without steps */
-#define JOBS_EVER 0x87u         /* the same: all records of any time, without steps */
+#define JOBS_EVER 0x87u         /* slurmdb_job_cond.flags: all records of any time, without steps */
 
 static struct conf *conf_held(struct dbd *d)
 {

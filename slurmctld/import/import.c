@@ -157,7 +157,7 @@ static enum err job_write(struct import *im, struct store *st, const struct job 
 	if (!e)
 		e = store_effect(st, &put, why);
 	else if (!job_is_pending(j))
-		e = E_OK;               /* it has it already, or has ended; it cannot run again, though */
+		e = E_OK;               /* A job that runs or has ended needs no script now; it cannot be run again, though. */
 	effects_reset(eff);
 	return e;
 }

@@ -6,7 +6,7 @@
 
 #include "slurmd/net/req.h"
 
-/* The user is told so, with the node's name, when a Prolog takes long. */
+/* The warning that a user gets when a Prolog takes long.  The node's name follows it. */
 #define PROLOG_HUNG "Prolog hung on node "
 
 struct cred;

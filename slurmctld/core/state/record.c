@@ -631,7 +631,8 @@ void record_step_end(struct core *c, struct job *j, struct step *s)
 	m.total_tasks = s->num_tasks;
 	m.req_uid = s->req_uid;
 	step_end_put(c, j, step_record(j, s), &m, s->usage);
-	/* After a restart that record is a guess.  A stock controller of 26.05 keeps all steps of a run in the first one. */
+	/* After a restart step_record() only guesses, so the job's first record is told, too.  A stock controller of 26.05
+	 * keeps all steps of a run there. */
 	if (!s->told.submit_time && m.job_submit_time != first.submit_time) {
 		m.db_index = first.db_index;
 		m.job_submit_time = first.submit_time;

@@ -69,7 +69,7 @@ static bool held_as_impossible(const struct job *j)
 	return job_is_pending(j) && !j->priority && j->reason == FAIL_BAD_CONSTRAINTS;
 }
 
-/* The job has been eligible all along, unlike one that somebody releases. */
+/* A job that is held for BadConstraints keeps its eligible time when it may try again.  Only scontrol release sets that anew. */
 static void release_impossible(struct core *c, struct job *j)
 {
 	int64_t since = j->eligible_time;

@@ -67,7 +67,8 @@ static const struct job *put_whole(uint32_t nodes, const char *named, uint32_t m
 	return job_find(W.c, id);
 }
 
-/* Of four nodes n1 is in use for 30 minutes and then reboots, for ten at most.  n4 is in use for two hours.  Returns the job of n1. */
+/* The cluster has four nodes.  Node n1 runs a job of 30 minutes and then reboots, which may take ten.  Node n4 runs a job of
+ * two hours.  The function returns the job of n1. */
 static const struct job *rolling(uint32_t next_state)
 {
 	const struct reboot_msg m = { .node_list = "n1", .next_state = next_state, .flags = 1 };       /* ASAP */
