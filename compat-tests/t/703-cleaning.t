@@ -100,4 +100,22 @@ def late_report():
     same(wait_end(j, 20, c), "COMPLETED", "the report of its second run does")
 
 
-main(*[expedited] if VER >= (26, 5) else [all_wait, partition_waits], *[late_report] * (DAEMONS == "ours"))
+def failure_unheard():
+    """An Epilog fails while slurmctld is away, and slurmctld asks for the job before slurmd repeats its report."""
+    c = site(MessageTimeout="2")
+    touch(c, "slow.c1")
+    touch(c, "bad.c1")
+    j = sbatch("-p near -w c1 --exclusive -o none", wrap="true", c=c)
+    ok(becomes(c, j, JobState="COMPLETING"), "an Epilog runs")
+    waits = sbatch("-p near -w c1 -o none", wrap="sleep 100", c=c)
+    c.kill("slurmctld")
+    os.unlink(shared("slow.c1", c))
+    ok(wait_for(lambda: re.search(r"EPILOG_COMPLETE.*retry in (8|9|1\d)s", slurp(c.path("log", "slurmd-c1.log"))), 60),
+       "slurmd cannot report that it has failed")
+    c.start_ctld()
+    ok(wait_for(lambda: node_states(c)["c1"].startswith("drain"), 30), "its node is drained", node_states(c))
+    same(state(waits, c), "PENDING", "no job has started there before")
+    same(wait_end(j, 20, c), "COMPLETED", "the job of that Epilog ends")
+
+
+main(*[expedited] if VER >= (26, 5) else [all_wait, partition_waits], *[late_report, failure_unheard] * (DAEMONS == "ours"))

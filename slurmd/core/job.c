@@ -29,6 +29,7 @@ struct njob {
 	uint32_t running, starting;
 	uint32_t prolog_ref;            /* the controller's request to report on */
 	uint32_t end_ref;               /* request with the epilog's facts */
+	uint32_t end_code;              /* how the epilog of the last run has failed; 0: it has not */
 	bool end_quiet;                 /* nobody waits for the epilog's message */
 	bool end_unanswered;            /* end_ref is, until all is over or ANSWER_WAIT_MS */
 	struct waiter *wait;
@@ -266,6 +267,7 @@ static void job_reopen(struct run *r)
 	b->prolog = PRO_NONE;
 	b->end = END_NO;
 	b->end_quiet = false;
+	b->end_code = 0;
 	b->batch = b->suspended = b->unasked = false;
 	job_emit(r, NODE_JOB_DO_TIMER, 0, 0);
 }
@@ -456,6 +458,7 @@ static void end_done(struct run *r, uint32_t code)
 		job_emit(r, NODE_JOB_DO_EPILOG_COMPLETE, b->end_ref, code);
 	job_emit(r, NODE_JOB_DO_DROP, b->end_ref, 0);
 	b->end_ref = 0;
+	b->end_code = b->end_quiet ? 0 : code;
 	b->end = END_DONE;
 	job_do_timer(r, r->p->forget_sec);
 	next_begin(r);
@@ -522,9 +525,10 @@ static void on_end(struct run *r, const struct node_job_event *ev)
 	if (b->ended && ev->begun > b->ended && ev->begun <= ev->ended)     /* a later run, that has started nothing here */
 		job_reopen(r);
 	if (b->end == END_DONE) {
-		job_emit(r, NODE_JOB_DO_REPLY, ev->ref, asks ? E_D_KILL_JOB_ALREADY_COMPLETE : 0);
-		if (ev->how == HOW_TIMELIMIT || ev->how == HOW_PREEMPT)
-			job_emit(r, NODE_JOB_DO_EPILOG_COMPLETE, ev->ref, 0);
+		/* A controller that asks has not heard of a failed epilog yet.  "Already complete" would free the node. */
+		job_emit(r, NODE_JOB_DO_REPLY, ev->ref, asks && !b->end_code ? E_D_KILL_JOB_ALREADY_COMPLETE : 0);
+		if (ev->how == HOW_TIMELIMIT || ev->how == HOW_PREEMPT || (asks && b->end_code))
+			job_emit(r, NODE_JOB_DO_EPILOG_COMPLETE, ev->ref, b->end_code);
 		job_emit(r, NODE_JOB_DO_DROP, ev->ref, 0);
 		return;
 	}

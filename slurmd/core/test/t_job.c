@@ -120,6 +120,13 @@ static void ending_soon(void)
 	EV(NODE_JOB_STEP_GONE);
 	is(EV(NODE_JOB_EPILOG_ENDED, .code = 1), "reply(2,0) complete(2,1) drop(2)",
 	   "an epilog that failed has a message of its own");
+	is(EV(NODE_JOB_END, .ref = 3), "reply(3,0) complete(3,1) drop(3)", "a controller that asks again gets that message again");
+	EV(NODE_JOB_LAUNCH, .ref = 4, .batch = true, .restarts = 1);
+	EV(NODE_JOB_STEP_UP, .ref = 4);
+	EV(NODE_JOB_END, .ref = 5);
+	EV(NODE_JOB_STEP_GONE);
+	EV(NODE_JOB_EPILOG_ENDED);
+	is(EV(NODE_JOB_END, .ref = 6), "reply(6,4002) drop(6)", "the failure does not hold for the job's next run");
 	fresh(false, true, false, false);
 	EV(NODE_JOB_STEP_UP);
 	EV(NODE_JOB_END, .ref = 2);
