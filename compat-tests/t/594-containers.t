@@ -180,7 +180,7 @@ def killed():
     ok(wait_for(lambda: dirs() and "run" in calls(), 30), "a job in a container", calls())
     C.kill("c1", 9)
     C.start_node("c1")
-    ok(wait_for(lambda: node_states(C).get("c1") == "mixed", 60), "its slurmd is started again", node_states(C))
+    ok(wait_for(lambda: f"found running step {j}.batch" in slurp(C.path("out", "c1")), 60), "its slurmd is started again, and finds it")
     same((state(j, C), len(dirs())), ("RUNNING", 1), "it goes on")
     pids = processes(rf"slurmstepd: \[{j}.batch\]", C)
     for pid in pids:
