@@ -6,6 +6,7 @@
 #include <event2/event.h>
 #include <fcntl.h>
 #include <malloc.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -169,9 +170,27 @@ static void memory_lock(const struct step *s)
 		log_info("failed to mlock() slurmstepd pages: %m");
 }
 
+static bool slurmd_has_gone(void)
+{
+	struct pollfd p = { .fd = 0 };
+
+	return poll(&p, 1, 0) > 0 && p.revents & POLLHUP;
+}
+
+/* A new slurmd looks for sockets once, so it would never know of a step whose socket comes later.  The first check
+ * spares the socket of a step that the new slurmd has started under the same name. */
+static enum err socket_open(struct step *s, struct err_text *why)
+{
+	enum err e = slurmd_has_gone() ? E_OK : ctl_open(s, why);
+
+	if (e == E_OK && slurmd_has_gone())
+		return err_set(why, E_FAIL, "slurmd has gone before step %s could begin", s->name);
+	return e;
+}
+
 static enum err step_ready(struct step *s, struct err_text *why)
 {
-	enum err e = ctl_open(s, why);
+	enum err e = socket_open(s, why);
 
 	if (e == E_OK)
 		e = step_namespace(s, why);

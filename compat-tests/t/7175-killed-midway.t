@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A daemon is killed in the moments in which a script or a step begins or ends."""
+# own
+# once
+# takes 60
+# limit 400
+import os
+import signal
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+from sltest import (DAEMONS, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program,  # noqa: E402
+                    skip, slurp, wait_end, wait_for)
+
+NOTED = "echo $PPID >>ran; exec sleep 300"
+
+
+def site(**conf):
+    return new_cluster(nodes=["c1"], conf={"BatchStartTimeout": "2", **conf})
+
+
+def submit(c, script=NOTED, options=""):
+    return sbatch(f"-p normal -w c1 -o out --no-requeue {options}", wrap=script, c=c)
+
+
+def touch(name, c):
+    open(shared(name, c), "w").close()
+
+
+def registered(times, c):
+    wait_for(lambda: slurp(c.path("out", "c1")).count("registered with the controller") == times)
+
+
+def slow_slurmstepd(**conf):
+    """slurmd is killed when it has given its order to a slurmstepd that has no socket yet."""
+    c = new_cluster(start=False, conf=conf)
+    c.start(nodes=[], wait=0)
+    slow = site_program("slurmstepd", 'test $# = 0 && { echo >held; until test -e go; do sleep .1; done; }\n'
+                        f'exec {c.path("sbin", "slurmstepd")} "$@"', c)
+    c.start_node("c1", "-d", slow)
+    c.wait_idle(nodes=["c1"])
+    j = submit(c)
+    slurp(shared("held", c), 20)
+    time.sleep(1)
+    c.kill("c1", signal.SIGKILL)
+    c.start_node("c1")
+    registered(2, c)
+    touch("go", c)
+    time.sleep(1)
+    return c, j
+
+
+def unseen_slurmstepd():
+    c, j = slow_slurmstepd()
+    same(wait_end(j, 30, c), "NODE_FAIL", "a script that the next slurmd has not seen is missed, and does not fail as if by itself",
+         slurp(shared("out", c)))
+    c.stop()
+    c, j = slow_slurmstepd(PrologFlags="Contain")
+    run(f"scancel {j}", c=c)
+    wait_end(j, c=c)
+    ok(wait_for(lambda: not processes(r"\S*slurmstepd", c), 10), "no extern step outlives its job")
+    c.stop()
+
+
+def not_of_stock():
+    skip("daemons that are killed midway", "these moments are those of our daemons")
+
+
+main(*(unseen_slurmstepd,) if DAEMONS == "ours" else (not_of_stock,))
