@@ -64,8 +64,23 @@ def unseen_slurmstepd():
     c.stop()
 
 
+def failure_for_nobody():
+    """A slurmstepd cannot start its script, and the slurmd that waited for its answer is gone."""
+    c = site(SchedulerParameters="requeue_setup_env_fail")
+    with open(c.path("home", "alice", ".profile"), "w") as f:
+        f.write(f"cd {shared('', c)}; echo >began; until test -e go; do sleep .1; done; exit 3\n")
+    j = sbatch("-p normal -w c1 -o out --no-requeue --get-user-env", wrap="true", c=c, user="alice")
+    slurp(shared("began", c), 20)
+    c.kill("c1", signal.SIGKILL)
+    c.start_node("c1")
+    registered(2, c)
+    touch("go", c)
+    same(wait_end(j, c=c), "FAILED", "a job ends whose slurmstepd gives up under the next slurmd")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*(unseen_slurmstepd,) if DAEMONS == "ours" else (not_of_stock,))
+main(*(unseen_slurmstepd, failure_for_nobody) if DAEMONS == "ours" else (not_of_stock,))

@@ -183,9 +183,10 @@ static enum err socket_open(struct step *s, struct err_text *why)
 {
 	enum err e = slurmd_has_gone() ? E_OK : ctl_open(s, why);
 
-	if (e == E_OK && slurmd_has_gone())
-		return err_set(why, E_FAIL, "slurmd has gone before step %s could begin", s->name);
-	return e;
+	if (e != E_OK || !slurmd_has_gone())
+		return e;
+	ctl_close(s);
+	return err_set(why, E_FAIL, "slurmd has gone before step %s could begin", s->name);
 }
 
 static enum err step_ready(struct step *s, struct err_text *why)
@@ -306,7 +307,9 @@ int main(int argc, char **argv)
 	s->base = event_base_new_with_config(cfg);
 	event_config_free(cfg);
 	if (stepd_begin(s, step_ready, &late) != E_OK) {
-		ctl_close(s);
+		/* A new slurmd may have adopted the step, and reports its end only if the socket is left. */
+		if (!slurmd_has_gone())
+			ctl_close(s);
 		return 1;
 	}
 	descriptors_clean();
