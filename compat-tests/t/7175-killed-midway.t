@@ -79,8 +79,22 @@ def failure_for_nobody():
     c.stop()
 
 
+def killed_while_asked():
+    c = site()
+    j = submit(c)
+    stepd = int(slurp(shared("ran", c), 20))
+    c.kill("c1", signal.SIGKILL)
+    os.kill(stepd, signal.SIGSTOP)
+    c.start_node("c1")
+    wait_for(lambda: slurp(f"/proc/{stepd}/net/unix").count(f"/c1_{j}.") > 1)
+    os.kill(stepd, signal.SIGKILL)
+    same(wait_end(j, c=c), "NODE_FAIL", "a slurmstepd dies while a new slurmd asks who it is: the job ends")
+    ok(wait_for(lambda: not processes("sleep 300", c), 10), "and so does its script")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*(unseen_slurmstepd, failure_for_nobody) if DAEMONS == "ours" else (not_of_stock,))
+main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked) if DAEMONS == "ours" else (not_of_stock,))

@@ -289,6 +289,9 @@ static void steps_adopt(struct daemon *d, const char *path, uint32_t job_id, uin
 	enum err e = who_is(path, &r, &stock, mem);
 
 	(void)step_name(job_id, step_id, het, name);
+	/* A step daemon that has hung up may have been killed just now.  One that ends by itself takes its socket away. */
+	if ((e == E_COMMUNICATIONS_RECEIVE_ERROR || e == E_COMMUNICATIONS_SEND_ERROR) && !access(path, F_OK))
+		e = who_is(path, &r, &stock, mem);
 	if (e == E_D_JOB_NOTRUNNING) {
 		d->wiped = true;
 		step_lost(d, job_id, step_id, het);
