@@ -5,14 +5,15 @@
 # once
 # takes 60
 # limit 400
+import glob
 import os
 import signal
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import (DAEMONS, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program,  # noqa: E402
-                    skip, slurp, wait_end, wait_for)
+from sltest import (DAEMONS, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
+                    slurp, wait_end, wait_for, wait_state)
 
 NOTED = "echo $PPID >>ran; exec sleep 300"
 
@@ -93,8 +94,28 @@ def killed_while_asked():
     c.stop()
 
 
+def answer_lost():
+    """slurmctld dies before the answer to a launch, then slurmd and slurmstepd, as in a container with all of them."""
+    c = site()
+    os.kill(c.pid("c1"), signal.SIGSTOP)
+    j = submit(c)
+    wait_state(j, "RUNNING", c=c)
+    time.sleep(1)
+    c.kill("slurmctld", signal.SIGKILL)
+    os.kill(c.pid("c1"), signal.SIGCONT)
+    stepd = int(slurp(shared("ran", c), 20))
+    c.kill("c1", signal.SIGKILL)
+    os.kill(stepd, signal.SIGKILL)
+    c.start_ctld()
+    c.start_node("c1")
+    same(wait_end(j, 30, c), "NODE_FAIL", "a job ends whose script was lost before slurmctld knew of its launch")
+    same(len(slurp(shared("ran", c)).split()), 1, "the script has run once")
+    same(glob.glob(c.path("spool", "c1", f"*.{j}")), [], "the node keeps no note of it")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked) if DAEMONS == "ours" else (not_of_stock,))
+main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost) if DAEMONS == "ours" else (not_of_stock,))

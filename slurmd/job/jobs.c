@@ -335,6 +335,8 @@ static void effect_run(struct daemon *d, const struct node_job_effect *e)
 
 	if (q && (e->type == NODE_JOB_DO_PROLOG_REPORT || e->type == NODE_JOB_DO_START))
 		prolog_remember(q);
+	if (q && e->type == NODE_JOB_DO_START && q->frame.header.type == REQUEST_BATCH_JOB_LAUNCH)
+		prepared_script_note(q);
 
 	switch (e->type) {
 	case NODE_JOB_DO_RUN_PROLOG:

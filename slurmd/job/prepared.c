@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * See prepared.h.  A note is a symbolic link NODE.prepared.JOB, which one call makes whole.  It says
- * "BOOT UID RESTARTS SLUID": the job may have ended while slurmd was away, and come again. */
+ * See prepared.h.  A note is a symbolic link NODE.prepared.JOB or NODE.begun.JOB, which one call makes whole.
+ * It says "BOOT UID RESTARTS SLUID": the job may have ended while slurmd was away, and come again. */
 #include "slurmd/job/prepared.h"
 
 #include <dirent.h>
@@ -14,12 +14,14 @@
 
 #define PATH_SIZE 4096
 #define TEXT_SIZE 96
+#define PREPARED "prepared"
+#define BEGUN "begun"
 
 static char boot_id[40];
 
-static const char *note_path(const struct daemon *d, uint32_t job_id, char path[PATH_SIZE])
+static const char *note_path(const struct daemon *d, const char *kind, uint32_t job_id, char path[PATH_SIZE])
 {
-	snprintf(path, PATH_SIZE, "%s/%s.prepared.%u", d->site->spool_dir, d->site->name, job_id);
+	snprintf(path, PATH_SIZE, "%s/%s.%s.%u", d->site->spool_dir, d->site->name, kind, job_id);
 	return path;
 }
 
@@ -30,49 +32,68 @@ static const char *note_text(const struct cred *c, char text[TEXT_SIZE])
 	return text;
 }
 
-bool prepared_is(const struct req *q)
+static bool note_is(const struct req *q, const char *kind)
 {
 	char path[PATH_SIZE], want[TEXT_SIZE], got[TEXT_SIZE] = "";
 
-	if (!q->cred || readlink(note_path(q->d, q->job_id, path), got, sizeof got - 1) <= 0)
+	if (!q->cred || readlink(note_path(q->d, kind, q->job_id, path), got, sizeof got - 1) <= 0)
 		return false;
 	(void)note_text(q->cred, want);
 	return !strncmp(got, want, strnlen(got, strlen(want)));
+}
+
+bool prepared_is(const struct req *q)
+{
+	return note_is(q, PREPARED);
+}
+
+bool prepared_script_is(const struct req *q)
+{
+	return note_is(q, BEGUN);
 }
 
 bool prepared_earlier(const struct req *q)
 {
 	char path[PATH_SIZE], first;
 
-	return q->cred->job_restart_cnt && readlink(note_path(q->d, q->job_id, path), &first, 1) > 0 && !prepared_is(q);
+	return q->cred->job_restart_cnt && readlink(note_path(q->d, PREPARED, q->job_id, path), &first, 1) > 0 && !prepared_is(q);
+}
+
+static void note_make(const struct req *q, const char *kind)
+{
+	char path[PATH_SIZE], text[TEXT_SIZE];
+
+	if (!q->cred || note_is(q, kind))
+		return;
+	(void)unlink(note_path(q->d, kind, q->job_id, path));
+	if (symlink(note_text(q->cred, text), path))
+		log_error("%s: %m", path);
 }
 
 void prepared_note(const struct req *q)
 {
-	char path[PATH_SIZE], text[TEXT_SIZE];
+	note_make(q, PREPARED);
+}
 
-	if (!q->cred || prepared_is(q))
-		return;
-	(void)unlink(note_path(q->d, q->job_id, path));
-	if (symlink(note_text(q->cred, text), path))
-		log_error("%s: %m", path);
+void prepared_script_note(const struct req *q)
+{
+	note_make(q, BEGUN);
 }
 
 void prepared_forget(const struct daemon *d, uint32_t job_id)
 {
 	char path[PATH_SIZE];
 
-	(void)unlink(note_path(d, job_id, path));
+	(void)unlink(note_path(d, PREPARED, job_id, path));
+	(void)unlink(note_path(d, BEGUN, job_id, path));
 }
 
-void prepared_sweep(const struct daemon *d, bool all)
+static void notes_sweep(const struct daemon *d, const char *kind, bool all)
 {
-	FILE *boot = fopen("/proc/sys/kernel/random/boot_id", "re");
-	char *prefix = mem_printf("%s.prepared.", d->site->name);
+	char *prefix = mem_printf("%s.%s.", d->site->name, kind);
 	DIR *dir = opendir(d->site->spool_dir);
 	const struct dirent *f;
 
-	all |= !boot || fscanf(boot, "%39s", boot_id) != 1;
 	while (dir && (f = readdir(dir))) {
 		char text[TEXT_SIZE] = "";
 
@@ -80,9 +101,18 @@ void prepared_sweep(const struct daemon *d, bool all)
 		    (all || strncmp(text, boot_id, strlen(boot_id))))
 			(void)unlinkat(dirfd(dir), f->d_name, 0);
 	}
-	if (boot)
-		fclose(boot);
 	if (dir)
 		closedir(dir);
 	free(prefix);
+}
+
+void prepared_sweep(const struct daemon *d, bool all)
+{
+	FILE *boot = fopen("/proc/sys/kernel/random/boot_id", "re");
+
+	all |= !boot || fscanf(boot, "%39s", boot_id) != 1;
+	if (boot)
+		fclose(boot);
+	notes_sweep(d, PREPARED, all);
+	notes_sweep(d, BEGUN, all);
 }

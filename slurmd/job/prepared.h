@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * For which jobs the prolog has run here, kept in the spool directory.  A slurmd that is started anew learns of other
- * jobs by their steps, but an allocation may have none on this node for hours. */
+ * jobs by their steps, but an allocation may have none on this node for hours.
+ *
+ * Likewise for which jobs the script has begun: a controller that has missed the answer sends the launch again, and the
+ * step may have been killed since. */
 #ifndef SLURMD_PREPARED_H
 #define SLURMD_PREPARED_H
 
@@ -10,6 +13,8 @@
 /* For the run of the job that the request's credential names. */
 void prepared_note(const struct req *q);
 bool prepared_is(const struct req *q);
+void prepared_script_note(const struct req *q);
+bool prepared_script_is(const struct req *q);
 /* For another run, whose end this node has not heard of. */
 bool prepared_earlier(const struct req *q);
 void prepared_forget(const struct daemon *d, uint32_t job_id);

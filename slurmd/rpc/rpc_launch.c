@@ -173,7 +173,7 @@ void node_rpc_launch(struct req *q)
 		rpc_launch_refuse(q, ev.batch ? E_DUPLICATE_JOB_ID : E_D_STEP_EXISTS);
 		return;
 	}
-	if (ev.batch && node_job_had_batch(d->jobs, q->job_id, ev.restarts)) {
+	if (ev.batch && (node_job_had_batch(d->jobs, q->job_id, ev.restarts) || prepared_script_is(q))) {
 		log_info("Job %u was already started here, do not launch second copy", q->job_id);
 		rpc_launch_refuse(q, E_DUPLICATE_JOB_ID);
 		return;

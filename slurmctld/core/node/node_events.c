@@ -612,7 +612,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 			j->time_last_active = c->now;
 			job_dirty(c, j);
 		}
-		if (code && j->run->restart_cnt)        /* what is there may be the last run's, on its way out */
+		if (code)       /* The script may have been lost since, or be the last run's, on its way out. */
 			node_ask_later(c, n, c->now + c->conf->batchstarttimeout);
 		job_suspension_known(c, j, n, RESUME_JOB, out);
 		return;
