@@ -3,6 +3,7 @@
 
 The credential is munge's and only names the message type (hash type 1), which
 every release takes, so a body may be anything."""
+import contextlib
 import glob
 import os
 import re
@@ -69,14 +70,21 @@ class Header:
             self.rc = struct.unpack_from(">I", self.body)[0]
 
 
-def connect(c, host, port, timeout=5):
-    """A socket in the cluster's network."""
+@contextlib.contextmanager
+def inside(c):
+    """Sockets that are made meanwhile belong to the cluster's network."""
     with open("/proc/self/ns/net") as here, open(f"/run/netns/{c.netns('a')}") as there:
         slcluster.syscall("setns", there.fileno(), slcluster.CLONE_NEWNET)
         try:
-            return socket.create_connection((slcluster.ADDR[host], port), timeout)
+            yield
         finally:
             slcluster.syscall("setns", here.fileno(), slcluster.CLONE_NEWNET)
+
+
+def connect(c, host, port, timeout=5):
+    """A socket in the cluster's network."""
+    with inside(c):
+        return socket.create_connection((slcluster.ADDR[host], port), timeout)
 
 
 def ask(c, data, port=CTLD, host="a", wait=3.0, half=False):

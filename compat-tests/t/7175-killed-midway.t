@@ -8,10 +8,13 @@
 import glob
 import os
 import signal
+import socket
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+import slcluster  # noqa: E402
+import slframe  # noqa: E402
 from sltest import (DAEMONS, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
                     slurp, wait_end, wait_for, wait_state)
 
@@ -114,8 +117,42 @@ def answer_lost():
     c.stop()
 
 
+def answer_late():
+    """The answer of a slurmd arrives after its successor has registered.  The test stands between it and slurmctld."""
+    c = site()
+    c.kill("c1")
+    with open(shared("slurm.conf", c), "w") as f:
+        f.write(c.conf_text("ours").replace("Port=6818", "Port=6819"))
+    c.start_node("c1", "-f", shared("slurm.conf", c))
+    registered(2, c)
+    with slframe.inside(c):
+        door = socket.create_server((slcluster.ADDR["a"], slframe.NODE), family=socket.AF_INET6 if slcluster.IPV6 else socket.AF_INET)
+    with door:
+        door.settimeout(30)
+        j = submit(c)
+        while True:
+            ctld = door.accept()[0]
+            size = ctld.recv(4, socket.MSG_WAITALL)
+            order = size + ctld.recv(int.from_bytes(size, "big"), socket.MSG_WAITALL)
+            answer = slframe.ask(c, order, 6819)[0]
+            if slframe.Header(order).kind == slframe.types()["REQUEST_BATCH_JOB_LAUNCH"][0]:
+                break
+            with ctld:
+                ctld.sendall(answer)
+    stepd = int(slurp(shared("ran", c), 20))
+    c.kill("c1", signal.SIGKILL)
+    os.kill(stepd, signal.SIGKILL)
+    c.start_node("c1")
+    registered(3, c)
+    with ctld:
+        ctld.sendall(answer)
+    same(wait_end(j, 30, c), "NODE_FAIL", "a script is missed although the answer to its launch came late")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost) if DAEMONS == "ours" else (not_of_stock,))
+main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost, answer_late)
+      if DAEMONS == "ours" else (not_of_stock,))

@@ -324,8 +324,12 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 		else
 			node_job_lost(c, j, n, out);
 	} else if (batch_here && !node_reg_reported(m, j->id, STEP_BATCH)) {
-		if (!j->run->launched && j->sent)
-			return;         /* on its way */
+		/* The launch is on its way, or the answer of a slurmd that has died since. */
+		if (!j->run->launched && j->sent) {
+			if (!n->leaving)        /* A node that leaves is asked later anyway. */
+				node_ask_later(c, n, c->now + (c->conf->batchstarttimeout ? c->conf->batchstarttimeout : 1));
+			return;
+		}
 		if (!j->run->launched) {
 			/* We stopped between deciding and sending. */
 			if (j->alloc->prolog && c->conf->prologflags & PROLOG_FLAG_DEFER_BATCH)
