@@ -15,7 +15,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slcluster  # noqa: E402
 import slframe  # noqa: E402
-from sltest import (DAEMONS, main, new_cluster, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
+from sltest import (DAEMONS, main, new_cluster, node_states, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
                     slurp, wait_end, wait_for, wait_state)
 
 NOTED = "echo $PPID >>ran; exec sleep 300"
@@ -150,9 +150,23 @@ def answer_late():
     c.stop()
 
 
+def orders_unread():
+    """slurmd hangs and is killed with the orders for a Prolog and a script in its queue."""
+    for flags in ("Alloc", "Contain", "Alloc,DeferBatch", "NoHold"):
+        c = site(PrologFlags=flags, MessageTimeout="4", Prolog="/bin/true")
+        os.kill(c.pid("c1"), signal.SIGSTOP)
+        j = submit(c, "true")
+        wait_state(j, "RUNNING", c=c)
+        time.sleep(1)
+        c.kill("c1", signal.SIGKILL)
+        c.start_node("c1")
+        same((wait_end(j, 30, c), node_states(c)["c1"].startswith("drain")), ("COMPLETED", False), f"PrologFlags={flags}: the job runs, and the node serves on")
+        c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost, answer_late)
+main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost, answer_late, orders_unread)
       if DAEMONS == "ours" else (not_of_stock,))

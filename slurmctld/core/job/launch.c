@@ -240,11 +240,12 @@ void job_prolog_again(struct core *c, struct job *j, const struct node *n, int64
 		(a->prolog_order == ORDER_UNKNOWN && j->batch && !het_is_part(j) && !j->run->launched && !j->sent);
 	/* our node daemons take the order twice without harm, Slurm's do not */
 	bool doubt = a->prolog_order == ORDER_UNKNOWN && node_is_ours(n);
+	bool missed = a->share[alloc_find(a, n->index)].prolog_missed;
 	struct bitset *nodes;
 
-	if (a->prolog ? !bitset_test(a->prolog, alloc_find(a, n->index)) : !lost || !(c->conf->prologflags & PROLOG_FLAG_NOHOLD))
+	if (a->prolog ? !bitset_test(a->prolog, alloc_find(a, n->index)) : !(lost || missed) || !(c->conf->prologflags & PROLOG_FLAG_NOHOLD))
 		return;
-	if (!lost && !doubt && !a->share[alloc_find(a, n->index)].prolog_missed && daemon_start <= j->start_time &&
+	if (!lost && !doubt && !missed && daemon_start <= j->start_time &&
 	    !(node_is_ours(n) && (n->missed_orders || daemon_start == j->start_time)))
 		return;
 	nodes = effects_bitset(out, c->node_count);
