@@ -15,7 +15,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import slcluster  # noqa: E402
 import slframe  # noqa: E402
-from sltest import (DAEMONS, main, new_cluster, node_states, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
+from sltest import (DAEMONS, job, main, new_cluster, node_states, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
                     slurp, wait_end, wait_for, wait_state)
 
 NOTED = "echo $PPID >>ran; exec sleep 300"
@@ -164,9 +164,26 @@ def orders_unread():
         c.stop()
 
 
+def killed_after_its_report():
+    c = site()
+    j = submit(c, "echo $PPID >ran; until test -e go; do sleep .1; done")
+    stepd = int(slurp(shared("ran", c), 20))
+    os.kill(c.pid("slurmctld"), signal.SIGSTOP)
+    touch("go", c)
+    time.sleep(2)
+    os.kill(stepd, signal.SIGSTOP)
+    os.kill(c.pid("slurmctld"), signal.SIGCONT)
+    wait_state(j, "COMPLETING", c=c)
+    os.kill(stepd, signal.SIGKILL)
+    wait_end(j, c=c)
+    time.sleep(1)
+    same((job(j, c)["JobState"], job(j, c)["ExitCode"]), ("COMPLETED", "0:0"), "a slurmstepd that is killed after its report does not change the exit code")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost, answer_late, orders_unread)
+main(*(unseen_slurmstepd, failure_for_nobody, killed_while_asked, answer_lost, answer_late, orders_unread, killed_after_its_report)
       if DAEMONS == "ours" else (not_of_stock,))

@@ -2,6 +2,7 @@
  *
  * Ends and beginnings that clients and node daemons report.  All of these may
  * arrive late, twice, or from a node that no longer has the job. */
+#include <signal.h>
 #include <sys/wait.h>
 
 #include "slurmctld/core/job/jobs.h"
@@ -107,6 +108,9 @@ static void batch_done(struct core *c, struct job *j, const struct complete_batc
 /* The job ended before its script did. */
 static void batch_late(struct core *c, struct job *j, uint32_t rc, struct effects *out)
 {
+	/* slurmd reports this for a slurmstepd that was killed, and cannot know that the script's own end was told before. */
+	if (job_base(j) == JOB_COMPLETE && rc == SIGKILL)
+		return;
 	script_ended(c, j, rc, out);
 	/* a script that catches the signal at its time limit may ask for another run */
 	if (job_is_completing(j) && (job_base(j) == JOB_TIMEOUT || job_base(j) == JOB_PREEMPTED) && WIFEXITED((int)rc))
