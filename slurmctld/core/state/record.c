@@ -233,10 +233,21 @@ static void start_names(struct core *c, const struct job *j, struct dbd_job_star
 	m->env_hash = job_str(j, JS_ENV_HASH);
 }
 
-/* A job that gets a dependency by an update stays eligible in the accounts, as in stock: plain sacct would leave it out. */
-static int64_t eligible_told(const struct job *j)
+/* Does the job have a begin time that counts though it is held or waits for others?  A later hold ends one that has passed. */
+static bool begin_counts(const struct core *c, const struct job *j)
 {
-	if (j->eligible_time || !(j->bitflags & JOB_DEPENDS_LATER) || !j->priority)
+	if (!j->rare->begin_time)
+		return false;
+	if (j->priority)
+		return j->bitflags & JOB_DEPENDENT;
+	return !j->run->restart_cnt && (j->rare->begin_time > c->now || !(j->bitflags & JOB_HELD_LATER));
+}
+
+/* A job with --begin, and one that gets a dependency by an update, is eligible in the accounts, as in stock: plain sacct would
+ * leave it out. */
+static int64_t eligible_told(const struct core *c, const struct job *j)
+{
+	if (j->eligible_time || !(begin_counts(c, j) || (j->bitflags & JOB_DEPENDS_LATER && j->priority)))
 		return j->eligible_time;
 	return j->rare->begin_time > j->submit_time ? j->rare->begin_time : j->submit_time;
 }
@@ -264,7 +275,7 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	m->db_flags = job_is_pending(j) ? 0 : j->run->db_flags & DB_STARTED_MASK;
 	m->db_index = record_index(j);
 	m->sluid = j->sluid;
-	m->eligible_time = j->run->resize_time ? j->run->resize_time : eligible_told(j);
+	m->eligible_time = j->run->resize_time ? j->run->resize_time : eligible_told(c, j);
 	/* these do not wait for room */
 	if (j->reason == WAIT_ARRAY_TASK_LIMIT || (job_is_pending(j) && resv_is_to_come(c, j)))
 		m->eligible_time = INFINITE;

@@ -367,6 +367,34 @@ static void test_later_dependency(void)
 	world_end(&w);
 }
 
+static void test_begin_time(void)
+{
+	struct job_desc_msg *d;
+	uint32_t depends, held;
+	struct world w;
+	int64_t begin;
+
+	world_begin(&w, conf_text);
+	submit(&w, desc(&w, true));
+	d = desc(&w, true);
+	d->begin_time = begin = w.c->now + 60;
+	d->dependency = "afterok:1";
+	depends = submit(&w, d);
+	d = desc(&w, true);
+	d->begin_time = begin;
+	d->priority = 0;
+	held = submit(&w, d);
+	ok(eligible_after(&w, depends, NULL, NO_VAL) == begin, "a job with a dependency is eligible from its begin time in the accounts");
+	ok(eligible_after(&w, held, NULL, NO_VAL) == begin, "so is a held job");
+	tick(&w, 100);
+	world_restart(&w);
+	ok(eligible_after(&w, depends, NULL, NO_VAL) == begin && eligible_after(&w, held, NULL, NO_VAL) == begin,
+	   "both stay so when that time has passed");
+	ok(!eligible_after(&w, depends, NULL, 0), "a hold after that time ends it");
+	ok(eligible_after(&w, held, NULL, INFINITE) == w.c->now, "a job that is released after that time is eligible from now on");
+	world_end(&w);
+}
+
 int main(void)
 {
 	struct world w;
@@ -390,6 +418,7 @@ int main(void)
 	test_steps_of_sizes(3, 5, 5);
 	test_cancel_after_restart();
 	test_later_dependency();
+	test_begin_time();
 	arena_fini(&mem);
 	return tap_done();
 }
