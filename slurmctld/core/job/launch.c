@@ -602,8 +602,8 @@ static void op_planned_nodes(struct core *c, const struct bitset *nodes)
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 		uint32_t base = n->state & NODE_STATE_BASE;
-		bool want = (base == NODE_STATE_IDLE || base == NODE_STATE_MIXED) &&
-			bitset_test(nodes, i);
+		bool want = bitset_test(nodes, i) &&
+			(base == NODE_STATE_IDLE || base == NODE_STATE_MIXED || (base == NODE_STATE_DOWN && node_resumes_after_reboot(n)));
 
 		if (want != !!(n->state & NODE_STATE_PLANNED))
 			node_move(c, n, n->state ^ NODE_STATE_PLANNED);

@@ -134,18 +134,28 @@ static uint32_t not_available(struct core *c, const struct bitset *down, struct 
 	return WAIT_NODE_NOT_AVAIL;
 }
 
-/* In words that stock has for jobs whose turn it is. */
-static uint32_t too_few_nodes(struct err_text *desc)
+static bool part_awaits_reboot(const struct core *c, const struct part *p)
 {
-	err_set(desc, E_OK, "Nodes required for job are DOWN, DRAINED or reserved for jobs "
-		"in higher priority partitions");
+	if (!c->reboot_waiting && c->reboots_over)
+		return false;
+	bitset_foreach(i, p->nodes)
+		if (node_resumes_after_reboot(c->node[i]))
+			return true;
+	return false;
+}
+
+/* In words that stock has for jobs whose turn it is. */
+static uint32_t too_few_nodes(const struct core *c, const struct requirements *r, struct err_text *desc)
+{
+	err_set(desc, E_OK, "Nodes required for job are DOWN, DRAINED%s or reserved for jobs in higher priority partitions",
+		part_awaits_reboot(c, r->part) ? ", REBOOTING" : "");
 	return WAIT_RESOURCES;
 }
 
 /* The nodes are there, and kept for others.  Stock never blames nodes for that where the job is heterogeneous. */
-static uint32_t nodes_are_kept(const struct requirements *r, struct err_text *desc)
+static uint32_t nodes_are_kept(const struct core *c, const struct requirements *r, struct err_text *desc)
 {
-	return r->job->rare->het_job_id ? WAIT_RESOURCES : too_few_nodes(desc);
+	return r->job->rare->het_job_id ? WAIT_RESOURCES : too_few_nodes(c, r, desc);
 }
 
 /* Are so many nodes of the partition kept that too few are left?  own: also for this job. */
@@ -206,7 +216,7 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 		return not_available(c, down, desc);
 	if (up >= r->min_nodes)         /* nodes that would not help are not blamed */
 		return fit_up_possible(c, r, down) || !fit_alone(c, r) ? 0 : not_available(c, down, desc);
-	return first ? too_few_nodes(desc) : not_available(c, down, desc);
+	return first ? too_few_nodes(c, r, desc) : not_available(c, down, desc);
 }
 
 bool sched_lacks_nodes(struct core *c, const struct job *j)
@@ -296,7 +306,7 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 	if (reason)
 		return reason;
 	if (kept_by_others(c, r, false))
-		return nodes_are_kept(r, desc);
+		return nodes_are_kept(c, r, desc);
 	if (only_on_kept(c, r)) {
 		*passed = true;
 		err_set(desc, E_OK, "%s", NODES_KEPT_TEXT);
@@ -306,5 +316,5 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 		*passed = true;         /* nor does anybody wait behind it */
 		return is_to_blame(c, r) ? FAIL_BAD_CONSTRAINTS : WAIT_RESOURCES;
 	}
-	return kept_by_others(c, r, true) ? nodes_are_kept(r, desc) : nodes_are_busy(c, r, desc);
+	return kept_by_others(c, r, true) ? nodes_are_kept(c, r, desc) : nodes_are_busy(c, r, desc);
 }

@@ -122,6 +122,27 @@ static void reboots_are_planned(void)
 	crowd_end();
 }
 
+static bool says_rebooting(const struct job *j)
+{
+	return job_str(j, JS_STATE_DESC) && strstr(job_str(j, JS_STATE_DESC), "REBOOTING");
+}
+
+static void reboots_are_shown(void)
+{
+	const struct job *last = rolling(NODE_RESUME), *wide = put_whole(4, NULL, 60);
+	const struct node *n = node_find(W.c, "n1");
+
+	job_gone(last->id);
+	tick(&W, 60);
+	passes();
+	ok(n->state & NODE_STATE_REBOOT_ISSUED && n->state & NODE_STATE_PLANNED, "a node is shown as planned while it boots");
+	ok(says_rebooting(wide), "and the job's reason speaks of the reboot");
+	tick(&W, 700);
+	passes();
+	ok(!(n->state & NODE_STATE_PLANNED) && !says_rebooting(wide), "both end when the reboot has timed out");
+	crowd_end();
+}
+
 int main(void)
 {
 	const char *requeue = "PreemptType=preempt/partition_prio\nPreemptMode=REQUEUE\n";
@@ -155,5 +176,6 @@ int main(void)
 	ok(job_is_running(other) && W.c->node[0]->run_jobs == 1, "a suspended job that it may requeue leaves");
 	crowd_end();
 	reboots_are_planned();
+	reboots_are_shown();
 	return tap_done();
 }
