@@ -180,12 +180,25 @@ static void request_in_name(struct request *r, uint32_t uid)
 		caller_is(r, uid, NO_VAL);
 }
 
+/* An allocation belongs to whoever has signed the request, whatever that names.  Older clients have salloc --uid. */
+static void request_for_sender(const struct request *r, struct job_desc_msg *d, uint32_t count)
+{
+	for (uint32_t i = 0; i < count && wire_version_in(r->version, SINCE(23_11)); i++) {
+		d[i].user_id = r->caller.uid;
+		d[i].group_id = r->caller.gid;
+	}
+}
+
 /* Who submits is looked up here: it may take its time. */
 static void request_submitter(struct request *r)
 {
 	const struct job_desc_list_msg *het = r->body;
 	uint32_t owner = r->caller.uid;
 
+	if (r->frame.header.type == REQUEST_RESOURCE_ALLOCATION)
+		request_for_sender(r, r->body, 1);
+	else if (r->frame.header.type == REQUEST_HET_JOB_ALLOCATION)
+		request_for_sender(r, het->tmp_msg, het->cnt);
 	switch (r->frame.header.type) {
 	case REQUEST_SUBMIT_BATCH_JOB:
 	case REQUEST_RESOURCE_ALLOCATION:
