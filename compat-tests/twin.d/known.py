@@ -687,7 +687,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, SEVERAL, r"^node \S+ AllocTRES$", r"(cpu=\d+,)?mem=\S+", r"(cpu=\d+,)?mem=\S+", LAST),
     Known(ANY, SEVERAL, r"^job \S+\+\d+ env SLURM_JOB_PARTITION_(HET|PACK)_GROUP_\d+$", r"\w+(,\w+)+", r"\w+",
           "stock names all partitions that were asked for, not the one where it runs"),
-    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|NODE_FAIL|REQUEUED|TIMEOUT|CANCELLED[^|]*)\|.*",
+    Known(ANY, r"Priority=0|u?hold ", r"^sacct ", "", r"\S+\|\S+\|(RUNNING|COMPLETED|FAILED|NODE_FAIL|REQUEUED|PREEMPTED|TIMEOUT|CANCELLED[^|]*)\|.*",
           "a job that runs and is held is no longer eligible on stock, and sacct leaves it out from then on"),
     Known(ANY, r"sbatch.* -p \w+,(?!.* job\.sh)", r"^job \S+ (Partition|NumCPUs)$", r"\w+", r"\w+",
           "the record of a job that could not start at once has what was tried last", "FAILED|CANCELLED"),
