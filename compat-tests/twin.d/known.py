@@ -1481,15 +1481,17 @@ def still_to_run(seen: Seen, job: str) -> int:
 def delays_a_first(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """A job runs here alone, on a node that stock keeps for the first of its partition, and that one begins later here.  No row
     excuses that.  Stock's plan forgets that a suspended job goes on when the others on its nodes have ended, so ours may be
-    later by that job's time."""
+    later by that job's time.  A job that is over before stock's time for the first is not to blame for what ours had planned already."""
     job, part = key[0], ours.get((key[0], "Partition"))
     if found.get((job, "JobState")) != ("PENDING", "RUNNING"):
         return False
     ahead = [name for (name, field), nodes in stock.items()
              if field == PLANNED and nodes and part in stock[name, "Partition"].split(",") and behind(stock, job, name) and behind(ours, job, name)]
+    end = stamp(ours.get((job, "EndTime"), ""))
+    unmoved = {name for name in ahead if 0 < end <= int(stock[name, START]) and int(ours.get((name, START), "0")) <= int(ours.get((name, PROMISED), "0")) + 120}
     return any(node_names(stock[name, PLANNED]) & node_names(ours[job, "NodeList"]) and not any(behind(stock, name, other) for other in ahead) and
                0 < int(stock[name, START]) < int(ours.get((name, START), "0")) - 240 - still_to_run(ours, name)
-               for name in ahead if "+" not in name)
+               for name in ahead if "+" not in name and name not in unmoved)
 
 
 def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
