@@ -1877,6 +1877,16 @@ def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> boo
         len(just_ended(before, seen)) > 1 and bool(node_names(seen.get((job, "NodeList"), "")) & just_left(before, seen))
 
 
+def other_types(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
+    """Under RestrictedCoresPerGPU a job for several nodes has as many GPUs on each, but of other types, and has named none.  GPUs
+    follow the restricted cores.  Ours keeps those of the last socket; stock, with a number for the whole job, some of both."""
+    lines = [line for line in typed if f" -J {key[0][4:]} " in line]
+    counts = [{sum(map(int, re.findall(r"gpu:\w+:(\d+)", text))) for text in texts}
+              for (name, field), texts in found.items() if name == key[0] and re.fullmatch(r"on \w+ GRES", field)]
+    return key[1] == "JOB_GRES" and site_has(typed, "RestrictedCoresPerGPU=") and not {(key[0], "AllocTRES"), (key[0], "NodeList")} & set(found) and \
+        any(re.search(r"(?=.* -N[2-9]).* (-G ?|--gpus=)\d+ ", line) for line in lines) and bool(counts) and all(len(both) == 1 for both in counts)
+
+
 def trade_devices(before: Seen, seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """As many GPUs of the same types on a node that a job has just left, but others, and another job starts there too.  Ours
     starts one of them on a GPU that was free, before those of the job that has ended are clean; stock waits for the node."""
@@ -1959,7 +1969,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if (key[1] == "JobState" and waits and ours == "RUNNING" or key[1] == "NodeList" and stock and ours) and \
             passes(seen, found, key[0]):
         return True
-    if topped_otherwise(typed, found, key):
+    if topped_otherwise(typed, found, key) or other_types(typed, found, key):
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [re.sub("^set ", "conf ", line) for line in typed if f" -J {job} " in line or line.startswith(("conf ", "set "))]
