@@ -1176,7 +1176,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",
           "where GPUs have cores stock takes one socket of a node for it, and waits"),
     Apart(ANY, r"(?=.*shard).*--exclusive", "JobState", "PENDING", "RUNNING", "stock wants all GPUs and all their parts, and waits for ever"),
-    Apart(ANY, r"(-G ?|--gpus=)(\w+:)?[5-9](?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))", "JobState", "PENDING", "RUNNING",
+    Apart(ANY, r"^(?=.*(-G ?|--gpus=)(\w+:)?[5-9])(?=.* --ntasks-per-node)(?!.* (-N|-n|--nodes|--ntasks[= ]))", "JobState", "PENDING", "RUNNING",
           "no node has so many GPUs: stock keeps the job to the one node that its tasks fill, and waits for ever"),
     Apart(ANY, r"(?=.* -[Nn]1 ).* (-G ?|--gpus=)(\w+:)?[5-9]", "JobState", "PENDING", "|FAILED",
           "no node has so many GPUs: stock takes the job, and lets it wait for ever"),
