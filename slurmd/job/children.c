@@ -268,8 +268,8 @@ static pid_t script_fork(const struct script *s, char *const argv[], char *const
 	return pid;
 }
 
-static void script_start(struct daemon *d, char *const argv[], char *const env[], uint32_t limit_sec, bool guarded,
-			 void (*done)(void *arg, const struct script_result *r), void *arg)
+static pid_t script_start(struct daemon *d, char *const argv[], char *const env[], uint32_t limit_sec, bool guarded,
+			  void (*done)(void *arg, const struct script_result *r), void *arg)
 {
 	struct script *s = mem_zalloc(sizeof *s);
 	struct timeval tv = { .tv_sec = limit_sec };
@@ -279,7 +279,7 @@ static void script_start(struct daemon *d, char *const argv[], char *const env[]
 	s->exec_errno = mmap(NULL, sizeof *s->exec_errno, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (s->exec_errno == MAP_FAILED || pipe2(p, O_CLOEXEC)) {
 		script_not_run(s, errno);
-		return;
+		return -1;
 	}
 	s->pid = script_fork(s, argv, env, p[1]);
 	error = errno;
@@ -287,7 +287,7 @@ static void script_start(struct daemon *d, char *const argv[], char *const env[]
 	s->fd = p[0];
 	if (s->pid < 0) {
 		script_not_run(s, error);
-		return;
+		return -1;
 	}
 	child_note(d, s->pid, script_exited, s);
 	(void)fcntl(s->fd, F_SETFL, O_NONBLOCK);
@@ -297,6 +297,7 @@ static void script_start(struct daemon *d, char *const argv[], char *const env[]
 		s->limit_ev = event_new(d->base, -1, 0, on_limit, s);
 		event_add(s->limit_ev, &tv);
 	}
+	return s->pid;
 }
 
 void script_run(struct daemon *d, const char *path, char *const env[], uint32_t limit_sec,
@@ -307,11 +308,11 @@ void script_run(struct daemon *d, const char *path, char *const env[], uint32_t 
 	script_run_args(d, argv, env, limit_sec, done, arg);
 }
 
-void script_run_args(struct daemon *d, char *const argv[], char *const env[],
-		     uint32_t limit_sec,
-		     void (*done)(void *arg, const struct script_result *r), void *arg)
+pid_t script_run_args(struct daemon *d, char *const argv[], char *const env[],
+		      uint32_t limit_sec,
+		      void (*done)(void *arg, const struct script_result *r), void *arg)
 {
-	script_start(d, argv, env, limit_sec, false, done, arg);
+	return script_start(d, argv, env, limit_sec, false, done, arg);
 }
 
 void script_run_guarded(struct daemon *d, char *const argv[], char *const env[],

@@ -27,10 +27,10 @@ struct script_result {
 };
 void script_run(struct daemon *d, const char *path, char *const env[], uint32_t limit_sec,
 		void (*done)(void *arg, const struct script_result *r), void *arg);
-/* The same with arguments; argv[0] is the program. */
-void script_run_args(struct daemon *d, char *const argv[], char *const env[],
-		     uint32_t limit_sec,
-		     void (*done)(void *arg, const struct script_result *r), void *arg);
+/* The same with arguments; argv[0] is the program.  Returns its pid, or -1 when done has been called already. */
+pid_t script_run_args(struct daemon *d, char *const argv[], char *const env[],
+		      uint32_t limit_sec,
+		      void (*done)(void *arg, const struct script_result *r), void *arg);
 /* script_run_args() without a time limit.  A program that others than its owner may write is refused. */
 #define SCRIPT_WRITABLE (-1)
 void script_run_guarded(struct daemon *d, char *const argv[], char *const env[],

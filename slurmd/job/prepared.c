@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * See prepared.h.  A note is a symbolic link NODE.prepared.JOB or NODE.begun.JOB, which one call makes whole.
- * It says "BOOT UID RESTARTS SLUID": the job may have ended while slurmd was away, and come again. */
+ * It says "BOOT UID RESTARTS SLUID": the job may have ended while slurmd was away, and come again.
+ * NODE.program.JOB says "PID START BOOT", for the pid alone may be another process's by now. */
 #include "slurmd/job/prepared.h"
 
 #include <dirent.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -16,6 +18,8 @@
 #define TEXT_SIZE 96
 #define PREPARED "prepared"
 #define BEGUN "begun"
+#define PROGRAM "program"
+#define STAT_START 22           /* the field of /proc/PID/stat that says when the process began */
 
 static char boot_id[40];
 
@@ -88,6 +92,51 @@ void prepared_forget(const struct daemon *d, uint32_t job_id)
 	(void)unlink(note_path(d, BEGUN, job_id, path));
 }
 
+/* False: there is no such process. */
+static bool program_text(pid_t pid, char text[TEXT_SIZE])
+{
+	char path[64], line[1024];
+	const char *p;
+	FILE *f;
+
+	snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
+	f = fopen(path, "re");
+	p = f && fgets(line, sizeof line, f) ? strrchr(line, ')') : NULL;
+	if (f)
+		fclose(f);
+	for (int field = 2; p && field < STAT_START; field++)
+		p = strchr(p + 1, ' ');
+	if (p)
+		snprintf(text, TEXT_SIZE, "%d %llu %s", (int)pid, strtoull(p, NULL, 10), boot_id);
+	return p;
+}
+
+void prepared_program_note(const struct req *q, pid_t pid)
+{
+	char path[PATH_SIZE], text[TEXT_SIZE];
+
+	prepared_program_forget(q);
+	if (program_text(pid, text) && symlink(text, note_path(q->d, PROGRAM, q->job_id, path)))
+		log_error("%s: %m", path);
+}
+
+void prepared_program_forget(const struct req *q)
+{
+	char path[PATH_SIZE];
+
+	(void)unlink(note_path(q->d, PROGRAM, q->job_id, path));
+}
+
+/* Nobody would wait for the program or keep its time limit, and it would go on beside the node's next job. */
+static void program_end(const char *job, const char *noted)
+{
+	pid_t pid = (pid_t)atoi(noted);
+	char text[TEXT_SIZE];
+
+	if (pid > 1 && program_text(pid, text) && streq(text, noted) && !kill(-pid, SIGKILL))
+		log_error("an earlier slurmd has left a Prolog or Epilog of job %s running: it is killed", job);
+}
+
 static void notes_sweep(const struct daemon *d, const char *kind, bool all)
 {
 	char *prefix = mem_printf("%s.%s.", d->site->name, kind);
@@ -97,8 +146,11 @@ static void notes_sweep(const struct daemon *d, const char *kind, bool all)
 	while (dir && (f = readdir(dir))) {
 		char text[TEXT_SIZE] = "";
 
-		if (!strncmp(f->d_name, prefix, strlen(prefix)) && readlinkat(dirfd(dir), f->d_name, text, sizeof text - 1) > 0 &&
-		    (all || strncmp(text, boot_id, strlen(boot_id))))
+		if (strncmp(f->d_name, prefix, strlen(prefix)) || readlinkat(dirfd(dir), f->d_name, text, sizeof text - 1) <= 0)
+			continue;
+		if (streq(kind, PROGRAM))
+			program_end(f->d_name + strlen(prefix), text);
+		if (all || strncmp(text, boot_id, strlen(boot_id)))
 			(void)unlinkat(dirfd(dir), f->d_name, 0);
 	}
 	if (dir)
@@ -115,4 +167,5 @@ void prepared_sweep(const struct daemon *d, bool all)
 		fclose(boot);
 	notes_sweep(d, PREPARED, all);
 	notes_sweep(d, BEGUN, all);
+	notes_sweep(d, PROGRAM, true);
 }

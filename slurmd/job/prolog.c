@@ -18,6 +18,7 @@
 #include "slurmd/job/in_job.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/plugins.h"
+#include "slurmd/job/prepared.h"
 #include "slurmd/job/steps.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/site/gres.h"
@@ -449,10 +450,13 @@ static void plugins_done(void *arg, const struct script_result *r)
 static void program_run(struct prep *p, char **argv, void (*done)(void *arg, const struct script_result *r))
 {
 	const struct req *q = p->q;
+	pid_t pid;
 
 	if (p->in_job)
 		argv = in_job_command(q->site, q->cred->id.uid, q->job_id, argv, &p->mem);
-	script_run_args(q->d, argv, p->env, time_limit(p), done, p);
+	pid = script_run_args(q->d, argv, p->env, time_limit(p), done, p);
+	if (pid > 0)
+		prepared_program_note(q, pid);
 }
 
 static void run_next(struct prep *p)
@@ -463,6 +467,7 @@ static void run_next(struct prep *p)
 	}
 	if (p->slow)
 		event_free(p->slow);
+	prepared_program_forget(p->q);
 	p->q->d->preps--;
 	p->done(p->arg, p->result ? p->result : p->plugins);
 	req_unref(p->q);
