@@ -38,8 +38,46 @@ def scripts_left():
         c.stop()
 
 
+def hung_file_server():
+    """A file server holds a task, which SIGKILL does not end, and slurmstepd, which it may end.  The freezer stands for it."""
+    ice = f"/sys/fs/cgroup/freezer/slurm-test-{os.getpid()}"
+
+    def write(name, text):
+        with open(f"{ice}/{name}", "w") as f:
+            f.write(text)
+
+    try:
+        os.mkdir(ice)
+    except OSError as e:
+        skip("a process that cannot be killed", e)
+        return
+    c = new_cluster(nodes=["c1", "c2", "c3"], conf={"UnkillableStepTimeout": "5"})
+    try:
+        jobs = {n: sbatch(f"-p normal -w {n} -o out", wrap=f"echo $PPID $$ >{n}; exec sleep 300", c=c) for n in ("c1", "c2", "c3")}
+        pids = {n: slurp(shared(n, c), 20).split() for n in jobs}
+        for n in jobs:
+            os.kill(int(pids[n][0]), signal.SIGSTOP)
+        for pid in pids["c1"][1], *pids["c2"]:
+            write("cgroup.procs", pid)
+        write("freezer.state", "FROZEN")
+        run(["scancel", *jobs.values()], c=c)
+        wait_for(lambda: node_states(c)["c1"] == "drained" and node_states(c)["c2"] == "draining", 60)
+        why = dict(line.strip().split(" ", 1) for line in run("sinfo -h -N -p normal -o '%N %E'", c=c).out.splitlines())
+        same((why["c1"], state(jobs["c1"], c)), (f"Kill task failed (JobId={jobs['c1']} StepId=batch)", "CANCELLED"),
+             "a node is drained for a task that outlives its killed slurmstepd")
+        same(why["c2"], f"Kill task failed (JobId={jobs['c2']} StepId=batch)", "and for a slurmstepd that cannot be killed")
+        same(node_states(c)["c3"], "idle", "but not where SIGKILL ends both")
+        write("freezer.state", "THAWED")
+        same(wait_end(jobs["c2"], c=c), "CANCELLED", "the job ends with its slurmstepd")
+    finally:
+        write("freezer.state", "THAWED")
+        c.stop()
+        wait_for(lambda: not slurp(f"{ice}/cgroup.procs"), 20)
+        os.rmdir(ice)
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*[scripts_left] if DAEMONS == "ours" else [not_of_stock])
+main(*[scripts_left, hung_file_server] if DAEMONS == "ours" else [not_of_stock])

@@ -11,6 +11,7 @@
 #include "slurmd/core/step_name.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/job/in_job.h"
+#include "slurmd/job/orphan.h"
 #include "slurmd/job/plugins.h"
 #include "slurmd/job/prepared.h"
 #include "slurmd/job/prolog.h"
@@ -204,8 +205,7 @@ static bool end_word(uint32_t state, enum node_job_how how, uint32_t *out)
 static void kill_done(struct ask *a)
 {
 	for (uint32_t k = 0; k < a->count; k++) {
-		const struct step *s = steps_find(a->d, a->ids[k][0], a->ids[k][1],
-						  a->ids[k][2]);
+		struct step *s = steps_find(a->d, a->ids[k][0], a->ids[k][1], a->ids[k][2]);
 		char name[STEP_NAME];
 
 		if (!s || !s->up || (a->results[k] != E_COMMUNICATIONS_READ_TIMEOUT &&
@@ -214,6 +214,8 @@ static void kill_done(struct ask *a)
 		log_error("slurmstepd of step %s does not answer and is killed",
 			  step_name(s->job_id, s->step_id, s->het_comp, name));
 		(void)kill(s->pid, SIGKILL);
+		if (steps_kill_overdue(s))
+			orphan_drain(s);
 	}
 }
 

@@ -59,7 +59,8 @@ static pid_t session_of(const char *pid)
 	return getsid((pid_t)atoi(pid));
 }
 
-static pid_t parent_of(pid_t pid)
+/* state: gets the letter that ps shows, and stays as it is if the process has gone. */
+static pid_t parent_of(pid_t pid, char *state)
 {
 	char path[64], text[1024], *p;
 	int parent = 0;
@@ -73,7 +74,16 @@ static pid_t parent_of(pid_t pid)
 		close(fd);
 	text[n > 0 ? n : 0] = 0;
 	p = strrchr(text, ')');                 /* the name before it may hold anything */
-	return p && sscanf(p + 1, " %*c %d", &parent) == 1 ? (pid_t)parent : 0;
+	return p && sscanf(p + 1, " %c %d", state, &parent) == 2 ? (pid_t)parent : 0;
+}
+
+/* The first process of a container may never reap one that has ended. */
+static bool has_ended(pid_t pid)
+{
+	char state = 'Z';
+
+	(void)parent_of(pid, &state);
+	return state == 'Z';
 }
 
 /* Root's, so that no user's program can pass for one. */
@@ -97,7 +107,7 @@ static bool is_step_daemon(pid_t pid)
 static bool has_step_daemon(pid_t pid)
 {
 	for (int depth = 0; pid > 1 && depth < 1000; depth++) {
-		pid = parent_of(pid);
+		pid = parent_of(pid, &(char){ 0 });
 		if (pid > 1 && is_step_daemon(pid))
 			return true;
 	}
@@ -125,7 +135,8 @@ static bool orphan_found(const char *pid, const struct step *s, char *env)
 		!has_step_daemon((pid_t)atoi(pid));
 }
 
-static unsigned tasks_kill(const struct step *s)
+/* How many were there; with living, without those that have ended and are not reaped yet. */
+static unsigned tasks_kill(const struct step *s, bool living)
 {
 	char *env = mem_alloc(ENVIRON_MAX + 1);
 	DIR *proc = opendir("/proc");
@@ -135,7 +146,7 @@ static unsigned tasks_kill(const struct step *s)
 	while (proc && (f = readdir(proc)))
 		if (isdigit((unsigned char)f->d_name[0]) && orphan_found(f->d_name, s, env) &&
 		    kill((pid_t)atoi(f->d_name), SIGKILL) == 0)
-			killed++;
+			killed += !living || !has_ended((pid_t)atoi(f->d_name));
 	if (proc)
 		closedir(proc);
 	free(env);
@@ -215,12 +226,30 @@ unsigned orphan_clean(const struct step *s)
 
 	/* again, for one may have been forking */
 	for (int turn = 0, last = 1; turn < 5 && last && s->step_id != STEP_EXTERN; turn++)
-		n += (unsigned)(last = (int)(tasks_kill(s) + group_kill(s, false)));
+		n += (unsigned)(last = (int)(tasks_kill(s, false) + group_kill(s, false)));
 	(void)group_kill(s, true);
 	stepd_container_dir(files, sizeof files, s->d->site->name, s->job_id, s->step_id, s->het_comp);
 	spool_remove(s->d->site->spool_dir, files);
 	mpi_files_remove(s);
 	return n;
+}
+
+bool orphan_remains(const struct step *s)
+{
+	return (s->step_id != STEP_EXTERN && tasks_kill(s, true)) || group_kill(s, false);
+}
+
+void orphan_drain(struct step *s)
+{
+	char name[STEP_NAME], reason[128];
+
+	if (s->drained)
+		return;
+	s->drained = true;
+	(void)step_name(s->job_id, s->step_id, s->het_comp, name);
+	log_error("step %s has processes that do not end with signals", name);
+	snprintf(reason, sizeof reason, "%s (JobId=%u StepId=%s)", err_str(E_D_KILL_TASK_FAILED), s->job_id, strchr(name, '.') + 1);
+	ctld_drain(s->d, reason);
 }
 
 void orphan_step(const struct step *s)

@@ -12,5 +12,9 @@ void orphan_step(const struct step *s);
 /* Only end what it has left; how many processes that were.  s need not be in the table: uid may be
  * NO_VAL, pid -1. */
 unsigned orphan_clean(const struct step *s);
+/* Are processes of the step left?  They get SIGKILL once more. */
+bool orphan_remains(const struct step *s);
+/* SIGKILL does not end the step, and its slurmstepd cannot say so: the node is drained, once. */
+void orphan_drain(struct step *s);
 
 #endif

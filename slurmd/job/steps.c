@@ -17,6 +17,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "slurmd/core/step_name.h"
 #include "slurmd/job/jobs.h"
 #include "slurmd/job/orphan.h"
@@ -27,6 +28,8 @@
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
 #include "wire/states.h"
+
+#define REMAINS_LOOK_USEC 500000
 
 struct steps {
 	struct step *first;
@@ -138,10 +141,51 @@ bool steps_ran_epilog(struct daemon *d, uint32_t job_id)
 	return false;
 }
 
-static void step_gone(struct step *s)
+static void step_forget(struct step *s)
 {
 	struct daemon *d = s->d;
 	struct node_job_event ev = { .type = NODE_JOB_STEP_GONE, .job_id = s->job_id };
+
+	if (s->step_id == STEP_BATCH)
+		spool_job_remove(d->site->spool_dir, s->job_id);
+	steps_drop(d, s);
+	jobs_event(d, &ev);
+}
+
+bool steps_kill_overdue(struct step *s)
+{
+	uint32_t sec = s->d->site->conf->unkillablesteptimeout;
+
+	if (!s->dead_by)
+		s->dead_by = clock_mono_sec() + (sec ? sec : 60);
+	return clock_mono_sec() > s->dead_by;
+}
+
+/* The drain is one look ahead of the step's end, which frees the node. */
+static void on_remains(evutil_socket_t fd, short what, void *arg)
+{
+	struct step *s = arg;
+
+	(void)fd, (void)what;
+	if (s->drained || !orphan_remains(s)) {
+		(void)orphan_clean(s);
+		step_forget(s);
+	} else if (steps_kill_overdue(s)) {
+		orphan_drain(s);
+	}
+}
+
+/* The processes of a killed slurmstepd may wait in the kernel, or have much memory to give back.  They keep the node. */
+static void remains_await(struct step *s)
+{
+	event_free(s->ev);
+	s->ev = event_new(s->d->base, -1, EV_PERSIST, on_remains, s);
+	event_add(s->ev, &(struct timeval){ .tv_usec = REMAINS_LOOK_USEC });
+}
+
+static void step_gone(struct step *s)
+{
+	struct daemon *d = s->d;
 	char path[4096];
 
 	log_debug("step %u.%u has ended", s->job_id, s->step_id);
@@ -151,13 +195,14 @@ static void step_gone(struct step *s)
 	if (unlink(path) == 0) {
 		orphan_step(s);
 		cpufreq_release("", d->site->spool_dir);
+		if (orphan_remains(s)) {
+			remains_await(s);
+			return;
+		}
 	} else {
 		epilog_note(s);
 	}
-	if (s->step_id == STEP_BATCH)
-		spool_job_remove(d->site->spool_dir, s->job_id);
-	steps_drop(d, s);
-	jobs_event(d, &ev);
+	step_forget(s);
 }
 
 static void on_exit_seen(evutil_socket_t fd, short what, void *arg)

@@ -22,6 +22,8 @@ struct step {
 	pid_t pid;                      /* of slurmstepd; 0 while it starts */
 	bool up;
 	bool stock;                     /* its slurmstepd is Slurm's own, from before us */
+	bool drained;                   /* the node was drained because the step does not end */
+	int64_t dead_by;                /* SIGKILL must have ended it by then (clock_mono_sec()); 0: slurmd has sent none */
 	int pidfd;
 	struct event *ev;
 };
@@ -35,6 +37,8 @@ struct step *steps_reserve(struct daemon *d, uint32_t job_id, uint32_t step_id,
 void steps_drop(struct daemon *d, struct step *s);      /* it did not start */
 /* It runs: watch it; its end becomes an event of the job. */
 void steps_up(struct daemon *d, struct step *s, pid_t pid);
+/* slurmd has sent SIGKILL to the step's processes or its slurmstepd.  Is UnkillableStepTimeout over since the first time? */
+bool steps_kill_overdue(struct step *s);
 /* For children_start(): a step daemon has ended. */
 void steps_reaped(void *daemon, int status);
 struct step *steps_first(const struct daemon *d);
