@@ -76,8 +76,21 @@ def hung_file_server():
         os.rmdir(ice)
 
 
+def order_unsigned():
+    c = new_cluster(nodes=["c1"])
+    j = submit(c, "echo >began; exec sleep 300")
+    slurp(shared("began", c), 20)
+    run(f"scontrol update job={j} endtime=now+3", c=c)
+    c.kill("munged")
+    ok(wait_for(lambda: re.search(r"KILL_TIMELIMIT to c1: our own munged(.|\n)*REGISTRATION_STATUS to c1", slurp(c.path("log", "slurmctld.log"))), 30),
+       "slurmctld can sign neither the order to end a job nor its question to the node")
+    c.start_munge()
+    same(wait_end(j, 30, c), "TIMEOUT", "a job whose time was over while munged was away ends soon after that is back")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*[scripts_left, hung_file_server] if DAEMONS == "ours" else [not_of_stock])
+main(*[scripts_left, hung_file_server, order_unsigned] if DAEMONS == "ours" else [not_of_stock])

@@ -679,7 +679,8 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 		/* Our munged is away: that says nothing about the node. */
 		c->mute_at = c->now;
 		ping_soon(c);
-		if (ev->sent_type == REQUEST_NODE_REGISTRATION_STATUS && n->run_jobs)
+		/* A node that registers is told again of the jobs that are to end. */
+		if (ends_job(ev->sent_type) || (ev->sent_type == REQUEST_NODE_REGISTRATION_STATUS && (n->run_jobs || n->comp_jobs)))
 			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
 	} else if (silent) {
 		node_silent(c, n);
