@@ -76,13 +76,16 @@ void daemon_log_setup(struct daemon *d)
 	log_use_syslog(c->slurmdsyslogdebug, d->site->log_path || d->opt.foreground ? LVL_QUIET : level);
 }
 
-/* Prologs, epilogs and launches: a script's launch is acknowledged before its slurmstepd has it. */
+/* Prologs, epilogs and launches: a script's launch is acknowledged before its slurmstepd has it.  A launch that was
+ * handed on counts until the other nodes have answered, for srun gives the step up without their answers. */
 static uint32_t under_way(const struct daemon *d)
 {
 	uint32_t n = d->preps;
 
 	for (const struct step *s = steps_first(d); s; s = s->next)
 		n += !s->up;
+	for (const struct req *q = d->requests; q; q = q->next)
+		n += q->fwd && q->frame.header.type == REQUEST_LAUNCH_TASKS;
 	return n;
 }
 
