@@ -11,7 +11,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import main, new_cluster, popen, same, shared, site_program, slurp, wait_for  # noqa: E402
+from sltest import DAEMONS, VER, main, new_cluster, popen, processes, run, same, sbatch, shared, site_program, slurp, wait_for, wait_state  # noqa: E402
 
 NODES = ["c1", "c2", "c3"]
 
@@ -41,4 +41,38 @@ def head_leaves():
     c.stop()
 
 
-main(head_leaves)
+def managed():
+    """A job whose steps are managed on c1."""
+    c = new_cluster(nodes=NODES, conf={"SlurmctldParameters": "enable_stepmgr", "PrologFlags": "Contain"})
+    j = sbatch("-p normal -w c[1-3] --mem=100 -o none", wrap="sleep 400", c=c)
+    wait_state(j, "RUNNING", c=c)
+    return c, j
+
+
+def task_fails_without(node, seconds, c, j):
+    """The task on c3 fails while the slurmd of a node is away.  Does --kill-on-bad-exit end the one on c2?"""
+    task = site_program("task", "echo >up.$SLURMD_NODENAME; test $SLURMD_NODENAME = c2 && exec sleep 300\n"
+                        "until test -e go; do sleep .1; done; exit 3", c)
+    step = srun(f"--jobid={j} -K -N2 -n2 -w c2,c3 {task}", c)
+    for name in ("up.c2", "up.c3"):
+        slurp(shared(name, c), 20)
+    c.kill(node)
+    touch("go", c)
+    time.sleep(seconds)
+    c.start_node(node)
+    return wait_for(lambda: step.poll() is not None and not processes("sleep 300", c), 20)
+
+
+def node_of_manager_restarts():
+    c, j = managed()
+    same(task_fails_without("c2", 2, c, j), True, "a step manager ends a step on a node whose slurmd restarts")
+    if DAEMONS == "ours" and VER >= (26, 5):
+        c.kill("c2")
+        run(f"srun --jobid={j} --async --overlap -N1 -n1 -w c2 -o {shared('out', c)} echo ran", c=c)
+        time.sleep(2)
+        c.start_node("c2")
+        same(slurp(shared("out", c), 10), "ran\n", "and launches one there")
+    c.stop()
+
+
+main(head_leaves, *(node_of_manager_restarts,) * (VER >= (24, 5)))

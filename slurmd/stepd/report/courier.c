@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A queue and the threads that empty it.  A message is tried once: node
- * daemons are asked again by whoever asked first, commands notice themselves.
+ * A queue and the threads that empty it.  A message is sent once, but waits
+ * some seconds for a slurmd that restarts.
  * May not: touch anything but its own messages. */
 #include "slurmd/stepd/report/courier.h"
 
@@ -13,10 +13,13 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/clock.h"
 #include "wire/base/log.h"
 #include "wire/proto/step.h"
 
 #define THREADS_MAX 8
+#define RESTART_MAX_MS 10000
+#define RESTART_PAUSE_USEC 400000
 
 /* A message, kept once for all to whom it goes. */
 struct cargo {
@@ -26,6 +29,7 @@ struct cargo {
 	uid_t only_uid;
 	uint16_t type;
 	const void *body;
+	int64_t made;                   /* by clock_mono_usec() */
 };
 
 struct parcel {
@@ -86,6 +90,16 @@ static bool is_untaken(enum err e)
 	}
 }
 
+/* Has a slurmd refused the connection, and may it be back in time?  The time counts from the making of the message, so
+ * a dead node holds the threads up only once, however many messages wait for it. */
+static bool may_restart(const struct courier *c, const struct parcel *p, enum err e, const struct rpc_reply *reply)
+{
+	int64_t most_ms = c->cfg.timeout_ms < RESTART_MAX_MS ? c->cfg.timeout_ms : RESTART_MAX_MS;
+
+	return e == E_COMMUNICATIONS_CONNECTION_ERROR && !reply->unreached && p->to.host && !c->cfg.host_count && !c->stop &&
+	       clock_mono_usec() - p->cargo->made < most_ms * 1000;
+}
+
 /* False: the message is worth another try. */
 static bool courier_deliver(struct courier *c, struct parcel *p)
 {
@@ -100,9 +114,15 @@ static bool courier_deliver(struct courier *c, struct parcel *p)
 		p->to.host = c->cfg.hosts[c->failures % c->cfg.host_count];
 	if (p->to.host)
 		e = rpc_resolve(p->to.host, p->to.addr.port, &p->to.addr);
-	if (!e)
+	for (bool again = !e; again;) {
 		e = rpc_call(c->cfg.auth, &p->to.addr, m->version, m->only_uid, m->type, m->body,
 			     launch ? c->cfg.launch_ms : c->cfg.timeout_ms, answered ? &reply : NULL, &why);
+		again = may_restart(c, p, e, &reply);
+		if (again) {
+			why.text[0] = '\0';
+			usleep(RESTART_PAUSE_USEC);
+		}
+	}
 	if (!e && answered) {
 		e = rpc_reply_code(&reply);
 		rpc_reply_fini(&reply);
@@ -187,7 +207,7 @@ void courier_send(struct courier *c, const struct courier_to *to, uint32_t count
 	if (!t || !count)
 		return;
 	m = mem_zalloc(sizeof *m);
-	*m = (struct cargo){ .users = count, .version = v, .only_uid = only_uid, .type = type };
+	*m = (struct cargo){ .users = count, .version = v, .only_uid = only_uid, .type = type, .made = clock_mono_usec() };
 	if (t->body && body) {
 		void *copy = arena_alloc(&m->mem, t->body->size);
 
