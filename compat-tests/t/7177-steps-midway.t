@@ -75,4 +75,19 @@ def node_of_manager_restarts():
     c.stop()
 
 
-main(head_leaves, *(node_of_manager_restarts,) * (VER >= (24, 5)))
+def manager_is_away():
+    c, j = managed()
+    same(task_fails_without("c1", 6, c, j), True, "a step manager whose slurmd was away hears that a step is to end")
+    step = srun(f"--jobid={j} --overlap -N1 -n1 -w c2 -t 5 sh -c 'echo $SLURM_STEP_ID >id; exec sleep 300'", c)
+    name = f"{j}.{slurp(shared('id', c), 20).strip()}"
+    c.kill("c1")
+    for minutes in (10, 20):
+        run(f"scontrol update StepId={name} TimeLimit={minutes}", c=c)
+        time.sleep(3)
+    c.start_node("c1")
+    same(wait_for(lambda: "TimeLimit=00:20:00" in run(f"scontrol show step {name}", c=c).out), True, "and of a step's new time limit")
+    step.kill()
+    c.stop()
+
+
+main(head_leaves, *(node_of_manager_restarts, manager_is_away) * (VER >= (24, 5)))

@@ -194,6 +194,11 @@ bool manager_reroute(struct core *c, const struct core_event *ev, const struct j
 /* Send it what concerns its steps; false: there is none to tell. */
 bool manager_pass(struct core *c, const struct job *j, uint16_t type, const void *body,
 		  struct effects *out);
+/* manager_pass() for a message about a step.  One that the manager may have missed is kept, and is sent again when its
+ * node has registered. */
+bool manager_order_send(struct core *c, const struct job *j, const struct manager_order *o, struct effects *out);
+void manager_order_missed(struct job *j, const struct core_event *ev);
+void manager_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out);
 /* What the job's step manager needs to know, in the effects' arena; the job is
  * running.  release: that of the message. */
 void stepmgr_records_fill(struct core *c, struct effects *out, const struct job *j,
@@ -395,9 +400,6 @@ bool order_never_arrived(const struct core_event *ev, uint32_t code);
 /* late_signals.c: keep a signal whose result (code) says that it never arrived; send those of a node that has registered. */
 void late_signal_note(struct core *c, struct job *j, const struct core_event *ev, uint32_t code, struct effects *out);
 void late_signals_send(struct core *c, struct job *j, const struct node *n, struct effects *out);
-/* step/step_rpc.c: keep the end of a step that its manager may have missed; send those again when the manager's node has registered. */
-void late_end_note(struct job *j, const struct core_event *ev);
-void late_ends_send(struct core *c, struct job *j, const struct node *n, struct effects *out);
 /* Suspend and resume a running job and its steps; for_good: until somebody resumes it. */
 void job_suspend(struct core *c, struct job *j, bool for_good, struct effects *out);
 void job_resume(struct core *c, struct job *j, struct effects *out);

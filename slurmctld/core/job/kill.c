@@ -229,6 +229,8 @@ void rpc_kill_job(struct core *c, const struct core_event *ev, struct effects *o
 static enum err step_kill(struct core *c, struct job *j, const struct job_step_kill_msg *m,
 			  uint32_t uid, struct effects *out)
 {
+	const struct manager_order order = { .type = REQUEST_CANCEL_JOB_STEP, .step_id = m->step_id.step_id,
+					     .het_comp = m->step_id.step_het_comp, .signal = m->signal, .flags = m->flags };
 	struct step *s = step_find(j, &m->step_id), *next;
 	struct bitset *set;
 
@@ -249,7 +251,7 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 			      m->flags, set);
 		return E_OK;
 	}
-	if (!s && manager_pass(c, j, REQUEST_CANCEL_JOB_STEP, m, out))
+	if (!s && manager_order_send(c, j, &order, out))
 		return E_OK;
 	if (!s)
 		return E_INVALID_JOB_ID;

@@ -5,10 +5,16 @@
  *
  * A job gets one when its client and all of its nodes can: node daemons and
  * commands of 24.05 and newer.  Others go on as without the option. */
+#include <signal.h>
+#include <stdlib.h>
+
 #include "conf/suboptions.h"
 #include "slurmctld/core/job/jobs.h"
 #include "wire/frame.h"
 #include "wire/proto/alloc.h"
+#include "wire/proto/step.h"
+
+#define LATE_ORDERS_MAX 4096    /* that one job keeps for its step manager */
 
 static bool stepmgr_client_knows(enum wire_version v)
 {
@@ -137,4 +143,102 @@ bool manager_pass(struct core *c, const struct job *j, uint16_t type, const void
 	e->no_reply = !wire_message_answered(type, n->version);
 	e->job_id = j->id;
 	return true;
+}
+
+/* ---- orders about steps ------------------------------------------------ */
+
+bool manager_order_send(struct core *c, const struct job *j, const struct manager_order *o, struct effects *out)
+{
+	void *body = effects_body(out, o->type);
+	struct step_id_members id;
+
+	step_id_fill(j, o->step_id, &id);
+	id.step_het_comp = o->het_comp;
+	if (o->type == REQUEST_STEP_COMPLETE) {
+		struct step_complete_msg *m = body;
+
+		m->step_id = id;
+		m->range_first = o->first;
+		m->range_last = o->last;
+		m->step_rc = o->status;
+		m->send_to_stepmgr = true;
+	} else if (o->type == REQUEST_CANCEL_JOB_STEP) {
+		struct job_step_kill_msg *m = body;
+
+		m->step_id = id;
+		m->signal = o->signal;
+		m->flags = o->flags;
+	} else {
+		struct update_job_step_msg *m = body;
+
+		m->step_id = id;
+		m->time_limit = o->time_limit_min;
+	}
+	return manager_pass(c, j, o->type, body, out);
+}
+
+/* The order that manager_order_send() has sent.  False: it is for another run of the job, or is a signal that must
+ * not come twice. */
+static bool order_of(const struct job *j, const struct core_event *ev, struct manager_order *o)
+{
+	const struct step_id_members *id;
+
+	*o = (struct manager_order){ .type = ev->sent_type };
+	if (o->type == REQUEST_STEP_COMPLETE) {
+		const struct step_complete_msg *m = ev->sent;
+
+		id = &m->step_id;
+		o->first = m->range_first;
+		o->last = m->range_last;
+		o->status = m->step_rc;
+	} else if (o->type == REQUEST_CANCEL_JOB_STEP) {
+		const struct job_step_kill_msg *m = ev->sent;
+
+		if (m->signal != SIGKILL && m->signal != SIG_TERM_KILL)
+			return false;
+		id = &m->step_id;
+		o->signal = m->signal;
+		o->flags = m->flags;
+	} else {
+		const struct update_job_step_msg *m = ev->sent;
+
+		id = &m->step_id;
+		o->time_limit_min = m->time_limit;
+	}
+	o->step_id = id->step_id;
+	o->het_comp = id->step_het_comp;
+	return id->sluid == j->sluid;
+}
+
+/* Messages overtake each other, so only the last time limit of a step is kept. */
+static bool is_replaced(const struct manager_order *old, const struct manager_order *o)
+{
+	return old->type == o->type && o->type != REQUEST_STEP_COMPLETE && old->step_id == o->step_id &&
+	       old->het_comp == o->het_comp && old->signal == o->signal;
+}
+
+void manager_order_missed(struct job *j, const struct core_event *ev)
+{
+	struct manager_order o, **at;
+	uint32_t count = 0;
+
+	if (!ev->sent || !j->alloc || !order_of(j, ev, &o))
+		return;
+	for (at = &j->alloc->late_orders; *at && !is_replaced(*at, &o); at = &(*at)->next)
+		if (++count == LATE_ORDERS_MAX)
+			return;
+	if (*at)
+		o.next = (*at)->next;
+	else
+		*at = mem_alloc(sizeof(**at));
+	**at = o;
+}
+
+void manager_orders_again(struct core *c, struct job *j, const struct node *n, struct effects *out)
+{
+	for (struct manager_order *o; (o = j->alloc->late_orders) && n == manager_node(c, j);) {
+		(void)manager_order_send(c, j, o, out);
+		j->alloc->late_orders = o->next;
+		free(o);
+	}
 }

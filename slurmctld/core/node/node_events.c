@@ -721,8 +721,10 @@ void node_result(struct core *c, const struct core_event *ev, struct effects *ou
 			late_signal_note(c, j, ev, code, out);
 		break;
 	case REQUEST_STEP_COMPLETE:
+	case REQUEST_CANCEL_JOB_STEP:
+	case REQUEST_UPDATE_JOB_STEP:
 		if (j && (silent || ev->unsent)) {
-			late_end_note(j, ev);
+			manager_order_missed(j, ev);
 			node_ask_later(c, n, c->now + SILENT_RETRY_SEC);
 		}
 		break;

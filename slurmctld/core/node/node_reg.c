@@ -365,7 +365,7 @@ static void check_jobs(struct core *c, struct node *n, const registration *m, bo
 		}
 		if (j) {
 			job_shrink_again(c, j, n, out);
-			late_ends_send(c, j, n, out);
+			manager_orders_again(c, j, n, out);
 			check_missing(c, n, j, m, anew, out);
 		}
 	}

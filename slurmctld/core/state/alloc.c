@@ -67,7 +67,7 @@ void alloc_free(struct job_alloc *a)
 	step_usage_free(&a->extern_usage);
 	free(a->nodes_failed);
 	free(a->nodes_given_up);
-	for (struct late_end *e = a->late_ends, *next; e; e = next) {
+	for (struct manager_order *e = a->late_orders, *next; e; e = next) {
 		next = e->next;
 		free(e);
 	}

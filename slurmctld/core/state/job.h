@@ -57,10 +57,14 @@ static inline uint64_t share_parts(const struct job_share *s, uint32_t type, uin
 	return s->split && s->devs[type] & (s->devs[type] - 1) ? s->split[device] : s->gres[type];
 }
 
-/* The end of a step whose launch has failed waits for the job's step manager (step/step_rpc.c). */
-struct late_end {
-	struct late_end *next;
-	uint32_t step_id, het_comp, first, last, status;
+/* A message about a step for the job's step manager, whose slurmd may be away (job/stepmgr_client.c). */
+struct manager_order {
+	struct manager_order *next;
+	uint16_t type;
+	uint32_t step_id, het_comp;
+	uint32_t first, last, status;   /* REQUEST_STEP_COMPLETE */
+	uint16_t signal, flags;         /* REQUEST_CANCEL_JOB_STEP */
+	uint32_t time_limit_min;        /* REQUEST_UPDATE_JOB_STEP */
 };
 
 /* A signal that waits for these nodes (job/late_signals.c). */
@@ -103,7 +107,7 @@ struct job_alloc {
 	struct jobacctinfo *extern_usage;       /* nor is what they used */
 	uint32_t extern_status;
 	struct late_signal *late_signals;       /* not saved */
-	struct late_end *late_ends;             /* not saved */
+	struct manager_order *late_orders;      /* not saved */
 	char *nodes_failed, *nodes_given_up;    /* host lists for its step manager; NULL none.  Not saved */
 	uint32_t mem_awaited;           /* answers of nodes about its memory (job/less_memory.c); none of this is saved */
 	uint64_t mem_used_mb, mem_to_mb;        /* the most that one has told; the limit that they are setting, or 0 */

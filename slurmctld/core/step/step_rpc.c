@@ -526,8 +526,6 @@ void rpc_step_create(struct core *c, const struct core_event *ev, struct effects
 
 /* ---- completion -------------------------------------------------------- */
 
-#define LATE_ENDS_MAX 4096      /* ends of steps that one job keeps for its step manager */
-
 static bool step_rpc_worse(uint32_t a, uint32_t b)
 {
 	return b == NO_VAL || status_worst(a, b) != b;
@@ -536,43 +534,10 @@ static bool step_rpc_worse(uint32_t a, uint32_t b)
 /* srun tells the controller of a launch that has failed, also when a step manager holds the step's CPUs. */
 static void complete_pass_on(struct core *c, const struct job *j, const struct step_complete_msg *m, struct effects *out)
 {
-	struct step_complete_msg *told = effects_body(out, REQUEST_STEP_COMPLETE);
+	const struct manager_order o = { .type = REQUEST_STEP_COMPLETE, .step_id = m->step_id.step_id, .het_comp = m->step_id.step_het_comp,
+					 .first = m->range_first, .last = m->range_last, .status = m->step_rc };
 
-	step_id_fill(j, m->step_id.step_id, &told->step_id);
-	told->step_id.step_het_comp = m->step_id.step_het_comp;
-	told->range_first = m->range_first;
-	told->range_last = m->range_last;
-	told->step_rc = m->step_rc;
-	told->send_to_stepmgr = true;
-	(void)manager_pass(c, j, REQUEST_STEP_COMPLETE, told, out);
-}
-
-void late_end_note(struct job *j, const struct core_event *ev)
-{
-	const struct step_complete_msg *m = ev->sent;
-	struct late_end **at;
-	uint32_t count = 0;
-
-	if (!m || m->step_id.sluid != j->sluid || !j->alloc)
-		return;
-	for (at = &j->alloc->late_ends; *at; at = &(*at)->next)
-		if (++count == LATE_ENDS_MAX)
-			return;
-	*at = mem_alloc(sizeof(**at));
-	**at = (struct late_end){ .step_id = m->step_id.step_id, .het_comp = m->step_id.step_het_comp,
-				  .first = m->range_first, .last = m->range_last, .status = m->step_rc };
-}
-
-void late_ends_send(struct core *c, struct job *j, const struct node *n, struct effects *out)
-{
-	for (struct late_end *e; (e = j->alloc->late_ends) && streq(n->name, job_str(j, JS_BATCH_HOST));) {
-		const struct step_complete_msg m = { .step_id = { .step_id = e->step_id, .step_het_comp = e->het_comp },
-						     .range_first = e->first, .range_last = e->last, .step_rc = e->status };
-
-		complete_pass_on(c, j, &m, out);
-		j->alloc->late_ends = e->next;
-		free(e);
-	}
+	(void)manager_order_send(c, j, &o, out);
 }
 
 void rpc_step_complete(struct core *c, const struct core_event *ev, struct effects *out)
@@ -679,6 +644,8 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 {
 	const struct update_job_step_msg *m = ev->body;
 	struct job *j = job_find(c, m->step_id.job_id);
+	const struct manager_order order = { .type = REQUEST_UPDATE_JOB_STEP, .step_id = m->step_id.step_id,
+					     .het_comp = m->step_id.step_het_comp, .time_limit_min = m->time_limit };
 	bool any = false;
 
 	if (!j) {
@@ -703,7 +670,7 @@ void rpc_update_step(struct core *c, const struct core_event *ev, struct effects
 			record_step_start(c, j, s);     /* once more, with this limit */
 		any = true;
 	}
-	if (!any && manager_pass(c, j, REQUEST_UPDATE_JOB_STEP, m, out))
+	if (!any && manager_order_send(c, j, &order, out))
 		any = true;
 	else if (any)
 		job_dirty(c, j);
