@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A slurmd is restarted in the moments in which a step on several nodes begins or ends."""
+"""A daemon is restarted in the moments in which a step on several nodes begins or ends."""
 # own
-# takes 45
-# limit 400
+# takes 110
+# limit 600
 import os
 import signal
 import subprocess
@@ -90,4 +90,31 @@ def manager_is_away():
     c.stop()
 
 
-main(head_leaves, *(node_of_manager_restarts, manager_is_away) * (VER >= (24, 5)))
+def time_is_up():
+    """Two steps reach their time limits, one while its slurmd is away.  slurmctld is restarted within KillWait."""
+    c = new_cluster(nodes=NODES, conf={"KillWait": "60"})
+    task = site_program("task", "exec >>said.$SLURMD_NODENAME; trap 'echo saving; until test -e go; do sleep .1; done; echo saved; exit' TERM\n"
+                        "echo up; sleep 300 & wait", c)
+    j = sbatch("-p normal -w c[1-3] --mem=100 -o none", wrap="sleep 400", c=c)
+    wait_state(j, "RUNNING", c=c)
+    steps = []
+    for node in ("c3", "c2"):
+        steps.append(srun(f"--jobid={j} -t 1 -N1 -n1 -w {node} {task}", c))
+        slurp(shared(f"said.{node}", c), 20)
+    c.kill("c3")
+    wait_for(lambda: "saving" in slurp(shared("said.c2", c)), 120)
+    time.sleep(2)
+    c.start_node("c3")
+    wait_for(lambda: "saving" in slurp(shared("said.c3", c)) or steps[0].poll() is not None)
+    c.kill("slurmctld")
+    c.start_ctld()
+    time.sleep(5)
+    touch("go", c)
+    for step in steps:
+        step.communicate(timeout=30)
+    same(slurp(shared("said.c2", c)).split(), ["up", "saving", "saved"], "a restart of slurmctld leaves a step its KillWait")
+    same(slurp(shared("said.c3", c)).split(), ["up", "saving", "saved"], "so does a slurmd that was away at the step's time limit")
+    c.stop()
+
+
+main(head_leaves, time_is_up, *(node_of_manager_restarts, manager_is_away) * (VER >= (24, 5)))

@@ -173,7 +173,10 @@ static void do_timelimit(struct step *s, const struct stepd_request *q)
 		life_say_cancelled(s, words[q->signal]);
 	if (!said && s->cancel_said && q->text && q->flags & KILL_FULL_JOB)
 		log_error("*** REASON: %s ***", q->text);
-	terminate_once(s, q);
+	/* A controller that cannot know whether the step's own limit has arrived tells of it again. */
+	if (q->flags & KILL_FULL_JOB || !s->limit_told)
+		terminate_once(s, q);
+	s->limit_told = true;
 }
 
 static void do_weigh(struct step *s, struct stepd_reply *r, struct wire_out *o)

@@ -154,6 +154,7 @@ struct step {
 	bool launched;                  /* tasks were forked */
 	bool suspended, aborted, cancel_said, over_memory;
 	bool job_ends;                  /* the tasks were told of the end of their job */
+	bool limit_told;                /* STEPD_TIMELIMIT has come */
 	bool out_of_memory;             /* the kernel ended processes of it */
 	bool reported;                  /* the end was sent up the tree */
 	uint32_t setup_rc;              /* wire error: the step could not start */

@@ -88,7 +88,7 @@ void step_orphaned(struct core *c, struct job *j, struct step *s, uint32_t rank,
 		bitset_set_range(s->done, 0, s->node_count - 1);
 }
 
-static void step_limit_kill(struct core *c, struct job *j, struct step *s, struct effects *out)
+void step_limit_kill(struct core *c, const struct job *j, const struct step *s, const struct node *only, struct effects *out)
 {
 	struct kill_job_msg *m = effects_body(out, REQUEST_KILL_TIMELIMIT);
 	struct effect *e;
@@ -104,7 +104,8 @@ static void step_limit_kill(struct core *c, struct job *j, struct step *s, struc
 	m->start_time = j->start_time;
 	e = effect_nodes(c, out, REQUEST_KILL_TIMELIMIT, m);
 	for (uint32_t i = 0; i < s->node_count; i++)
-		effect_node_add(e, c->node[s->node[i]]);
+		if (!only || s->node[i] == only->index)
+			effect_node_add(e, c->node[s->node[i]]);
 	e->job_id = j->id;
 	e->step_id = s->id;
 }
@@ -131,7 +132,7 @@ void steps_time_limits(struct core *c, struct job *j, struct effects *out)
 		m->timeout = c->now;
 		step_tell_srun(j, s, SRUN_TIMEOUT, m, out);
 		s->state = JOB_TIMEOUT;
-		step_limit_kill(c, j, s, out);
+		step_limit_kill(c, j, s, NULL, out);
 	}
 }
 

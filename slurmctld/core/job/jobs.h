@@ -170,6 +170,8 @@ void step_limit_follow(const struct core *c, const struct job *j, struct step *s
 /* The job still runs and is about to be suspended; and it runs again, since run->suspend_time. */
 void steps_stop_clocks(const struct core *c, struct job *j);
 void steps_go_on(struct core *c, struct job *j, struct effects *out);
+/* Tell a step's nodes, or only one of them, that its time is over: its tasks get SIGTERM, and SIGKILL after KillWait. */
+void step_limit_kill(struct core *c, const struct job *j, const struct step *s, const struct node *only, struct effects *out);
 /* End the steps whose time is over. */
 void steps_time_limits(struct core *c, struct job *j, struct effects *out);
 /* Tell the job's clients that they lost this node. */

@@ -452,11 +452,16 @@ void job_orders_again(struct core *c, struct job *j, const struct node *n, struc
 
 	job_suspension_known(c, j, n, NO_VAL, out);
 	for (const struct step *s = j->steps; s; s = s->next) {
-		bool killed = s->req_uid != UINT32_MAX || s->state == JOB_TIMEOUT;
+		bool killed = s->req_uid != UINT32_MAX, timed_out = s->state == JOB_TIMEOUT;
 
-		for (uint32_t i = 0; i < s->node_count && (killed || s->terminated); i++)
-			if (s->node[i] == n->index)
+		for (uint32_t i = 0; i < s->node_count && (killed || timed_out || s->terminated); i++) {
+			if (s->node[i] != n->index)
+				continue;
+			if (timed_out && !killed)
+				step_limit_kill(c, j, s, n, out);
+			else
 				step_signal(c, j, s, killed ? SIGKILL : SIG_TERM_KILL, 0, there, out);
+		}
 	}
 }
 
