@@ -288,6 +288,14 @@ static int64_t script_due(const struct core *c, const struct node *n, const stru
 	return since + c->conf->batchstarttimeout + (c->conf->prolog.count && !node_is_ours(n) ? prolog_sec : 0);
 }
 
+/* Under NoHold no node reports on its Prolog, and the last slurmd may have died in it.  A script that goes to the new
+ * one would wait for the order in vain.  Our node daemons take it twice without harm. */
+static bool prolog_in_doubt(const struct core *c, const struct node *n, const struct job *j, const registration *m)
+{
+	return c->conf->prologflags & PROLOG_FLAG_NOHOLD && node_is_ours(n) &&
+		(!j->run->launched || j->time_last_active >= m->slurmd_start_time);
+}
+
 /* One of our jobs that the node does not mention. */
 static void check_missing(struct core *c, struct node *n, struct job *j, const registration *m, bool anew,
 			  struct effects *out)
@@ -315,6 +323,8 @@ static void check_missing(struct core *c, struct node *n, struct job *j, const r
 		node_job_lost(c, j, n, out);
 		return;
 	}
+	if (anew && batch_here && prolog_in_doubt(c, n, j, m))
+		j->alloc->share[alloc_find(j->alloc, n->index)].prolog_missed = true;
 	if (!rebooted)
 		job_prolog_again(c, j, n, m->slurmd_start_time, out);
 	if (rebooted) {
