@@ -232,6 +232,7 @@ static bool start_answer_late(struct step *s, int fd)
 		cgroup_close();
 		ctl_close(s);
 	}
+	(void)prctl(PR_SET_PDEATHSIG, 0);
 	start_answer(fd, (enum err)s->setup_rc, s->setup_rc ? "a required SPANK plugin has failed" : "");
 	close(fd);
 	return !s->setup_rc;
@@ -243,6 +244,7 @@ static enum err stepd_begin(struct step *s, enum err (*get_ready)(struct step *s
 	struct err_text why = {""};
 	enum wire_version layout;
 	enum err e = stepd_order_recv(0, &s->start, &s->mem, START_TIMEOUT_MS, &layout);
+	bool waits;
 
 	if (e != E_OK)
 		return e;
@@ -252,9 +254,13 @@ static enum err stepd_begin(struct step *s, enum err (*get_ready)(struct step *s
 		gres_note(s, layout);
 	if (e == E_OK)
 		e = step_load(s, &why);
+	waits = e == E_OK && late && s->kind == KIND_EXTERN && plugins_file(s);
+	/* The next slurmd takes an extern step that it finds for a prepared one.  One that is lost is ordered again. */
+	if (waits)
+		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (e == E_OK)
 		e = get_ready(s, &why);
-	if (e == E_OK && late && s->kind == KIND_EXTERN && plugins_file(s)) {
+	if (e == E_OK && waits) {
 		*late = fcntl(0, F_DUPFD_CLOEXEC, 3);
 		if (*late >= 0)
 			return E_OK;
