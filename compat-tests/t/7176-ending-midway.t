@@ -7,11 +7,27 @@
 # limit 600
 import os
 import signal
+import subprocess
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 from sltest import *  # noqa: E402,F403
+
+# In the extern step it waits for the file go, and fails if there is a file bad.
+PLUGIN = """#include <slurm/spank.h>
+#include <stdint.h>
+#include <stdlib.h>
+SPANK_PLUGIN(slow, 1);
+int slurm_spank_init(spank_t s, int n, char **v)
+{
+	uint32_t step = 0;
+
+	if (!spank_remote(s) || spank_get_item(s, S_JOB_STEPID, &step) || step != 0xfffffffc)
+		return 0;
+	return system(v[0]) ? -1 : 0;
+}
+"""
 
 
 def submit(c, script, options=""):
@@ -89,8 +105,68 @@ def order_unsigned():
     c.stop()
 
 
+def prolog_unreported():
+    """NoHold: slurmd is killed in the Prolog, while the script waits for another component of its job."""
+    for late in (False, True):
+        c = new_cluster(start=False, conf={"PrologFlags": "NoHold", "MessageTimeout": "5"})
+        c.write_conf(Prolog=site_program("prolog", "test -e began && exit; echo >began; sleep 300", c),
+                     PrologSlurmctld=site_program("gate", "test $SLURM_JOB_NODELIST = c1 || until test -e go; do sleep .1; done", c),
+                     HealthCheckProgram=site_program("health", "if test -e late; then echo >go; sleep 2; fi", c), HealthCheckInterval="600")
+        c.start(nodes=["c1", "c2"])
+        j = submit(c, "true", "--no-requeue : -p normal -w c2")
+        slurp(shared("began", c), 20)
+        time.sleep(1)       # slurmctld knows a new slurmd by the second of its start
+        c.kill("c1", signal.SIGKILL)
+        if late:
+            open(shared("late", c), "w").close()
+        c.start_node("c1")
+        wait_for(lambda: slurp(c.path("out", "c1")).count("registered with the controller") == 2)
+        open(shared("go", c), "w").close()
+        same((wait_end(j, 30, c), node_states(c)["c1"].startswith("drain")), ("COMPLETED", False),
+             f"the next slurmd registers {'after' if late else 'before'} the launch: the job runs, and the node serves on")
+        c.stop()
+
+
+def plugin_unfinished():
+    """slurmd is killed while a required SPANK plugin prepares the node in the extern step."""
+    for bad in (False, True):
+        c = new_cluster(start=False, conf={"PrologFlags": "Contain,DeferBatch"})
+        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-o", shared("slow.so", c), "-"], input=PLUGIN, text=True, check=True)
+        gate = site_program("gate", f"echo >began; until test -e go; do sleep .1; done; exit {int(bad)}", c)
+        c.write_beside_conf("plugstack.conf", f"required {shared('slow.so', c)} {gate}\n")
+        c.start(nodes=["c1"])
+        j = sbatch("-p normal -w c1 -o out", wrap="ls go; sleep 300", c=c, rel="22.05")
+        slurp(shared("began", c), 20)
+        c.kill("c1", signal.SIGKILL)
+        c.start_node("c1")
+        wait_for(lambda: slurp(c.path("out", "c1")).count("registered with the controller") == 2, 30)
+        time.sleep(2)
+        open(shared("go", c), "w").close()
+        if bad:
+            same((wait_state(j, "PENDING", c=c), slurp(shared("out", c))), ("PENDING", ""), "a job whose plugin fails does not begin")
+        else:
+            same(slurp(shared("out", c), 20), "go\n", "a job begins when its plugin has finished")
+            c.kill("c1", signal.SIGKILL)
+            time.sleep(1)
+            same(len(processes(r"slurmstepd: .*extern", c)), 1, "from then on its extern step outlives slurmd")
+        c.stop()
+
+
+def done_in_time():
+    c = new_cluster(nodes=["c1"])
+    j = submit(c, "echo >began; until test -e go; do sleep .1; done")
+    slurp(shared("began", c), 20)
+    run(f"scontrol update jobid={j} endtime=now+5", c=c)
+    c.kill("slurmctld")
+    open(shared("go", c), "w").close()
+    time.sleep(7)
+    c.start_ctld()
+    same(wait_end(j, 40, c), "COMPLETED", "a script that has succeeded in time while slurmctld was away has not timed out")
+    c.stop()
+
+
 def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*[scripts_left, hung_file_server, order_unsigned] if DAEMONS == "ours" else [not_of_stock])
+main(*[scripts_left, hung_file_server, order_unsigned, prolog_unreported, plugin_unfinished, done_in_time] if DAEMONS == "ours" else [not_of_stock])

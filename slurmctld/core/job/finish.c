@@ -378,7 +378,7 @@ void job_end_status(struct core *c, struct job *j, uint32_t status, struct effec
 			 strsignal(WTERMSIG((int)status)));
 		job_reason(c, j, FAIL_SIGNAL, desc);
 		job_end(c, j, JOB_FAILED, out);
-	} else if (job_is_running(j) && c->now > job_limit_end(c, j)) {
+	} else if (job_is_running(j) && c->now > job_limit_end(c, j) && c->now > job_heard_by(c, j)) {
 		job_reason(c, j, FAIL_TIMEOUT, NULL);
 		job_end(c, j, JOB_TIMEOUT, out);
 	} else {

@@ -21,8 +21,6 @@
 #define LINGER_SEC 2
 /* The warning of --signal comes no sooner than this after a job's start. */
 #define WARN_LEAST_SEC 2
-/* After slurmctld starts, time limits wait this long, so that scripts which ended while it was away can report first. */
-#define REPORT_SEC 15
 /* How exactly delays of dependencies are kept. */
 #define DEPEND_DELAY_SEC 15
 
@@ -51,9 +49,9 @@ static int64_t warn_due(const struct job *j)
 /* When the job is ended for its time limit. */
 static int64_t limit_due(const struct core *c, const struct job *j)
 {
-	int64_t t = job_limit_end(c, j), heard = c->start_time + REPORT_SEC;
+	int64_t t = job_limit_end(c, j), heard = job_heard_by(c, j);
 
-	return j->batch && j->start_time < c->start_time && t < heard ? heard : t;
+	return t < heard ? heard : t;
 }
 
 static int64_t running_due(const struct core *c, const struct job *j)

@@ -170,6 +170,14 @@ void job_progress(struct core *c, struct job *j)
 	job_save_later(c, j, JOB_ROWS_PROGRESS);
 }
 
+/* A slurmstepd pauses up to eleven seconds before it repeats its report. */
+#define REPORT_SEC 15
+
+int64_t job_heard_by(const struct core *c, const struct job *j)
+{
+	return j->batch && j->start_time < c->start_time ? c->start_time + REPORT_SEC : 0;
+}
+
 /* 12 bits of cluster, 42 of milliseconds, 10 of sequence: sorts by time. */
 uint64_t job_next_sluid(struct core *c)
 {
