@@ -6,15 +6,17 @@
 # takes 150
 # limit 600
 import os
+import re
 import signal
 import subprocess
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
-from sltest import *  # noqa: E402,F403
+from sltest import (DAEMONS, main, new_cluster, node_states, ok, processes, run, same, sbatch, shared, site_program, skip,  # noqa: E402
+                    slurp, state, wait_end, wait_for, wait_nodes, wait_state)
 
-# In the extern step it waits for the file go, and fails if there is a file bad.
+# A SPANK plugin that runs the program in its argument in the extern step, and fails if that program does.
 PLUGIN = """#include <slurm/spank.h>
 #include <stdint.h>
 #include <stdlib.h>

@@ -17,6 +17,7 @@
 
 #include "slurmd/core/step_name.h"
 #include "slurmd/net/ctld.h"
+#include "slurmd/site/procstat.h"
 #include "slurmd/site/spool.h"
 #include "wire/base/log.h"
 #include "wire/proto/job.h"
@@ -59,31 +60,12 @@ static pid_t session_of(const char *pid)
 	return getsid((pid_t)atoi(pid));
 }
 
-/* state: gets the letter that ps shows, and stays as it is if the process has gone. */
-static pid_t parent_of(pid_t pid, char *state)
-{
-	char path[64], text[1024], *p;
-	int parent = 0;
-	ssize_t n;
-	int fd;
-
-	snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	n = fd < 0 ? 0 : read(fd, text, sizeof text - 1);
-	if (fd >= 0)
-		close(fd);
-	text[n > 0 ? n : 0] = 0;
-	p = strrchr(text, ')');                 /* the name before it may hold anything */
-	return p && sscanf(p + 1, " %c %d", state, &parent) == 2 ? (pid_t)parent : 0;
-}
-
 /* The first process of a container may never reap one that has ended. */
 static bool has_ended(pid_t pid)
 {
-	char state = 'Z';
+	struct proc_stat st;
 
-	(void)parent_of(pid, &state);
-	return state == 'Z';
+	return !proc_stat_read(pid, &st) || st.state == 'Z';
 }
 
 /* Root's, so that no user's program can pass for one. */
@@ -106,8 +88,10 @@ static bool is_step_daemon(pid_t pid)
  * is below a step daemon has somebody who looks after it. */
 static bool has_step_daemon(pid_t pid)
 {
-	for (int depth = 0; pid > 1 && depth < 1000; depth++) {
-		pid = parent_of(pid, &(char){ 0 });
+	struct proc_stat st;
+
+	for (int depth = 0; pid > 1 && depth < 1000 && proc_stat_read(pid, &st); depth++) {
+		pid = st.ppid;
 		if (pid > 1 && is_step_daemon(pid))
 			return true;
 	}

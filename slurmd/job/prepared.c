@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "slurmd/site/procstat.h"
 #include "wire/base/log.h"
 #include "wire/proto/cred.h"
 
@@ -19,7 +20,6 @@
 #define PREPARED "prepared"
 #define BEGUN "begun"
 #define PROGRAM "program"
-#define STAT_START 22           /* the field of /proc/PID/stat that says when the process began */
 
 static char boot_id[40];
 
@@ -95,20 +95,12 @@ void prepared_forget(const struct daemon *d, uint32_t job_id)
 /* False: there is no such process. */
 static bool program_text(pid_t pid, char text[TEXT_SIZE])
 {
-	char path[64], line[1024];
-	const char *p;
-	FILE *f;
+	struct proc_stat st;
 
-	snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-	f = fopen(path, "re");
-	p = f && fgets(line, sizeof line, f) ? strrchr(line, ')') : NULL;
-	if (f)
-		fclose(f);
-	for (int field = 2; p && field < STAT_START; field++)
-		p = strchr(p + 1, ' ');
-	if (p)
-		snprintf(text, TEXT_SIZE, "%d %llu %s", (int)pid, strtoull(p, NULL, 10), boot_id);
-	return p;
+	if (!proc_stat_read(pid, &st))
+		return false;
+	snprintf(text, TEXT_SIZE, "%d %llu %s", (int)pid, (unsigned long long)st.start_ticks, boot_id);
+	return true;
 }
 
 void prepared_program_note(const struct req *q, pid_t pid)
@@ -127,13 +119,14 @@ void prepared_program_forget(const struct req *q)
 	(void)unlink(note_path(q->d, PROGRAM, q->job_id, path));
 }
 
-/* Nobody would wait for the program or keep its time limit, and it would go on beside the node's next job. */
+/* Nobody would wait for the program or keep its time limit, and it would go on beside the node's next job.
+ * A program that has started this slurmd in its own process group is spared. */
 static void program_end(const char *job, const char *noted)
 {
 	pid_t pid = (pid_t)atoi(noted);
 	char text[TEXT_SIZE];
 
-	if (pid > 1 && program_text(pid, text) && streq(text, noted) && !kill(-pid, SIGKILL))
+	if (pid > 1 && pid != getpgrp() && program_text(pid, text) && streq(text, noted) && !kill(-pid, SIGKILL))
 		log_error("an earlier slurmd has left a Prolog or Epilog of job %s running: it is killed", job);
 }
 

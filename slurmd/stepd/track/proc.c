@@ -7,7 +7,6 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,42 +38,6 @@ void proc_gone(pid_t pid)
 	for (uint32_t i = shielded.n; i-- > 0;)
 		if (shielded.v[i] == pid)
 			shielded.v[i] = shielded.v[--shielded.n];
-}
-
-bool proc_stat_read(pid_t pid, struct proc_stat *out)
-{
-	char path[64], buf[1024], *p;
-	int fd;
-	ssize_t n;
-	unsigned long utime, stime, vsize, majflt;
-	long rss, cutime, cstime, threads;
-	int ppid;
-
-	snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return false;
-	n = read(fd, buf, sizeof buf - 1);
-	close(fd);
-	if (n <= 0)
-		return false;
-	buf[n] = '\0';
-	/* The name may hold blanks and brackets. */
-	p = strrchr(buf, ')');
-	if (!p || sscanf(p + 1, " %c %d %*d %*d %*d %*d %*u %*u %*u %lu %*u %lu %lu %ld %ld %*d %*d %ld %*d %*u %lu %ld"
-			 " %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %u",
-			 &out->state, &ppid, &majflt, &utime, &stime, &cutime,
-			 &cstime, &threads, &vsize, &rss, &out->processor) != 11)
-		return false;
-	if (out->state == 'Z' && threads > 1)   /* only its first thread has ended */
-		out->state = 'S';
-	out->ppid = (pid_t)ppid;
-	out->utime_ticks = utime + (unsigned long)cutime;
-	out->stime_ticks = stime + (unsigned long)cstime;
-	out->pages = majflt;
-	out->vsize = vsize;
-	out->rss = rss > 0 ? (uint64_t)rss * (uint64_t)sysconf(_SC_PAGESIZE) : 0;
-	return true;
 }
 
 static int proc_cmp(const void *a, const void *b)
@@ -139,22 +102,9 @@ static uint32_t adopted_count;
 
 static uint64_t start_ticks(pid_t pid)
 {
-	char path[64], buf[1024], *p;
-	unsigned long long start = 0;
-	ssize_t n;
-	int fd;
+	struct proc_stat st;
 
-	snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	n = fd < 0 ? -1 : read(fd, buf, sizeof buf - 1);
-	if (fd >= 0)
-		close(fd);
-	buf[n > 0 ? n : 0] = '\0';
-	p = strrchr(buf, ')');
-	if (!p || sscanf(p + 1, " %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d %llu",
-			 &start) != 1)
-		return 0;
-	return start;
+	return proc_stat_read(pid, &st) ? st.start_ticks : 0;
 }
 
 bool proc_adopt(pid_t pid)

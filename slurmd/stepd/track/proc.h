@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * What /proc says of one process. */
+ * The processes that slurmstepd sees, and which of its children are the step's. */
 #ifndef STEPD_PROC_H
 #define STEPD_PROC_H
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
+
+#include "slurmd/site/procstat.h"
 
 /* This child of ours serves the step and is none of its processes: it is not listed,
  * signalled or waited for. */
@@ -15,15 +17,6 @@ void proc_spare(pid_t pid);
 void proc_is_task(pid_t pid);
 /* One of our children was reaped: its number may come again. */
 void proc_gone(pid_t pid);
-
-struct proc_stat {
-	char state;
-	pid_t ppid;
-	uint64_t utime_ticks, stime_ticks;      /* with those of children that have ended */
-	uint64_t vsize, rss, pages;
-	uint32_t processor;                     /* where it ran last */
-};
-bool proc_stat_read(pid_t pid, struct proc_stat *out);
 
 /* One process of a snapshot. */
 struct proc {
