@@ -9,8 +9,10 @@
 PREFIX  ?= /usr/local
 DESTDIR ?=
 ifeq ($(origin CC),default)
-CC      := gcc
+CC      := $(or $(shell contrib/compiler),gcc)
 endif
+# Once, and only when something is compiled: "make demo" installs a compiler first.
+CHECKED  = $(eval CHECKED :=)$(if $(shell contrib/compiler check $(CC) || echo no),$(error no compiler for C23))
 PKG_CONFIG ?= pkg-config
 SAN     ?=
 B       := build$(if $(SAN),-san)
@@ -26,7 +28,7 @@ PKGS    := libevent libevent_pthreads sqlite3 json-c nettle hogweed hwloc yaml-0
 CFLAGS  ?= -O2 -g
 WARN    := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla $(WERROR)
 CPPFLAGS += -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -I. $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
-ALLCFLAGS = -std=c11 $(WARN) $(CFLAGS) $(if $(SAN),$(SANFLAGS))
+ALLCFLAGS = -std=c23 $(WARN) $(CFLAGS) $(if $(SAN),$(SANFLAGS))
 LDFLAGS += $(if $(SAN),$(SANFLAGS))
 LIBS_AUTH := $(shell $(PKG_CONFIG) --libs json-c nettle 2>/dev/null) -lmunge
 LIBS_RSA  := $(shell $(PKG_CONFIG) --libs hogweed 2>/dev/null) -lgmp
@@ -86,7 +88,6 @@ $(B)/sbin/slurmdbd: $(B)/slurmdbd/main.o $(L_DBD)
 	@mkdir -p $(@D)
 	$(CC) $(LDFLAGS) -rdynamic -o $@ $< -Wl,--start-group $(L_DBD) -Wl,--end-group $(LIBS_DBD)
 
-$(B)/slurmctld/http/pages.o: slurmctld/http/page.html
 # What is said to etcd: protoc-c makes the code.
 ETCD := $(B)/slurmctld/engine/etcd.pb-c
 $(ETCD).h: slurmctld/engine/etcd.proto
@@ -94,7 +95,7 @@ $(ETCD).h: slurmctld/engine/etcd.proto
 	protoc-c --proto_path=$(<D) --c_out=$(@D) $(<F)
 $(ETCD).c: $(ETCD).h
 $(ETCD).o: $(ETCD).c
-	$(CC) $(CPPFLAGS) $(ALLCFLAGS) -c -o $@ $<
+	$(CHECKED)$(CC) $(CPPFLAGS) $(ALLCFLAGS) -c -o $@ $<
 $(ETCD).o $(B)/slurmctld/engine/etcd.o: CPPFLAGS += -I$(B)/slurmctld/engine
 $(B)/slurmctld/engine/etcd.o: $(ETCD).h
 $(call lib,slurmctld/engine): $(ETCD).o
@@ -106,7 +107,7 @@ $(B)/sbin/sluice-sim: $(SIMPROG) $(L_CORE) $(L_CONF)
 
 $(B)/%.o: %.c
 	@mkdir -p $(@D)
-	$(CC) $(CPPFLAGS) $(ALLCFLAGS) -MMD -MP -c -o $@ $<
+	$(CHECKED)$(CC) $(CPPFLAGS) $(ALLCFLAGS) -MMD -MP -c -o $@ $<
 # srun --mpi=pmix: the headers now, the library when a step asks for it.
 $(B)/slurmd/stepd/mpi/pmix.o: CPPFLAGS += $(shell $(PKG_CONFIG) --exists pmix && \
 	echo -DHAVE_PMIX && $(PKG_CONFIG) --cflags pmix | sed 's/-I/-isystem /g')

@@ -7,7 +7,6 @@
 #ifndef AUTH_AUTH_H
 #define AUTH_AUTH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 #include <time.h>

@@ -6,6 +6,7 @@
 #include "auth/cred.h"
 #include "wire/proto/cred.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #define BUCKETS 256
@@ -56,7 +57,7 @@ static int64_t cred_cache_later(int64_t t, int sec)
 {
 	int64_t sum;
 
-	return __builtin_add_overflow(t, sec, &sum) ? t : sum;
+	return ckd_add(&sum, t, sec) ? t : sum;
 }
 
 void cred_cache_keep_for(struct cred_cache *k, int expire_sec, int64_t now)

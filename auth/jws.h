@@ -5,7 +5,6 @@
 #ifndef AUTH_JWS_H
 #define AUTH_JWS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

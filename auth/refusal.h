@@ -6,7 +6,6 @@
 #ifndef SLUICE_AUTH_REFUSAL_H
 #define SLUICE_AUTH_REFUSAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

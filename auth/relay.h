@@ -4,7 +4,6 @@
 #ifndef AUTH_RELAY_H
 #define AUTH_RELAY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Wait for the client's first bytes, so many, and send them on in one piece.  False: there are none. */

@@ -5,7 +5,6 @@
 #ifndef AUTH_RSA_H
 #define AUTH_RSA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #define AUTH_SEEN_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <time.h>

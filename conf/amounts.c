@@ -4,7 +4,6 @@
 #include "conf/amounts.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -11,7 +11,6 @@
 #define CONF_CONF_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <strings.h>

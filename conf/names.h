@@ -5,7 +5,6 @@
 #define CONF_NAMES_H
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 

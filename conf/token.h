@@ -5,7 +5,6 @@
 #ifndef CONF_TOKEN_H
 #define CONF_TOKEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

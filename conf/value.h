@@ -4,7 +4,6 @@
 #ifndef CONF_VALUE_H
 #define CONF_VALUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct arena;

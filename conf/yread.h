@@ -5,7 +5,6 @@
 #ifndef CONF_YREAD_H
 #define CONF_YREAD_H
 
-#include <stdbool.h>
 #include <yaml.h>
 
 #include "wire/base/mem.h"

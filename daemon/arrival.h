@@ -9,7 +9,6 @@
 #ifndef DAEMON_ARRIVAL_H
 #define DAEMON_ARRIVAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,7 @@
 
 static int ready_fd = -1;               /* to the parent that waits */
 
-static _Noreturn void background_parent(int fd, pid_t child)
+[[noreturn]] static void background_parent(int fd, pid_t child)
 {
 	char served = 0;
 	int status;

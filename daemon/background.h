@@ -6,8 +6,6 @@
 #ifndef DAEMON_BACKGROUND_H
 #define DAEMON_BACKGROUND_H
 
-#include <stdbool.h>
-
 /* Go on in a child process without a terminal; returns in the child only.  The
  * parent waits for background_ready (exit code 0) or for the child's end (the
  * child's exit code, or 1). */

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/close_range.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -19,7 +18,7 @@ static void one_close(int fd, bool at_exec)
 static bool listed_close(int first, int last, bool at_exec)
 {
 	int dir = open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	_Alignas(struct dirent64) char buf[4096];
+	alignas(struct dirent64) char buf[4096];
 	ssize_t n;
 
 	if (dir < 0)

@@ -4,8 +4,6 @@
 #ifndef DAEMON_LISTEN_H
 #define DAEMON_LISTEN_H
 
-#include <stdbool.h>
-
 #include "wire/codec.h"
 
 /* A socket that listens on all addresses, non-blocking, closed on exec.  ipv6: for IPv6 as well as

@@ -17,7 +17,7 @@ struct loop {
 	struct event_base *base;
 };
 
-_Static_assert(sizeof(struct event) <= sizeof(((struct watch *)0)->opaque), "room for an event");
+static_assert(sizeof(struct event) <= sizeof(((struct watch *)0)->opaque), "room for an event");
 
 static struct event *ev(struct watch *w)
 {

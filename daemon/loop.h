@@ -5,7 +5,6 @@
 #ifndef DAEMON_LOOP_H
 #define DAEMON_LOOP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct loop;

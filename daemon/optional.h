@@ -15,7 +15,7 @@ struct optional_symbol {
 };
 
 /* For a list of functions, X(f) X(g): the members of a structure, and its symbols if the variable is called "lib". */
-#define OPTIONAL_MEMBER(f) __typeof__(&f) f;
+#define OPTIONAL_MEMBER(f) typeof(&f) f;
 #define OPTIONAL_SYMBOL(f) { #f, &lib.f },
 
 /* Load the first of the files that is installed, for the rest of the process's life.  Both lists end with NULL. */

@@ -4,8 +4,6 @@
 #ifndef DAEMON_POST_H
 #define DAEMON_POST_H
 
-#include <stdbool.h>
-
 #include "wire/base/err.h"
 
 struct post_settings {

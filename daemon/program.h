@@ -4,7 +4,6 @@
 #ifndef DAEMON_PROGRAM_H
 #define DAEMON_PROGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

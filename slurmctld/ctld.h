@@ -6,7 +6,6 @@
 #ifndef SLURMCTLD_CTLD_H
 #define SLURMCTLD_CTLD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

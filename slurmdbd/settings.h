@@ -6,7 +6,6 @@
 #ifndef SLURMDBD_SETTINGS_H
 #define SLURMDBD_SETTINGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

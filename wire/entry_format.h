@@ -14,8 +14,8 @@
 #define ENTRY_FORMAT_OLDEST VE1
 #define ENTRY_FORMAT_NEWEST VE1
 
-_Static_assert(NODE_LAYOUT_NEWEST < VE1, "the orders to slurmstepd end before these");
-_Static_assert(ENTRY_FORMAT_NEWEST < 64, "a gate has 64 bits");
+static_assert(NODE_LAYOUT_NEWEST < VE1, "the orders to slurmstepd end before these");
+static_assert(ENTRY_FORMAT_NEWEST < 64, "a gate has 64 bits");
 
 /* What an entry asks for, in the order of its operations.  The numbers are on disks. */
 enum entry_kind {

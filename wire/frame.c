@@ -389,7 +389,7 @@ bool wire_dbd_build(struct wire_out *o, uint16_t type, const void *body, enum wi
 const char *wire_dbd_type_name(uint16_t number)
 {
 	/* aligned: else linkers may protect a page that is not there, and the program does not start */
-	static _Thread_local _Alignas(16) char text[32];
+	static thread_local alignas(16) char text[32];
 
 	for (enum wire_version v = WIRE_VERSION_NEWEST;; v = WIRE_VERSION_OLDEST) {
 		const struct wire_type *t = wire_dbd_type_find(number, v);

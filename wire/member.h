@@ -4,7 +4,6 @@
 #ifndef WIRE_MEMBER_H
 #define WIRE_MEMBER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/codec.h"

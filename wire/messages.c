@@ -161,7 +161,7 @@ const struct wire_type *wire_dbd_type_find(uint16_t number, enum wire_version v)
 const char *wire_type_name(uint16_t number)
 {
 	/* aligned: else linkers may protect a page that is not there, and the program does not start */
-	static _Thread_local _Alignas(16) char text[32];
+	static thread_local alignas(16) char text[32];
 	const struct wire_type *t = type_find(number);
 
 	if (t)

@@ -21,7 +21,7 @@
 #define NODE_LAYOUT_OLDEST VN1
 #define NODE_LAYOUT_NEWEST VN8
 
-_Static_assert(WIRE_LAYOUT_COUNT <= 41, "the journal's layouts end before these");
+static_assert(WIRE_LAYOUT_COUNT <= 41, "the journal's layouts end before these");
 
 static inline unsigned node_layout_number(enum wire_version v)
 {

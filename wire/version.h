@@ -6,7 +6,6 @@
 #ifndef WIRE_VERSION_H
 #define WIRE_VERSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum wire_version {

@@ -12,7 +12,7 @@
 
 static struct world W;
 
-__attribute__((unused)) static void begin(uint32_t nodes, const char *more)
+[[maybe_unused]] static void begin(uint32_t nodes, const char *more)
 {
 	char *text = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\n"
 		"SelectType=select/cons_tres\nSelectTypeParameters=CR_Core_Memory\n"
@@ -27,7 +27,7 @@ __attribute__((unused)) static void begin(uint32_t nodes, const char *more)
 	register_all(&W);
 }
 
-__attribute__((unused)) static void passes(void)
+[[maybe_unused]] static void passes(void)
 {
 	struct core_event ev = { .kind = EV_SCHED };
 
@@ -60,7 +60,7 @@ static bool end_all(void)
 }
 
 /* Until nobody waits, and all are forgotten. */
-__attribute__((unused)) static void run_out(void)
+[[maybe_unused]] static void run_out(void)
 {
 	do {
 		W.now++;
@@ -72,7 +72,7 @@ __attribute__((unused)) static void run_out(void)
 		printf("# %u jobs are left\n", W.c->job_count);
 }
 
-__attribute__((unused)) static struct job_desc_msg *like(uint32_t i)
+[[maybe_unused]] static struct job_desc_msg *like(uint32_t i)
 {
 	struct job_desc_msg *d = desc(&W, true);
 
@@ -89,14 +89,14 @@ static void send(struct job_desc_msg *d)
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
 }
 
-__attribute__((unused)) static void reserve(const char *name, const char *nodes, int64_t start)
+[[maybe_unused]] static void reserve(const char *name, const char *nodes, int64_t start)
 {
 	world_reserve(&W, name, nodes, NULL, 0, start);
 	if (reply_rc(&W) != -999 && W.c->next_resv_id < 2)
 		printf("# refused: %s\n", err_str((enum err)reply_rc(&W)));
 }
 
-__attribute__((unused)) static void drain(const char *nodes)
+[[maybe_unused]] static void drain(const char *nodes)
 {
 	struct update_node_msg m;
 

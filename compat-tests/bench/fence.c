@@ -3,7 +3,6 @@
  * A PMIx program that does nothing but what every MPI program begins with: for the
  * row `steps`.  Rank 0 tells how long that took, in microseconds. */
 #include <pmix.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <time.h>
 

@@ -42,7 +42,7 @@
 #include <slurm/slurm_errno.h>
 
 /* ---- byte counting: interpose the two calls libslurm reads sockets with -- */
-static _Thread_local uint64_t rx_bytes;
+static thread_local uint64_t rx_bytes;
 
 ssize_t recv(int fd, void *buf, size_t n, int fl)
 {

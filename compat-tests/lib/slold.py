@@ -46,7 +46,7 @@ def build(commit: str, out: str, which: tuple[str, ...]) -> None:
                               stdout=subprocess.PIPE) as git:
             with tarfile.open(fileobj=git.stdout, mode="r|") as tar:
                 tar.extractall(d)
-        env = {k: v for k, v in os.environ.items() if not k.startswith("MAKE") and k != "MFLAGS"}
+        env = {k: v for k, v in os.environ.items() if not k.startswith("MAKE") and k not in ("MFLAGS", "WERROR")}
         if "CCACHE_BASEDIR" in env:
             env["CCACHE_BASEDIR"] = d
         made = subprocess.run(["make", "-s", "-C", d, f"-j{os.cpu_count()}", *(f"build/sbin/{p}" for p in which)],

@@ -62,6 +62,10 @@ class Tree:
         return ok(rc == 0, f"{self.release}: {name}", text, f"exit {rc}", "\n".join(said.splitlines()[-20:]))
 
     def lists(self):
+        """With Debian's security updates, as an installed system has them: Debian 12 has clang 22 only there."""
+        mirror = self.read("/etc/apt/sources.list").split()[1].rstrip("/")
+        if self.release == "bookworm":
+            self.write("/etc/apt/sources.list.d/security.list", f"deb {mirror}-security bookworm-security main\n")
         return self.well("apt-get -qq -o Acquire::Check-Valid-Until=false update", "Debian's lists")
 
     def source(self):

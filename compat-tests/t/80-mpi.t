@@ -290,4 +290,7 @@ def end():
 if STOCK and REL != "22.05":
     print("1..0 # SKIP the chroots of later releases have no Open MPI")
     sys.exit(0)
+if REL == "26.05":
+    print("1..0 # SKIP Debian builds 26.05 without PMIx")
+    sys.exit(0)
 main(compile_it, hostfile, pmix, pmi, components, *[topology] * OURS, users, ends, refused, end)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""gcc and clang of Debian 12 and 13 have nothing to say about any program, and it all works on 64-bit ARM.
+"""GCC 16 of Debian forky and clang 22 of Debian 12 and 13 have nothing to say about any program, and it all works on 64-bit ARM.
 
-The programs for ARM are made by a cross compiler; their unit tests run under an emulator.  SLUICE_DEBIAN chooses the
+The programs for ARM are made by clang, as in the image for the Pis; their unit tests run under an emulator.  SLUICE_DEBIAN chooses the
 releases, SLUICE_COMPILERS="gcc clang arm" what is tried."""
 import os
 import re
@@ -20,7 +20,7 @@ import sltree  # noqa: E402
 # limit 5400
 WANTED = os.environ.get("SLUICE_COMPILERS", "gcc clang arm").split()
 ARM = "aarch64-linux-gnu"
-CROSS = (f"CC={ARM}-gcc AR={ARM}-ar PKG_CONFIG='env PKG_CONFIG_LIBDIR=/usr/lib/{ARM}/pkgconfig:/usr/share/pkgconfig "
+CROSS = (f"CC='clang-22 --target={ARM}' AR={ARM}-ar PKG_CONFIG='env PKG_CONFIG_LIBDIR=/usr/lib/{ARM}/pkgconfig:/usr/share/pkgconfig "
          "pkg-config'")
 
 
@@ -50,7 +50,7 @@ def emulated(tree):
         ok(not t.failed, f"{tree.release}: ARM: {p}")
 
 
-for release in sltree.RELEASES:
+for release in sltree.RELEASES + ["forky"] * ("gcc" in WANTED and "forky" not in sltree.RELEASES):
     if not os.path.exists(f"{sltree.CACHE}/{release}/usr/sbin/slurmctld"):
         skip(f"compilers of {release}", "there is no copy of it")
         continue
@@ -58,10 +58,12 @@ for release in sltree.RELEASES:
         if not tree.lists() or not install(tree, "make", "pkg-config", "gcc", "libc6-dev", "protobuf-c-compiler", *libraries()):
             continue
         tree.source()
-        if "gcc" in WANTED:
+        if release == "forky":
             compiled(tree, "gcc", "CC=gcc")
-        if "clang" in WANTED and install(tree, "clang"):
-            compiled(tree, "clang", "CC=clang")
+            continue
+        like(tree.sh("cd /src && make -s")[1], "^Sluice needs GCC 16", f"{release}: its own gcc is refused, in words")
+        if install(tree, "clang-22") and "clang" in WANTED:
+            compiled(tree, "clang", "")
         if "arm" in WANTED and release == sltree.RELEASES[0] and \
                 tree.well("dpkg --add-architecture arm64 && apt-get -qq update", "packages for ARM") and \
                 install(tree, f"gcc-{ARM}", "qemu-user-static", "libc6-dev:arm64", *(f"{l}:arm64" for l in libraries())) and \

@@ -2,7 +2,7 @@
  *
  * libFuzzer target.  The first byte chooses: 'h' a host list, else files.
  *
- *   clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -I. \
+ *   clang-22 -std=c23 -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -I. \
  *       conf/fuzz/fuzz_conf.c conf/[a-z]*.c wire/[a-z]*.c wire/base/[a-z]*.c
  */
 #include "conf/fuzz/conf_fuzz.h"

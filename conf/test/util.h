@@ -55,7 +55,7 @@ static enum err test_parse(const struct test_files *files, struct conf **out,
 				 "/etc/x/slurm.conf", out, ps);
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void problems_show(const struct conf_problems *ps)
 {
 	for (uint32_t i = 0; i < ps->count; i++)
@@ -64,7 +64,7 @@ static void problems_show(const struct conf_problems *ps)
 }
 
 /* Parse lines after HEAD; NULL and a failed test when that fails. */
-__attribute__((unused))
+[[maybe_unused]]
 static struct conf *test_conf(const char *lines)
 {
 	char *text = mem_printf("%s%s", HEAD, lines);
@@ -82,7 +82,7 @@ static struct conf *test_conf(const char *lines)
 }
 
 /* A whole file into heap memory, NULL when it is missing. */
-__attribute__((unused))
+[[maybe_unused]]
 static char *test_slurp(const char *path)
 {
 	FILE *f = fopen(path, "r");

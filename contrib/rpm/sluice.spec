@@ -12,7 +12,8 @@ Summary:        Slurm's daemons, written independently
 License:        Apache-2.0
 URL:            https://localhost/sluice
 Source0:        sluice-%{version}.tar.gz
-BuildRequires:  gcc make munge-devel libmicrohttpd-devel zlib-devel
+BuildRequires:  (gcc >= 16 or clang >= 22)
+BuildRequires:  make munge-devel libmicrohttpd-devel zlib-devel
 BuildRequires:  pkgconfig(libevent) pkgconfig(libevent_pthreads) pkgconfig(sqlite3)
 BuildRequires:  pkgconfig(json-c) pkgconfig(nettle) pkgconfig(hogweed) gmp-devel pkgconfig(hwloc) pkgconfig(yaml-0.1)
 BuildRequires:  pkgconfig(liblz4) pkgconfig(lua) >= 5.4

@@ -27,7 +27,7 @@ static const char *const takes[CALL_COUNT] = {
 	[CALL_TEST_DATA_OUT] = "2s34i", [CALL_TEARDOWN] = "2s734", [CALL_JOB_PROCESS] = "s34i", [CALL_POOLS] = "",
 	[CALL_GET_STATUS] = "34w",
 };
-_Static_assert(ARG_JOB == 2 && ARG_UID == 3 && ARG_GID == 4 && ARG_POOL == 5 && ARG_BYTES == 6 && ARG_HURRY == 7, "see takes[]");
+static_assert(ARG_JOB == 2 && ARG_UID == 3 && ARG_GID == 4 && ARG_POOL == 5 && ARG_BYTES == 6 && ARG_HURRY == 7, "see takes[]");
 
 struct given {
 	enum burst_call function;
@@ -48,14 +48,14 @@ static void tell_log(enum log_level level, const char *text)
 	tell('0' + (int)level, text);
 }
 
-static _Noreturn void leave(bool good, const char *said)
+[[noreturn]] static void leave(bool good, const char *said)
 {
 	(void)fflush(NULL);     /* files that the script has not closed */
 	tell(good ? SAID_GOOD : SAID_BAD, said);
 	_exit(0);
 }
 
-static _Noreturn void fail_for(struct given *g, const char *path)
+[[noreturn]] static void fail_for(struct given *g, const char *path)
 {
 	leave(false, arena_printf(&g->mem, "%s: %s", path, strerror(errno)));
 }

@@ -5,7 +5,6 @@
 #ifndef SLURMCTLD_COPY_MEMBERS_H
 #define SLURMCTLD_COPY_MEMBERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define MEMBER_TEXT 200

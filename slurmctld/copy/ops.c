@@ -92,7 +92,7 @@ static enum err effect_ops(struct store *st, const struct effect *e, const struc
 	switch (e->kind) {
 	case EFF_PUT:
 		op.bytes = (struct wire_mem){ e->image, (uint32_t)e->image_len };
-		/* fall through */
+		[[fallthrough]];
 	case EFF_DEL:
 		op.kind = e->kind == EFF_PUT ? ENTRY_PUT : ENTRY_DEL;
 		op.table = (uint8_t)e->table;

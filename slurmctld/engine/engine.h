@@ -10,7 +10,6 @@
 #ifndef SLURMCTLD_ENGINE_H
 #define SLURMCTLD_ENGINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

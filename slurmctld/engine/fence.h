@@ -8,7 +8,6 @@
 #define SLURMCTLD_ENGINE_FENCE_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define FENCE_OPEN_MSEC 400

@@ -5,7 +5,6 @@
 #ifndef SLURMCTLD_ENGINE_GRPC_H
 #define SLURMCTLD_ENGINE_GRPC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SLURMCTLD_ENGINE_PEERS_H
 #define SLURMCTLD_ENGINE_PEERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/err.h"

@@ -3,7 +3,6 @@
 
 #include <ctype.h>
 #include <lauxlib.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define CAPTURES  32

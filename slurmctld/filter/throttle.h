@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_FILTER_THROTTLE_H
 #define SLURMCTLD_FILTER_THROTTLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct throttle {

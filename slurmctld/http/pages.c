@@ -37,17 +37,15 @@ bool page_hides(const struct http_call *k, uint16_t what)
 /* ---- the page itself ---------------------------------------------------- */
 
 /* page.html, put into the program as it is. */
-__asm__(".section .rodata\n"
-	".global http_page\n.global http_page_end\n"
-	"http_page:\n.incbin \"slurmctld/http/page.html\"\n"
-	"http_page_end:\n.byte 0\n.previous\n");
-extern const char http_page[], http_page_end[];
+static const unsigned char http_page[] = {
+#embed "page.html"
+};
 
 void page_html(struct http_call *k)
 {
 	k->status = 200;
 	k->type = "text/html; charset=utf-8";
-	strbuf_addn(&k->body, http_page, (size_t)(http_page_end - http_page));
+	strbuf_addn(&k->body, (const char *)http_page, sizeof http_page);
 	http_answered(k);
 }
 

@@ -5,8 +5,6 @@
 #ifndef SLURMCTLD_IMPORT_IMPORT_H
 #define SLURMCTLD_IMPORT_IMPORT_H
 
-#include <stdbool.h>
-
 #include "conf/conf.h"
 #include "wire/base/err.h"
 

@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_JOBCOMP_SPOOL_H
 #define SLURMCTLD_JOBCOMP_SPOOL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/err.h"

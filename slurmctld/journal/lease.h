@@ -7,7 +7,6 @@
 #ifndef SLURMCTLD_LEASE_H
 #define SLURMCTLD_LEASE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/err.h"

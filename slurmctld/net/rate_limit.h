@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_NET_RATE_LIMIT_H
 #define SLURMCTLD_NET_RATE_LIMIT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

@@ -30,7 +30,7 @@
 const char *request_addr_text(const struct wire_addr *a)
 {
 	/* aligned: else linkers may protect a page that is not there, and the program does not start */
-	static _Thread_local _Alignas(16) char text[WIRE_ADDR_TEXT];
+	static thread_local alignas(16) char text[WIRE_ADDR_TEXT];
 
 	return wire_addr_text(a, text);
 }
@@ -215,7 +215,7 @@ static void request_submitter(struct request *r)
 	case REQUEST_UPDATE_JOB:
 		request_in_name(r, ((const struct job_desc_msg *)r->body)->user_id);
 		uname_of(r->caller.uid, r->caller.user, sizeof r->caller.user);
-		/* fall through */
+		[[fallthrough]];
 	default:
 		if (!r->caller.operator_)       /* they see everything */
 			r->caller.labels = labels_of(r->caller.uid, &r->mem);

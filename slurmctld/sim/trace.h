@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_SIM_TRACE_H
 #define SLURMCTLD_SIM_TRACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

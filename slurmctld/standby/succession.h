@@ -6,7 +6,6 @@
 #ifndef SLURMCTLD_TURN_H
 #define SLURMCTLD_TURN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/err.h"

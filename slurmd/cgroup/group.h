@@ -11,7 +11,6 @@
 #ifndef SLURMD_CGROUP_GROUP_H
 #define SLURMD_CGROUP_GROUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -311,7 +311,7 @@ static void on_prolog_asked(struct run *r, const struct node_job_event *ev)
 	switch (b->prolog) {
 	case PRO_AWAITED:
 		job_do_timer(r, 0);
-		/* fall through */
+		[[fallthrough]];
 	case PRO_NONE:
 		b->prolog_ref = ev->ref;
 		prolog_begin(r, ev->ref);

@@ -12,7 +12,6 @@
 #ifndef SLURMD_CORE_JOB_H
 #define SLURMD_CORE_JOB_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

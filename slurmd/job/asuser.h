@@ -4,7 +4,6 @@
 #ifndef SLURMD_ASUSER_H
 #define SLURMD_ASUSER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

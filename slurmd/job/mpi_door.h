@@ -6,7 +6,6 @@
 #ifndef SLURMD_MPI_DOOR_H
 #define SLURMD_MPI_DOOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -213,7 +213,7 @@ static enum err ask_any(struct link *l, const struct stepd_request *q, struct st
 	case STEPD_MANAGE:
 		if (q->type == REQUEST_STEP_COMPLETE)
 			return ask_completion(l, q, mem);
-		/* fall through */
+		[[fallthrough]];
 	default:
 		r->why = "The step was started by another slurmd: its slurmstepd cannot be asked for this";
 		return E_NOT_SUPPORTED;

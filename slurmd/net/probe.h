@@ -6,8 +6,6 @@
 #ifndef SLURMD_NET_PROBE_H
 #define SLURMD_NET_PROBE_H
 
-#include <stdbool.h>
-
 #include "wire/base/strbuf.h"
 #include "wire/codec.h"
 

@@ -5,7 +5,6 @@
 #ifndef SLURMD_SITE_BMCPOWER_H
 #define SLURMD_SITE_BMCPOWER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The energy up to now, which never goes back, and the power.  False: there is no such file (yet). */

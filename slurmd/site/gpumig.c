@@ -5,7 +5,6 @@
 #include "slurmd/site/gpumig.h"
 
 #include <dlfcn.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define MINORS "/proc/driver/nvidia-caps/mig-minors"

@@ -4,7 +4,6 @@
 #ifndef SLURMD_OPTIONS_H
 #define SLURMD_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "daemon/version.h"

@@ -4,7 +4,6 @@
 #ifndef SLURMD_PROCSTAT_H
 #define SLURMD_PROCSTAT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

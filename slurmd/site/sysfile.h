@@ -4,7 +4,6 @@
 #ifndef SLURMD_SITE_SYSFILE_H
 #define SLURMD_SITE_SYSFILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

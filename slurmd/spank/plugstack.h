@@ -10,7 +10,6 @@
 #ifndef SLURMD_PLUGSTACK_H
 #define SLURMD_PLUGSTACK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -6,7 +6,6 @@
 #define STEPD_STEP_H
 
 #include <sched.h>
-#include <stdbool.h>
 #include <sys/resource.h>
 #include <sys/types.h>
 
@@ -239,7 +238,7 @@ int step_script_run(const struct step *s, const char *what, const char *path,
  * never); its status as of wait(). */
 int step_child_wait(int fd, pid_t pid, int max_sec, struct strbuf *output);
 /* child.c: the rest of a task's life. Never returns. */
-void child_exec(struct step *s, struct task *t) __attribute__((noreturn));
+[[noreturn]] void child_exec(struct step *s, struct task *t);
 /* affinity.c: decide, and do it to a task that was forked. */
 enum err step_affinity(struct step *s, struct err_text *why);
 void step_bind(struct step *s, const struct task *t);

@@ -353,7 +353,7 @@ static void tunnel_start(int listener)
 
 /* --- the process --- */
 
-static void server_run(int display) __attribute__((noreturn));
+[[noreturn]] static void server_run(int display);
 static void server_run(int display)
 {
 	const int keep[] = { server.control, server.listener[0], server.listener[1] };

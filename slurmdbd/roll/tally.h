@@ -4,7 +4,6 @@
 #ifndef SLURMDBD_ROLL_TALLY_H
 #define SLURMDBD_ROLL_TALLY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TRES_CPU 1u

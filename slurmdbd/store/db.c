@@ -194,7 +194,7 @@ void db_watch(struct db *db, bool (*vain)(void *arg), void *arg)
 	sqlite3_progress_handler(db->h, vain ? WATCH_STEPS : 0, vain ? watch : NULL, db);
 }
 
-static _Thread_local const char *trouble;
+static thread_local const char *trouble;
 static const char no_space[] = "No space left on the disk of the accounting database";
 
 const char *db_trouble(void)

@@ -9,7 +9,6 @@
 #ifndef SLURMDBD_STORE_DB_H
 #define SLURMDBD_STORE_DB_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/err.h"

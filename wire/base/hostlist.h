@@ -5,7 +5,6 @@
 #ifndef WIRE_BASE_HOSTLIST_H
 #define WIRE_BASE_HOSTLIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

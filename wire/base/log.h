@@ -8,8 +8,6 @@
 #ifndef WIRE_BASE_LOG_H
 #define WIRE_BASE_LOG_H
 
-#include <stdbool.h>
-
 /* Numbers are those of SlurmctldDebug/SlurmdDebug and of the wire. */
 enum log_level {
 	LVL_QUIET, LVL_FATAL, LVL_ERROR, LVL_INFO, LVL_VERBOSE,

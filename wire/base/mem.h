@@ -7,7 +7,6 @@
 
 #include <stddef.h>
 #include <string.h>
-#include <stdbool.h>
 
 /* Like malloc/calloc/realloc/strdup, but abort when memory is gone.  For
  * sizes the program chose; sizes from outside are limited first. */

@@ -38,7 +38,7 @@ static int ask_once(enum question q, uint32_t id, const char *name, struct entry
 	return rc;
 }
 
-static _Thread_local bool away;
+static thread_local bool away;
 
 bool people_away(void)
 {

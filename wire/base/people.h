@@ -7,7 +7,6 @@
 
 #include <grp.h>
 #include <pwd.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct passwd *people_user_of_host(uid_t uid);

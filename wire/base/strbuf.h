@@ -4,7 +4,6 @@
 #ifndef WIRE_BASE_STRBUF_H
 #define WIRE_BASE_STRBUF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #define WIRE_BASE_TAP_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 static int tap_count, tap_failed;
@@ -31,7 +30,7 @@ static bool tap_ok(bool good, const char *file, int line, const char *fmt, ...)
 
 #define ok(cond, ...) tap_ok((cond), __FILE__, __LINE__, __VA_ARGS__)
 
-__attribute__((unused)) static int tap_done(void)
+[[maybe_unused]] static int tap_done(void)
 {
 	printf("1..%d\n", tap_count);
 	return tap_failed ? 1 : 0;

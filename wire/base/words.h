@@ -4,7 +4,6 @@
 #ifndef WIRE_BASE_WORDS_H
 #define WIRE_BASE_WORDS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include <strings.h>

@@ -3,7 +3,7 @@
  * libFuzzer target over frames and all messages.  An even first byte: the rest
  * is a frame; an odd one: release, type, body.  To build and run:
  *
- *   clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -I. \
+ *   clang-22 -std=c23 -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -I. \
  *         wire/fuzz/fuzz_wire.c wire/ *.c wire/base/ *.c -lm -o fuzz_wire
  *   build/wire/test/t_mutate --corpus corpus; ./fuzz_wire corpus
  *

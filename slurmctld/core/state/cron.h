@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_CORE_CRON_H
 #define SLURMCTLD_CORE_CRON_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "slurmctld/core/state/event.h"

@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_CORE_STATE_DEPEND_LIST_H
 #define SLURMCTLD_CORE_STATE_DEPEND_LIST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum depend_kind {

@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_CORE_STATE_DEPEND_TABLE_H
 #define SLURMCTLD_CORE_STATE_DEPEND_TABLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct core;

@@ -6,7 +6,6 @@
 #ifndef SLURMCTLD_CORE_JOB_H
 #define SLURMCTLD_CORE_JOB_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/bitset.h"

@@ -11,7 +11,7 @@
 #include "slurmctld/core/state/records.h"
 
 #define STR_END 0xff
-_Static_assert(JS_COUNT < STR_END, "string ids are a byte");
+static_assert(JS_COUNT < STR_END, "string ids are a byte");
 
 struct job_alike {
 	uint32_t jobs;                  /* that have this block */

@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_CORE_NODE_H
 #define SLURMCTLD_CORE_NODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "conf/conf.h"

@@ -5,7 +5,6 @@
 #ifndef SLURMCTLD_CORE_PART_ACCESS_H
 #define SLURMCTLD_CORE_PART_ACCESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/err.h"

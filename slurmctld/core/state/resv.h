@@ -4,7 +4,6 @@
 #ifndef SLURMCTLD_CORE_STATE_RESV_H
 #define SLURMCTLD_CORE_STATE_RESV_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "slurmctld/core/state/event.h"

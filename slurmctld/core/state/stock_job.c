@@ -122,8 +122,8 @@ void job_from_record(const struct core *c, struct job *j, const struct job_recor
 #define JOB(name) j->name
 #define RARE(name) job_rare(j)->name
 #define RUN(name) job_run(j)->name
-#define SAME(ours, theirs) ours = (__typeof__(ours))m->theirs;
-#define ASKED(ours, theirs) ours = (__typeof__(ours))d->theirs;
+#define SAME(ours, theirs) ours = (typeof(ours))m->theirs;
+#define ASKED(ours, theirs) ours = (typeof(ours))d->theirs;
 #define STOCK_JOB_NUMBERS
 #include "slurmctld/core/state/stock_job.def"
 #undef STOCK_JOB_NUMBERS
@@ -191,8 +191,8 @@ void job_to_record(const struct core *c, const struct job *j, struct job_record 
 #define JOB(name) j->name
 #define RARE(name) j->rare->name
 #define RUN(name) j->run->name
-#define SAME(ours, theirs) m->theirs = (__typeof__(m->theirs))ours;
-#define ASKED(ours, theirs) d->theirs = (__typeof__(d->theirs))ours;
+#define SAME(ours, theirs) m->theirs = (typeof(m->theirs))ours;
+#define ASKED(ours, theirs) d->theirs = (typeof(d->theirs))ours;
 #define STOCK_JOB_NUMBERS
 #include "slurmctld/core/state/stock_job.def"
 #undef STOCK_JOB_NUMBERS

@@ -6,7 +6,6 @@
 #ifndef SLURMCTLD_CORE_TRES_H
 #define SLURMCTLD_CORE_TRES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -23,7 +23,7 @@ static const char conf_text[] =
 	"PartitionName=p Nodes=ALL Default=YES DefMemPerCPU=500\n";
 
 /* For more partitions.  MinNodes is not among them: as in Slurm it raises the nodes of a job only at submission. */
-__attribute__((unused)) static const char *const part_options[] = {
+[[maybe_unused]] static const char *const part_options[] = {
 	"DefMemPerCPU=500", "DefMemPerNode=3000", "DefMemPerCPU=300 MaxMemPerCPU=1000", "DefMemPerCPU=200 DefCpuPerGPU=3",
 	"DefMemPerCPU=100 DefMemPerGPU=2000", "DefMemPerCPU=200 MaxCPUsPerNode=6", "DefMemPerCPU=200 OverSubscribe=EXCLUSIVE",
 	"DefMemPerCPU=200 MaxNodes=2", "DefMemPerCPU=200 MaxMemPerNode=8000",

@@ -38,7 +38,7 @@ struct world {
 	int64_t slurmd_start_time;      /* and of their daemons */
 };
 
-__attribute__((unused))
+[[maybe_unused]]
 static void store(struct world *w)
 {
 	for (uint32_t i = 0; i < w->out.count && !w->rowless; i++) {
@@ -77,7 +77,7 @@ static void step(struct world *w, struct core_event *ev)
 }
 
 /* A request as uid (0: root); the reply is found with reply(). */
-__attribute__((unused))
+[[maybe_unused]]
 static void rpc_as(struct world *w, uint32_t uid, uint16_t type, const void *body)
 {
 	struct core_event ev = {
@@ -90,7 +90,7 @@ static void rpc_as(struct world *w, uint32_t uid, uint16_t type, const void *bod
 	step(w, &ev);
 }
 
-__attribute__((unused)) static void tick(struct world *w, int64_t seconds)
+[[maybe_unused]] static void tick(struct world *w, int64_t seconds)
 {
 	struct core_event ev = { .kind = EV_TICK };
 
@@ -99,20 +99,20 @@ __attribute__((unused)) static void tick(struct world *w, int64_t seconds)
 }
 
 /* Time passes as for a controller that is awake.  One long tick() is a controller that has stood still. */
-__attribute__((unused)) static void tick_through(struct world *w, int64_t seconds)
+[[maybe_unused]] static void tick_through(struct world *w, int64_t seconds)
 {
 	while (seconds-- > 0)
 		tick(w, 1);
 }
 
-__attribute__((unused)) static void sched(struct world *w)
+[[maybe_unused]] static void sched(struct world *w)
 {
 	struct core_event ev = { .kind = EV_SCHED };
 
 	step(w, &ev);
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static const struct effect *find_effect(const struct world *w, enum effect_kind k, uint16_t type)
 {
 	for (uint32_t i = 0; i < w->out.count; i++)
@@ -121,14 +121,14 @@ static const struct effect *find_effect(const struct world *w, enum effect_kind 
 	return NULL;
 }
 
-__attribute__((unused)) static const void *reply(const struct world *w, uint16_t type)
+[[maybe_unused]] static const void *reply(const struct world *w, uint16_t type)
 {
 	const struct effect *e = find_effect(w, EFF_REPLY, type);
 
 	return e ? e->body : NULL;
 }
 
-__attribute__((unused)) static int reply_rc(const struct world *w)
+[[maybe_unused]] static int reply_rc(const struct world *w)
 {
 	const struct return_code_msg *m = reply(w, RESPONSE_SLURM_RC);
 	const struct return_code2_msg *t = reply(w, RESPONSE_SLURM_RC_MSG);
@@ -177,7 +177,7 @@ static void world_begin_with(struct world *w, struct conf *conf)
 	core_begin(w);
 }
 
-__attribute__((unused)) static void world_begin(struct world *w, const char *text)
+[[maybe_unused]] static void world_begin(struct world *w, const char *text)
 {
 	struct conf_problems p = { 0 };
 	struct conf *conf;
@@ -191,14 +191,14 @@ __attribute__((unused)) static void world_begin(struct world *w, const char *tex
 }
 
 /* kill -9 and start: everything that is not in a row is gone. */
-__attribute__((unused)) static void world_restart(struct world *w)
+[[maybe_unused]] static void world_restart(struct world *w)
 {
 	core_free(w->c);
 	core_begin(w);
 }
 
 /* Lines that the last event has logged with these words. */
-__attribute__((unused)) static uint32_t lines_with(const struct world *w, const char *words)
+[[maybe_unused]] static uint32_t lines_with(const struct world *w, const char *words)
 {
 	uint32_t n = 0;
 
@@ -208,7 +208,7 @@ __attribute__((unused)) static uint32_t lines_with(const struct world *w, const 
 }
 
 /* slurm.conf is this text from now on, by a restart or else by a reconfigure.  The text is freed. */
-__attribute__((unused)) static void world_edit(struct world *w, char *text, bool restart)
+[[maybe_unused]] static void world_edit(struct world *w, char *text, bool restart)
 {
 	struct core_event ev = { .kind = EV_RECONFIG };
 
@@ -223,7 +223,7 @@ __attribute__((unused)) static void world_edit(struct world *w, char *text, bool
 		world_restart(w);
 }
 
-__attribute__((unused)) static void world_end(struct world *w)
+[[maybe_unused]] static void world_end(struct world *w)
 {
 	core_free(w->c);
 	conf_unref(w->conf);
@@ -232,7 +232,7 @@ __attribute__((unused)) static void world_end(struct world *w)
 		free(w->row[i].image);
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void register_node(struct world *w, const char *name, uint32_t up_time,
 			  const struct step_id_members *steps, uint32_t count)
 {
@@ -260,13 +260,13 @@ static void register_node(struct world *w, const char *name, uint32_t up_time,
 	rpc_as(w, 0, MESSAGE_NODE_REGISTRATION_STATUS, &m);
 }
 
-__attribute__((unused)) static void register_all(struct world *w)
+[[maybe_unused]] static void register_all(struct world *w)
 {
 	for (uint32_t i = 0; i < w->c->node_count; i++)
 		register_node(w, w->c->node[i]->name, 5000, NULL, 0);
 }
 
-__attribute__((unused)) static struct job_desc_msg *desc(struct world *w, bool batch)
+[[maybe_unused]] static struct job_desc_msg *desc(struct world *w, bool batch)
 {
 	static struct job_desc_msg d;
 	static const char *env[] = { "PATH=/bin", "HOME=/" };
@@ -314,7 +314,7 @@ __attribute__((unused)) static struct job_desc_msg *desc(struct world *w, bool b
 }
 
 /* A step of one task, as srun asks for it. */
-__attribute__((unused)) static struct job_step_create_request_msg *step_desc(const struct world *w, uint32_t job_id)
+[[maybe_unused]] static struct job_step_create_request_msg *step_desc(const struct world *w, uint32_t job_id)
 {
 	static struct job_step_create_request_msg m;
 
@@ -333,7 +333,7 @@ __attribute__((unused)) static struct job_step_create_request_msg *step_desc(con
 }
 
 /* An update that says nothing yet. */
-__attribute__((unused)) static struct job_desc_msg *update_desc(struct world *w, uint32_t id)
+[[maybe_unused]] static struct job_desc_msg *update_desc(struct world *w, uint32_t id)
 {
 	struct job_desc_msg *d = desc(w, false);
 
@@ -345,7 +345,7 @@ __attribute__((unused)) static struct job_desc_msg *update_desc(struct world *w,
 }
 
 /* scancel by root, of "12" or "12_3". */
-__attribute__((unused)) static void world_cancel(struct world *w, const char *which)
+[[maybe_unused]] static void world_cancel(struct world *w, const char *which)
 {
 	struct job_step_kill_msg m;
 
@@ -357,7 +357,7 @@ __attribute__((unused)) static void world_cancel(struct world *w, const char *wh
 }
 
 /* The accounts have all records. */
-__attribute__((unused)) static void acknowledge(struct world *w)
+[[maybe_unused]] static void acknowledge(struct world *w)
 {
 	struct core_event ev = { .kind = EV_RECORDED, .record = w->c->record_next - 1 };
 
@@ -366,7 +366,7 @@ __attribute__((unused)) static void acknowledge(struct world *w)
 }
 
 /* Reserves nodes or TRES for an hour, for the user with uid 1000. */
-__attribute__((unused))
+[[maybe_unused]]
 static void world_reserve(struct world *w, const char *name, const char *nodes, const char *tres, uint64_t flags,
 			  int64_t start)
 {
@@ -393,7 +393,7 @@ static void world_reserve(struct world *w, const char *name, const char *nodes, 
 }
 
 /* An update of a partition that changes nothing yet. */
-__attribute__((unused)) static void part_unchanged(struct update_partition_msg *m)
+[[maybe_unused]] static void part_unchanged(struct update_partition_msg *m)
 {
 	const struct wire_desc *t = &update_partition_msg_desc;
 
@@ -406,7 +406,7 @@ __attribute__((unused)) static void part_unchanged(struct update_partition_msg *
 }
 
 /* Job id, or 0 (then see reply_rc). */
-__attribute__((unused)) static uint32_t submit(struct world *w, const struct job_desc_msg *d)
+[[maybe_unused]] static uint32_t submit(struct world *w, const struct job_desc_msg *d)
 {
 	const struct submit_response_msg *m;
 
@@ -415,7 +415,7 @@ __attribute__((unused)) static uint32_t submit(struct world *w, const struct job
 	return m ? m->step_id.job_id : 0;
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void batch_complete(struct world *w, uint32_t job_id, uint32_t status)
 {
 	const struct job *j = job_find(w->c, job_id);
@@ -429,7 +429,7 @@ static void batch_complete(struct world *w, uint32_t job_id, uint32_t status)
 	rpc_as(w, 0, REQUEST_COMPLETE_BATCH_SCRIPT, &m);
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void epilog_complete(struct world *w, uint32_t job_id, const char *node)
 {
 	struct epilog_comp_msg m;
@@ -441,7 +441,7 @@ static void epilog_complete(struct world *w, uint32_t job_id, const char *node)
 }
 
 /* Every node that is still cleaning up after the job reports. */
-__attribute__((unused)) static void clean(struct world *w, uint32_t job_id)
+[[maybe_unused]] static void clean(struct world *w, uint32_t job_id)
 {
 	for (uint32_t i = 0; i < w->c->node_count; i++) {
 		const struct job *j = job_find(w->c, job_id);
@@ -451,7 +451,7 @@ __attribute__((unused)) static void clean(struct world *w, uint32_t job_id)
 	}
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void node_answer(struct world *w, const char *node, uint16_t sent, uint32_t job_id,
 			enum err result, uint32_t rc)
 {
@@ -465,12 +465,12 @@ static void node_answer(struct world *w, const char *node, uint16_t sent, uint32
 	step(w, &ev);
 }
 
-__attribute__((unused)) static uint32_t base(const struct world *w, const char *node)
+[[maybe_unused]] static uint32_t base(const struct world *w, const char *node)
 {
 	return node_find_ever(w->c, node)->state & NODE_STATE_BASE;
 }
 
-__attribute__((unused)) static uint32_t state_of(const struct world *w, uint32_t job_id)
+[[maybe_unused]] static uint32_t state_of(const struct world *w, uint32_t job_id)
 {
 	const struct job *j = job_find(w->c, job_id);
 

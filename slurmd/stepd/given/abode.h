@@ -5,7 +5,6 @@
 #ifndef STEPD_ABODE_H
 #define STEPD_ABODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct conf;

@@ -5,7 +5,6 @@
 #define STEPD_BIND_H
 
 #include <sched.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum cpu_bind {

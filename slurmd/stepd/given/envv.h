@@ -4,7 +4,6 @@
 #ifndef STEPD_ENVV_H
 #define STEPD_ENVV_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct envv {

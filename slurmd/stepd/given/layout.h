@@ -7,7 +7,6 @@
 #define STEPD_LAYOUT_H
 
 #include <sched.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "wire/base/bitset.h"

@@ -6,7 +6,6 @@
 #ifndef STEPD_IO_H
 #define STEPD_IO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

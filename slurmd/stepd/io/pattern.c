@@ -4,7 +4,6 @@
  * number before the letter pads numbers with zeros, up to ten digits. */
 #include "slurmd/stepd/io/pattern.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

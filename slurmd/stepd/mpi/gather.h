@@ -8,7 +8,6 @@
 #ifndef STEPD_MPI_GATHER_H
 #define STEPD_MPI_GATHER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef STEPD_MPI_PMI_TEXT_H
 #define STEPD_MPI_PMI_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "wire/base/strbuf.h"

@@ -34,7 +34,7 @@
 	F(PMIx_server_dmodex_request) F(PMIx_Register_event_handler)
 
 static struct {
-#define F(name) __typeof__(&name) name;
+#define F(name) typeof(&name) name;
 	FUNCTIONS(F)
 #undef F
 } lib;
@@ -617,7 +617,7 @@ static enum err library_load(const char *type, struct err_text *why)
 		return err_set(why, E_MPI_PLUGIN_NAME_INVALID, "this node has no PMIx library: %s",
 			       dlerror());
 #define F(name) \
-	lib.name = (__typeof__(lib.name))dlsym(so, #name); \
+	lib.name = (typeof(lib.name))dlsym(so, #name); \
 	if (!lib.name) \
 		missing = #name;
 	FUNCTIONS(F)

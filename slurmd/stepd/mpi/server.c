@@ -318,7 +318,7 @@ static void process_begin(struct server *v)
 	environment_make(v->step);
 }
 
-static void server_end(struct server *v, int code) __attribute__((noreturn));
+[[noreturn]] static void server_end(struct server *v, int code);
 static void server_end(struct server *v, int code)
 {
 	(void)signal(SIGALRM, SIG_DFL);

@@ -55,7 +55,7 @@ struct server_kind {
 extern const struct server_kind server_pmix, server_pmi2;
 
 /* The child's whole life. */
-void server_main(struct server *v) __attribute__((noreturn));
+[[noreturn]] void server_main(struct server *v);
 /* A line for the node's log, which the step daemon writes; the user sees errors on the
  * stream of the first task. */
 void server_say(struct server *v, enum log_level level, const char *fmt, ...)

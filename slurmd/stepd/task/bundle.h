@@ -5,8 +5,6 @@
 #ifndef STEPD_BUNDLE_H
 #define STEPD_BUNDLE_H
 
-#include <stdbool.h>
-
 #include "slurmd/stepd/given/envv.h"
 #include "wire/base/err.h"
 

@@ -214,7 +214,7 @@ enum err container_ready(const struct step *s)
 
 /* --- a task --- */
 
-static void __attribute__((noreturn)) give_up(const char *what, const char *why)
+[[noreturn]] static void give_up(const char *what, const char *why)
 {
 	log_error("container: %s: %s", what, why);
 	_exit(1);
@@ -300,7 +300,7 @@ void container_exec(struct step *s, struct task *t, struct envv *e)
 
 /* --- the end --- */
 
-static void __attribute__((noreturn)) cleaner(struct step *s)
+[[noreturn]] static void cleaner(struct step *s)
 {
 	(void)cgroup_add(getpid());     /* what the container has left is removed anyway */
 	user_server(s, NULL, 0);

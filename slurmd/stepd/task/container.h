@@ -5,8 +5,6 @@
 #ifndef STEPD_CONTAINER_H
 #define STEPD_CONTAINER_H
 
-#include <stdbool.h>
-
 #include "slurmd/stepd/step.h"
 
 /* Read oci.conf and the bundle; its environment goes below what the node adds. */
@@ -15,7 +13,7 @@ void container_begin(struct step *s);
 enum err container_ready(const struct step *s);
 bool container_wanted(void);
 /* Instead of exec, in a task: its program in its container. */
-void container_exec(struct step *s, struct task *t, struct envv *e) __attribute__((noreturn));
+[[noreturn]] void container_exec(struct step *s, struct task *t, struct envv *e);
 /* All processes have ended: clear up.  True when nothing of it is left; else ask again
  * when a process of ours has ended or something changed. */
 bool container_over(struct step *s);

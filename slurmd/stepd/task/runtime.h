@@ -5,8 +5,6 @@
 #ifndef STEPD_RUNTIME_H
 #define STEPD_RUNTIME_H
 
-#include <stdbool.h>
-
 #include "slurmd/stepd/step.h"
 
 #define RUNTIME_ENV_FILE "environment"
@@ -31,7 +29,7 @@ char *runtime_text(const struct runtime_step *r, const struct task *t, const cha
 char *runtime_task_dir(const struct runtime_step *r, const struct task *t);
 
 /* In the task: be the runtime, or watch over what it starts. */
-void runtime_start(const struct runtime_step *r, struct task *t) __attribute__((noreturn));
+[[noreturn]] void runtime_start(const struct runtime_step *r, struct task *t);
 /* End and forget a task's container if it is still there. */
 void runtime_end(const struct runtime_step *r, const struct task *t);
 

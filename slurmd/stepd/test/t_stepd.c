@@ -153,14 +153,13 @@ static void test_env(void)
 static void test_input(void)
 {
 	static char big[1000];
-	size_t total = 0;
 
 	start("read a; echo got $a; cat | wc -c", 2);
 	ok(drive_start(&d, REQUEST_LAUNCH_TASKS, &m, 0, NULL), "stdin step starts");
 	WAIT_FOR(d.io >= 0);
 	drive_send(&d, 3, 0xffff, "all\n", 4);
 	memset(big, 'x', sizeof big);
-	for (int i = 0; i < 2000; i++, total += sizeof big) {
+	for (int i = 0; i < 2000; i++) {
 		drive_send(&d, 3, 0xffff, big, sizeof big);
 		if (i % 50 == 0)
 			(void)drive_run(&d, 0.01);

@@ -5,7 +5,6 @@
 #ifndef STEPD_GPU_H
 #define STEPD_GPU_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

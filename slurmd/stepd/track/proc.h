@@ -4,7 +4,6 @@
 #ifndef STEPD_PROC_H
 #define STEPD_PROC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -39,12 +39,12 @@ static void order(void)
 		case 0:
 			worse.part = low;
 			worse.priority = 11;
-			/* fall through */
+			[[fallthrough]];
 		case 1:
 			if (n == 1)
 				worse.priority = 9;
 			worse.array_job_id = 4;
-			/* fall through */
+			[[fallthrough]];
 		case 2:
 			if (n == 2)
 				worse.array_job_id = 6;

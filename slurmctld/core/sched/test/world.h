@@ -30,7 +30,7 @@ struct world {
 
 static struct world W;
 
-__attribute__((unused))
+[[maybe_unused]]
 static bool world_new(const char *slurm_conf, const char *gres_conf)
 {
 	struct conf_problems p = {0};
@@ -188,7 +188,7 @@ static void job_word(struct job *j, struct opts *o, const char *w, const char *n
 }
 
 /* As sbatch fills the request in. */
-__attribute__((unused))
+[[maybe_unused]]
 static struct job *world_job(const char *args)
 {
 	struct job *j = job_new();
@@ -265,7 +265,7 @@ static void share_text(struct strbuf *b, const struct job_alloc *a, const struct
 }
 
 /* "c[1-2] cpus 3 tasks 3 c1:0-1:1000 c2:0:500", as scontrol show job -d has it. */
-__attribute__((unused))
+[[maybe_unused]]
 static char *world_alloc_text(const struct job *j)
 {
 	const struct job_alloc *a = j->alloc;
@@ -305,7 +305,7 @@ static char *world_alloc_text(const struct job *j)
 }
 
 /* ---- starting and ending ----------------------------------------------- */
-__attribute__((unused))
+[[maybe_unused]]
 static void world_start(struct core *c, struct job *j, const struct placement *p,
 			bool backfill, struct effects *out)
 {
@@ -325,7 +325,7 @@ static void world_start(struct core *c, struct job *j, const struct placement *p
 	strbuf_printf(&W.log, "%u%s", j->id, backfill ? "b" : "");
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void world_reason(struct core *c, struct job *j, uint32_t reason, const char *desc)
 {
 	(void)c;
@@ -333,7 +333,7 @@ static void world_reason(struct core *c, struct job *j, uint32_t reason, const c
 	job_str_set(j, JS_STATE_DESC, desc);
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void world_planned(struct core *c, struct job *j, int64_t start, const char *nodes)
 {
 	(void)c;
@@ -344,7 +344,7 @@ static void world_planned(struct core *c, struct job *j, int64_t start, const ch
 static const struct sched_ops world_ops = {.start = world_start, .reason = world_reason,
 					   .planned = world_planned};
 
-__attribute__((unused))
+[[maybe_unused]]
 static void world_end(struct job *j)
 {
 	struct core *c = W.c;
@@ -360,7 +360,7 @@ static void world_end(struct job *j)
 	sched_job_removed(c, j);
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static struct job *world_submit(const char *args)
 {
 	struct job *j = world_job(args);
@@ -370,7 +370,7 @@ static struct job *world_submit(const char *args)
 }
 
 /* Jobs that hold resources. */
-__attribute__((unused))
+[[maybe_unused]]
 static uint32_t world_holders(void)
 {
 	uint32_t n = 0;
@@ -380,14 +380,14 @@ static uint32_t world_holders(void)
 	return n;
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void world_pass(void)
 {
 	while (sched_pass(W.c, &world_ops, &W.out, false))
 		;
 }
 
-__attribute__((unused))
+[[maybe_unused]]
 static void world_free(void)
 {
 	struct core *c = W.c;
