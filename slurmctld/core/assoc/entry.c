@@ -414,9 +414,9 @@ bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid)
 	uint32_t count, open = 0;
 	struct assoc *const *own = assoc_all_of_user(c, uid, &count);
 
-	if (!r->accounts || !enforces(c, ENFORCE_ASSOCS))
+	if ((r->users || r->groups) && (!r->accounts || !enforces(c, ENFORCE_ASSOCS)))
 		return resv_allows_user(c, r, uid);
-	for (uint32_t i = 0; i < count; i++)
+	for (uint32_t i = 0; r->accounts && i < count; i++)     /* a QOS or a partition alone makes it nobody's */
 		open += resv_allows(c, r, uid, own[i]->rec->acct);
 	if (open && (!r->account_not || open == count))         /* one account that is denied closes it */
 		return true;
