@@ -604,7 +604,7 @@ static bool in_use(const struct core *c, const struct resv *r)
 	return false;
 }
 
-/* Jobs that would no longer be let in. */
+/* A job that would no longer be let in.  One that has lost its right in another way does not hinder an update. */
 static uint32_t shut_out(const struct core *c, const struct resv *old, const struct resv *r)
 {
 	for (const struct job *j = c->job_first; j; j = j->next) {
@@ -612,7 +612,7 @@ static uint32_t shut_out(const struct core *c, const struct resv *old, const str
 
 		if (job_is_finished(j) || !resv_listed(own, old->name))
 			continue;
-		if (!resv_allows(c, r, j->uid, job_str(j, JS_ACCOUNT)))
+		if (resv_allows(c, old, j->uid, job_str(j, JS_ACCOUNT)) && !resv_allows(c, r, j->uid, job_str(j, JS_ACCOUNT)))
 			return j->id;
 	}
 	return 0;
