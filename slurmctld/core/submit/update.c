@@ -514,6 +514,18 @@ static bool time_min_too_long(const struct core *c, const struct job *j, const s
 				   (least > part_longest_time(c, job_str(j, JS_PARTITION)) && !assoc_lifts(c, j, QOS_PART_TIME)));
 }
 
+/* Under mcs/account the label decides which account's users see the job and share its nodes. */
+static void label_follow_account(const struct core *c, struct job *j)
+{
+	char *account;
+
+	if (!mcs_is_account(c) || !job_is_pending(j) || !job_str(j, JS_MCS_LABEL))
+		return;
+	account = mem_strdup(job_str(j, JS_ACCOUNT));   /* a job's texts move when one is set */
+	job_str_set(j, JS_MCS_LABEL, account);
+	free(account);
+}
+
 /* Reservation, partition, account and QOS are allowed or not in view of each other: all change, or none. */
 static enum err change_belonging(struct core *c, struct job *j, struct change *k)
 {
@@ -546,6 +558,8 @@ static enum err change_belonging(struct core *c, struct job *j, struct change *k
 			job_str_set(j, texts[i], was[i]);
 		free(was[i]);
 	}
+	if (rc == E_OK)
+		label_follow_account(c, j);
 	if (rc == E_OK)
 		return E_OK;
 	j->part = before.part;
