@@ -26,6 +26,11 @@ uint32_t assoc_cond_flags(const struct slurmdb_assoc_cond *c)
 	return f;
 }
 
+/* The lineage without "0-user/" and "partition/", which may be called like an account. */
+#define ACCOUNTS_OF_LINEAGE \
+	"substr(a.lineage, 1, length(a.lineage) - iif(a.user='', 0, length(a.user) + 3)" \
+	" - iif(a.partition='', 0, length(a.partition) + 1))"
+
 void assoc_cond_add(struct query *q, const struct slurmdb_assoc_cond *c)
 {
 	uint32_t flags = assoc_cond_flags(c);
@@ -35,7 +40,7 @@ void assoc_cond_add(struct query *q, const struct slurmdb_assoc_cond *c)
 	if (flags & ASSOCCOND_ONLY_DEFS)
 		query_add(q, " AND a.is_def=1");
 	if (flags & ASSOCCOND_SUB_ACCTS)
-		query_any(q, "instr(a.lineage, '/' || column1 || '/')", LIST_OF(c, acct));
+		query_any(q, "instr(" ACCOUNTS_OF_LINEAGE ", '/' || column1 || '/')", LIST_OF(c, acct));
 	else
 		query_in(q, "a.acct", LIST_OF(c, acct));
 	query_in(q, "a.def_qos_id", LIST_OF(c, def_qos_id));
