@@ -87,7 +87,7 @@ struct tres_name {
 
 /* An association that used something, or is above one that did. */
 struct user_of {
-	uint32_t id, above;             /* above: its parent, 0 for none */
+	uint32_t id, above;             /* above: the next that counts its usage, 0 for none */
 	struct slurmdb_assoc_rec *rec;  /* NULL: it was not asked for */
 	uint32_t cap;                   /* of its list */
 };
@@ -137,19 +137,29 @@ static struct user_of *slot_add(struct sums *t, uint32_t id)
 	return u;
 }
 
+/* Its parent, as a rule.  Since 25.05 sreport expects what a user has used in a partition also in his association
+ * without one; earlier releases add the two up. */
+static uint32_t counted_by(const struct sums *t, uint32_t id)
+{
+	struct query q;
+
+	query_begin(&q, t->r->db, "SELECT ifnull((SELECT p.id FROM assoc p WHERE a.partition<>'' AND p.cluster=a.cluster"
+				  " AND p.acct=a.acct AND p.user=a.user AND p.partition=''");
+	query_int(&q, " AND ", wire_version_in(t->r->version, SINCE(25_05)));
+	query_str(&q, "), a.parent_id) FROM assoc a WHERE a.cluster=", t->cluster);
+	query_int(&q, " AND a.id=", id);
+	return (uint32_t)query_value(&q, 0);
+}
+
 /* One that was not asked for may still be between two that were. */
 static struct user_of *slot_get(struct sums *t, uint32_t id)
 {
 	struct user_of *u = slot_find(t, id);
-	struct query q;
 
 	if (u->id)
 		return u;
 	u = slot_add(t, id);
-	query_begin(&q, t->r->db, "SELECT parent_id FROM assoc");
-	query_str(&q, " WHERE cluster=", t->cluster);
-	query_int(&q, " AND id=", id);
-	u->above = (uint32_t)query_value(&q, 0);
+	u->above = counted_by(t, id);
 	return u;
 }
 
@@ -256,7 +266,8 @@ enum err usage_of_assocs(struct request *r, const char *cluster, struct slurmdb_
 		struct user_of *u = slot_add(&t, v[i].id);
 
 		u->rec = &v[i];
-		u->above = count > 1 ? v[i].parent_id : 0; /* or a client says so */
+		if (count > 1)  /* a single one may be as a client says, and nobody asks for what is above it */
+			u->above = v[i].partition ? counted_by(&t, v[i].id) : v[i].parent_id;
 	}
 	query_begin(&q, r->db, "SELECT u.start, u.id, u.id_alt, u.tres, u.alloc_secs FROM usage u");
 	usage_where(&q, cluster_number(r, cluster), kind, period, start, end);
