@@ -169,14 +169,17 @@ static bool parent_change(struct request *r, struct target *t, const char *paren
 
 /* ---- who is reached ---------------------------------------------------- */
 
-/* Clients show whom a change of an account reaches: those below it that have no value of their
- * own, and those below them. */
-static void heirs_name(struct request *r, const struct slurmdb_assoc_rec *a,
-		       const struct slurmdb_assoc_rec *m, bool moved, uint32_t top)
+struct heir {
+	struct heir *next;
+	struct slurmdb_assoc_rec rec;
+};
+
+/* Those right below account a that have no value of their own, in front of `rest`. */
+static struct heir *heirs_of(struct request *r, const struct slurmdb_assoc_rec *a,
+			     const struct slurmdb_assoc_rec *m, bool moved, struct heir *rest)
 {
-	struct slurmdb_assoc_rec *heir = NULL;
+	struct heir *first, **last = &first;
 	const char * or = "";
-	uint32_t n = 0, cap = 0;
 	struct query q;
 
 	query_begin(&q, r->db,
@@ -201,25 +204,26 @@ static void heirs_name(struct request *r, const struct slurmdb_assoc_rec *a,
 	query_add(&q, or);
 	query_add(&q, moved ? "1) ORDER BY lineage" : "0) ORDER BY lineage");
 	while (query_next(&q)) {
-		if (n == cap) {
-			struct slurmdb_assoc_rec *more;
+		struct heir *h = *last = arena_alloc(r->mem, sizeof *h);
 
-			cap = cap ? cap * 2 : 4;
-			more = arena_alloc(r->mem, cap * sizeof *more);
-			if (n)
-				memcpy(more, heir, n * sizeof *more);
-			heir = more;
-		}
-		wire_init(&slurmdb_assoc_rec_desc, &heir[n]);
-		query_load(&q, &slurmdb_assoc_rec_desc, &heir[n++], r->mem);
+		wire_init(&slurmdb_assoc_rec_desc, &h->rec);
+		query_load(&q, &slurmdb_assoc_rec_desc, &h->rec, r->mem);
+		last = &h->next;
 	}
 	query_end(&q);
-	for (uint32_t i = 0; i < n; i++) {
-		answer_name(r, heir[i].user ? target_text(&heir[i], r->mem)
-					    : arena_printf(r->mem, "C = %-10s A = %-20s",
-							   heir[i].cluster, heir[i].acct));
-		if (!heir[i].user && heir[i].id != top)         /* earlier versions could store a circle */
-			heirs_name(r, &heir[i], m, moved, top);
+	*last = rest;
+	return first;
+}
+
+/* Clients show whom a change of an account reaches: its heirs, and theirs.  No recursion: a coordinator makes the tree as
+ * deep as he likes. */
+static void heirs_name(struct request *r, const struct slurmdb_assoc_rec *top, const struct slurmdb_assoc_rec *m, bool moved)
+{
+	for (struct heir *h = heirs_of(r, top, m, moved, NULL); h; h = h->next) {
+		answer_name(r, h->rec.user ? target_text(&h->rec, r->mem)
+					   : arena_printf(r->mem, "C = %-10s A = %-20s", h->rec.cluster, h->rec.acct));
+		if (!h->rec.user && h->rec.id != top->id)       /* earlier versions could store a circle */
+			h->next = heirs_of(r, &h->rec, m, moved, h->next);
 	}
 }
 
@@ -333,7 +337,7 @@ static enum err target_change(struct request *r, struct target *t,
 	}
 	answer_name(r, target_text(&t->rec, r->mem));
 	if (!t->rec.user)
-		heirs_name(r, &t->rec, m, moved, t->rec.id);
+		heirs_name(r, &t->rec, m, moved);
 	e = target_store(r, t, m, &info);
 	if (!e && m->is_def == 1 && t->rec.user) {
 		e = assoc_default(r, t->rec.cluster, t->rec.user, t->rec.acct);
