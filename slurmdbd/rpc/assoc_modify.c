@@ -365,7 +365,7 @@ static bool qos_exists(struct request *r, uint32_t id)
 static bool own_only(const struct dbd_modify_assocs *m, const char *user)
 {
 	if (m->cond.user_list_count != 1 || !streq(m->cond.user_list[0], user) || m->rec.qos_list ||
-	    m->rec.parent_acct || m->rec.comment)
+	    m->rec.parent_acct || m->rec.comment || m->rec.flags & (ASSOC_USER_COORD | ASSOC_USER_COORD_NO))
 		return false;
 	for (const struct limit *l = assoc_limits; l->column; l++)
 		if (limit_said(l, &m->rec) && strcmp(l->column, "def_qos_id"))
