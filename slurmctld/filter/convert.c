@@ -22,8 +22,11 @@ static bool is_list(lua_State *l, int at)
 {
 	size_t n = lua_rawlen(l, at), keys = 0;
 
-	for (lua_pushnil(l); lua_next(l, at); lua_pop(l, 1))
-		keys++;
+	for (lua_pushnil(l); lua_next(l, at); lua_pop(l, 1), keys++)
+		if (!lua_isinteger(l, -2) || (lua_Unsigned)lua_tointeger(l, -2) - 1 >= n) {      /* the length may count holes */
+			lua_pop(l, 2);
+			return false;
+		}
 	return keys == n;
 }
 
@@ -104,7 +107,7 @@ static struct json_object *argument(lua_State *l, const char *format)
 	lua_settop(l, 1);
 	if (!tree_from(l, 1, 0, &o))
 		luaL_error(l, "Conversion to %s failed: it holds what is neither a text, a number, a "
-			   "boolean nor a table of them", format);
+			   "boolean nor a table of them, or more than %d tables within each other", format, DEPTH_MAX);
 	return o;
 }
 
@@ -158,7 +161,7 @@ static int result(lua_State *l, struct json_object *o, const char *format, bool 
 	int rc;
 
 	if (!good)
-		return luaL_error(l, "Conversion from %s failed: the text is not well-formed", format);
+		return luaL_error(l, "Conversion from %s failed: the text is not well-formed, or too deep", format);
 	lua_pushcfunction(l, tree_push_called);
 	lua_pushlightuserdata(l, o);
 	rc = lua_pcall(l, 1, 1, 0);
@@ -321,6 +324,26 @@ static bool yaml_tree(yaml_document_t *d, int at, int depth, unsigned *left,
 	return good;
 }
 
+/* Looked at before the text is loaded: libyaml takes the square of the depth in time, and no limit of the script holds there. */
+static bool yaml_is_shallow(const char *text, size_t len)
+{
+	yaml_parser_t p;
+	yaml_event_t e;
+	int depth = 0;
+	bool over = false;
+
+	yaml_parser_initialize(&p);
+	yaml_parser_set_input_string(&p, (const unsigned char *)text, len);
+	while (!over && depth <= DEPTH_MAX + 1 && yaml_parser_parse(&p, &e)) {
+		depth += e.type == YAML_SEQUENCE_START_EVENT || e.type == YAML_MAPPING_START_EVENT;
+		depth -= e.type == YAML_SEQUENCE_END_EVENT || e.type == YAML_MAPPING_END_EVENT;
+		over = e.type == YAML_DOCUMENT_END_EVENT || e.type == YAML_STREAM_END_EVENT;
+		yaml_event_delete(&e);
+	}
+	yaml_parser_delete(&p);
+	return over;
+}
+
 int convert_from_yaml(lua_State *l)
 {
 	size_t len;
@@ -333,7 +356,7 @@ int convert_from_yaml(lua_State *l)
 
 	yaml_parser_initialize(&p);
 	yaml_parser_set_input_string(&p, (const unsigned char *)text, len);
-	good = yaml_parser_load(&p, &d);
+	good = yaml_is_shallow(text, len) && yaml_parser_load(&p, &d);
 	if (good) {
 		good = yaml_document_get_root_node(&d) && yaml_tree(&d, 1, 0, &left, &o);
 		yaml_document_delete(&d);
