@@ -26,3 +26,10 @@ bool mpi_door_path(char *out, size_t size, const char *spool_dir, const char *no
 	return n > 0 && (size_t)n < size &&
 	       (size_t)n < sizeof ((struct sockaddr_un *)0)->sun_path;
 }
+
+bool mpi_door_of_user(char *path, size_t size, uint32_t uid)
+{
+	size_t len = strlen(path);
+
+	return (size_t)snprintf(path + len, size - len, ".%u", uid) < size - len;
+}

@@ -15,7 +15,7 @@
 
 uint32_t mpi_deliver(const struct req *q, const char *name)
 {
-	struct sockaddr_un a = { .sun_family = AF_UNIX };
+	struct sockaddr_un a = { .sun_family = AF_UNIX }, of_user;
 	struct timeval limit = { .tv_sec = 10 };
 	int fd;
 	uint32_t code = 0;
@@ -24,6 +24,9 @@ uint32_t mpi_deliver(const struct req *q, const char *name)
 
 	if (!mpi_door_path(a.sun_path, sizeof a.sun_path, q->site->spool_dir, q->site->name, name))
 		return EINVAL;
+	of_user = a;
+	if (mpi_door_of_user(of_user.sun_path, sizeof of_user.sun_path, q->who.uid) && !access(of_user.sun_path, F_OK))
+		a = of_user;
 	e = asuser_begin(&u, q->who.uid, q->who.gid, &q->who.gid, 1);   /* his own socket: no question to the directory service */
 	if (e)
 		return (uint32_t)e;

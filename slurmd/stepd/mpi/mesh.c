@@ -70,7 +70,8 @@ static bool door_address(struct sockaddr_un *a, const char *spool_dir, const cha
 
 	a->sun_family = AF_UNIX;
 	mpi_door_name(name, sizeof name, w->job_id, w->step_id, w->here);
-	return mpi_door_path(a->sun_path, sizeof a->sun_path, spool_dir, node, name);
+	return mpi_door_path(a->sun_path, sizeof a->sun_path, spool_dir, node, name) &&
+	       (!w->claimed || mpi_door_of_user(a->sun_path, sizeof a->sun_path, w->uid));
 }
 
 int mesh_door(const char *spool_dir, const char *node, const struct world *w, uid_t uid)

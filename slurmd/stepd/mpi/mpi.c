@@ -67,13 +67,9 @@ static enum err mpi_refuse(const char *type, const char *why)
 /* The user's own directory in ours. */
 static enum err directory_make(struct step *s, struct server *v)
 {
-	char *name = world_name(&v->world, v->kind->name);
+	char *name = world_directory(s, &v->world, v->kind->name);
 
-	/* two components of a heterogeneous job may share the node */
-	if (v->world.components)
-		v->dir = mem_printf("%s/%s.%u", s->start.spool_dir, name, v->world.here);
-	else
-		v->dir = mem_printf("%s/%s", s->start.spool_dir, name);
+	v->dir = mem_printf("%s/%s", s->start.spool_dir, name);
 	free(name);
 	if (user_directory_make(s, v->dir) != E_OK) {
 		const char *fault = spool_fault((uint32_t)errno);

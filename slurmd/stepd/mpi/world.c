@@ -95,7 +95,7 @@ enum err world_load(struct step *s, struct world *w, struct err_text *why)
 	uint32_t named = 0;
 
 	*w = (struct world){ .job_id = s->job_id, .step_id = s->id.step_id,
-			     .components = het };
+			     .claimed = s->job_id != s->id.job_id, .uid = s->uid, .components = het };
 	if (het)
 		world_load_het(s, w);
 	else
@@ -141,4 +141,12 @@ char *world_mapping(const struct world *w)
 char *world_name(const struct world *w, const char *prefix)
 {
 	return mem_printf("%s.%u.%u", prefix, w->job_id, w->step_id);
+}
+
+char *world_directory(const struct step *s, const struct world *w, const char *prefix)
+{
+	/* two components of one job may share the node */
+	if (w->components)
+		return mem_printf("%s.%u.%u.%u", prefix, s->id.job_id, w->step_id, w->here);
+	return mem_printf("%s.%u.%u", prefix, s->id.job_id, w->step_id);
 }

@@ -10,6 +10,8 @@
 
 struct world {
 	uint32_t job_id, step_id;       /* the same on all nodes: of the first component */
+	bool claimed;                   /* job_id is not the credential's: only the launch message says so */
+	uint32_t uid;
 	uint32_t node_count;
 	uint32_t here;                  /* our place among the nodes */
 	bool components;                /* several steps, each of which ends when it likes */
@@ -29,7 +31,9 @@ enum err world_load(struct step *s, struct world *w, struct err_text *why);
 /* The placement of ranks as PMI programs read it: "(vector,(0,2,1))" is one task on
  * each of two nodes from node 0 on.  On the heap. */
 char *world_mapping(const struct world *w);
-/* "pmix.5.0" with this prefix: what files and names of this program begin with. */
+/* "pmix.5.0" with this prefix: what names of this program begin with. */
 char *world_name(const struct world *w, const char *prefix);
+/* The name of the server's directory in SlurmdSpoolDir, which no step of another job can have.  On the heap. */
+char *world_directory(const struct step *s, const struct world *w, const char *prefix);
 
 #endif
