@@ -23,6 +23,7 @@
 
 /* Where a script and its files are inside; runtimes give each container a /tmp. */
 #define INSIDE "/tmp/slurm/"
+#define MAKE_TRIES 3
 
 static struct box {
 	bool wanted;
@@ -31,6 +32,7 @@ static struct box {
 	struct runtime_step step;
 	bool ours;                      /* its directory is in SlurmdSpoolDir */
 	bool made;
+	size_t first_made;              /* length of the topmost directory of ContainerPath that we made; 0: none */
 	char *inside;                   /* where the step's directory is mounted */
 	struct bundle_facts facts;
 	pid_t cleaner;                  /* -1: done */
@@ -89,28 +91,68 @@ static bool parent_safe(const struct step *s, const char *dir)
 	return safe;
 }
 
-/* Where the site wants it, and as the user. */
-static bool directory_at(const struct step *s, const char *parent, const char *dir)
+static void parents_make(const char *parent)
 {
-	char *copy = mem_strdup(parent);
-	struct stat st;
-	bool good;
+	for (size_t n = 1; parent[n - 1]; n++) {
+		if (parent[n] && parent[n] != '/')
+			continue;
 
-	if (user_enter(s) != E_OK) {
-		free(copy);
-		return false;
+		char *dir = mem_strndup(parent, n);
+
+		if (mkdir(dir, 0750) == 0 && (!box.first_made || n < box.first_made))
+			box.first_made = n;
+		free(dir);
 	}
-	for (char *p = copy + 1; *copy && (p = strchr(p, '/')); p++) {
+}
+
+/* With %j or %s in ContainerPath each step would leave some.  One that another step uses is not empty. */
+static void parents_remove(void)
+{
+	char *dir = mem_strdup(box.step.dir);
+
+	for (char *p; box.first_made && (p = strrchr(dir, '/')) && (size_t)(p - dir) >= box.first_made;) {
 		*p = '\0';
-		(void)mkdir(copy, 0750);
-		*p = '/';
+		(void)rmdir(dir);
 	}
-	(void)mkdir(copy, 0750);
-	errno = 0;
-	good = parent_safe(s, parent) && (mkdir(dir, 0700) == 0 || errno == EEXIST) &&
-		lstat(dir, &st) == 0 && S_ISDIR(st.st_mode) && st.st_uid == s->uid;
+	free(dir);
+}
+
+/* Has a user a say in where the directory is, or in whether it can be made?  Then a failure is not the node's. */
+static bool users_decide(const char *pattern, const char *dir)
+{
+	bool yes = strstr(pattern, "%Z") || strstr(pattern, "%b") || strstr(pattern, "%r");
+	char *way = mem_strdup(dir);
+	struct stat st;
+
+	for (char *p = way + strlen(way); p && !yes; p = strrchr(way, '/')) {
+		*p = '\0';
+		yes = lstat(way, &st) == 0 && st.st_uid != 0;
+	}
+	free(way);
+	return yes;
+}
+
+/* Where the site wants it, and as the user. */
+static bool directory_at(struct step *s, const char *parent, const char *dir)
+{
+	bool good = false;
+	struct stat st;
+	int error;
+
+	if (user_enter(s) != E_OK)
+		return false;
+	/* a step that ends may take the parent away before we are in it */
+	for (int i = 0; i < MAKE_TRIES && !good; i++) {
+		parents_make(parent);
+		errno = 0;
+		good = parent_safe(s, parent) && (mkdir(dir, 0700) == 0 || errno == EEXIST) &&
+			lstat(dir, &st) == 0 && S_ISDIR(st.st_mode) && st.st_uid == s->uid;
+	}
+	error = errno;
+	if (!good)
+		s->asked_wrong = users_decide(s->conf->oci.containerpath, dir);
 	user_leave();
-	free(copy);
+	errno = error;
 	return good;
 }
 
@@ -310,8 +352,10 @@ void container_exec(struct step *s, struct task *t, struct envv *e)
 	for (uint32_t i = 0; i < s->task_count; i++)
 		if (s->tasks[i].pid)
 			runtime_end(&box.step, &s->tasks[i]);
-	if (!s->conf->oci.disablecleanup)
+	if (!s->conf->oci.disablecleanup) {
 		user_directory_clear(box.step.dir);
+		parents_remove();
+	}
 	_exit(0);
 }
 
