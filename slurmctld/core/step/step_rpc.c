@@ -57,7 +57,8 @@ static enum err step_allowed(struct core *c, const struct core_event *ev,
 {
 	struct job *j = job_find(c, m->step_id.job_id);
 
-	if (j && m->array_task_id != NO_VAL)
+	/* for a step of several components srun names the task's own number, and the task as well */
+	if (j && m->array_task_id != NO_VAL && m->array_task_id != j->array_task_id)
 		j = job_find_task(c, m->step_id.job_id, m->array_task_id);
 	if (!j)
 		return E_INVALID_JOB_ID;
