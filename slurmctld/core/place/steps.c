@@ -88,6 +88,12 @@ static bool has_memory(const struct job_alloc *a)
 	return false;
 }
 
+/* --distribution=arbitrary: the list says which nodes the step has, whatever count it asks for. */
+static bool nodes_are_listed(const struct job_step_create_request_msg *m)
+{
+	return (m->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY && m->node_list && *m->node_list;
+}
+
 static enum err req_init(struct step_req *q, struct err_text *why)
 {
 	const struct job_step_create_request_msg *m = q->msg;
@@ -106,7 +112,7 @@ static enum err req_init(struct step_req *q, struct err_text *why)
 	q->mem_counts = q->c->conf->selecttypeparameters & CR_MEMORY && has_memory(q->alloc);
 	q->mem_mb = q->external || m->pn_min_memory == NO_VAL64 ||
 		m->pn_min_memory == MEM_PER_CPU ? 0 : m->pn_min_memory;
-	q->min_nodes = m->min_nodes == NO_VAL ? 1 : m->min_nodes;
+	q->min_nodes = m->min_nodes == NO_VAL || (m->min_nodes == INFINITE && nodes_are_listed(m)) ? 1 : m->min_nodes;
 	q->max_nodes = nodes_or_all(m->max_nodes, q->n);
 	if (!q->external) {
 		if (q->tasks < 1)
@@ -385,8 +391,7 @@ static enum err use_list(struct step_req *q)
 	enum err e;
 
 	/* the srun that made the allocation names its nodes again */
-	if (!text || !*text || (streq(text, job_str(q->job, JS_REQ_NODES)) &&
-				(q->msg->task_dist & DIST_NODE_MASK) != DIST_ARBITRARY))
+	if (!text || !*text || (streq(text, job_str(q->job, JS_REQ_NODES)) && !nodes_are_listed(q->msg)))
 		return E_OK;
 	e = nodes_of_list(q, text, true, &v, &n);
 	if (e)
@@ -403,10 +408,10 @@ static enum err use_list(struct step_req *q)
 			return q->job_blocked_nodes || q->mem_blocked_nodes ? E_NODES_BUSY :
 				E_INVALID_TASK_MEMORY;
 	}
-	if ((q->msg->task_dist & DIST_NODE_MASK) == DIST_ARBITRARY)
-		q->min_nodes = distinct;
 	if (distinct > q->max_nodes)
 		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+	if (nodes_are_listed(q->msg))
+		q->min_nodes = q->max_nodes = distinct;
 	for (uint32_t k = 0; k < q->n; k++) {
 		if (q->min_nodes && distinct > q->min_nodes) {
 			q->avail[k] = named[k];         /* choose among them */
@@ -912,7 +917,7 @@ static enum err steps_do_fill(struct step_req *q, struct step *out)
 	out->num_tasks = q->external ? out->node_count : q->tasks;
 	if (q->external)
 		out->task_dist = DIST_BLOCK;
-	e = too_many_tasks(q, out) ? E_BAD_TASK_COUNT : fill_tasks(q, out, share);
+	e = !out->node_count || too_many_tasks(q, out) ? E_BAD_TASK_COUNT : fill_tasks(q, out, share);
 	if (!e)
 		e = fill_resources(q, out, share);
 	if (e) {

@@ -53,8 +53,54 @@ static void test_array_task(void)
 	world_end(&w);
 }
 
+/* The nodes of a step with this list in a job on c[1-3]; NULL: it was refused. */
+static const char *arbitrary(const char *list, uint32_t tasks, uint32_t min_nodes, uint32_t max_nodes, uint32_t flags)
+{
+	static char nodes[32];
+
+	begin();
+
+	struct job_desc_msg *d = desc(&w, true);
+
+	d->min_nodes = d->max_nodes = 3;
+	d->min_cpus = d->num_tasks = 12;
+
+	struct job_step_create_request_msg *m = step_desc(&w, submit(&w, d));
+
+	sched(&w);
+	m->task_dist = DIST_ARBITRARY;
+	m->node_list = list;
+	m->cpu_count = m->num_tasks = tasks;
+	m->min_nodes = min_nodes;
+	m->max_nodes = max_nodes;
+	m->flags = flags;
+
+	const struct job_step_create_response_msg *r = create(m);
+	bool made = r;
+
+	if (made)
+		snprintf(nodes, sizeof nodes, "%s", r->step_layout.node_list);
+	world_end(&w);
+	return made ? nodes : NULL;
+}
+
+static void test_arbitrary(void)
+{
+	ok(streq(arbitrary("c3,c2,c3", 3, 1, 3, 0), "c[2-3]"), "a list says which nodes a step has");
+	ok(streq(arbitrary("c3,c2,c3", 3, 3, 3, 0), "c[2-3]"), "also if it asks for more");
+	ok(streq(arbitrary("c3,c2,c3", 3, INFINITE, NO_VAL, 0), "c[2-3]"), "or for all");
+	ok(!arbitrary("c3,c4,c3", 3, INFINITE, NO_VAL, 0), "a node of the list has to be the job's");
+	ok(!arbitrary("c[1-3]", 3, 1, 2, 0), "it may not have more nodes than the step allows");
+	ok(!arbitrary("c1,c1,c1,c1,c1", 5, 1, 3, 0), "tasks that do not fit get no other node");
+	ok(streq(arbitrary("c1,c1,c1,c1,c1", 5, 1, 3, SSF_OVERCOMMIT), "c1"), "but may overcommit theirs");
+	ok(!arbitrary("feature{a}", 1, 1, 3, 0), "a list has names, no functions");
+	ok(!arbitrary(",", 1, 1, 3, 0), "and at least one");
+	ok(!arbitrary(",", 1, 1, 3, SSF_EXT_LAUNCHER), "for an external launcher, too");
+}
+
 int main(void)
 {
 	test_array_task();
+	test_arbitrary();
 	return tap_done();
 }
