@@ -280,14 +280,15 @@ static enum err step_kill(struct core *c, struct job *j, const struct job_step_k
 	return E_OK;
 }
 
-/* A step over several components has a record in each. */
+/* A step over several components has a record in each.  What ends it in the leader ends it in all; other signals are
+ * for the component that is named. */
 static enum err steps_kill(struct core *c, struct job *j, const struct job_step_kill_msg *m,
 			   uint32_t uid, struct effects *out)
 {
 	enum err rc = E_OK, one;
-	bool done = false;
+	bool done = false, all = !het_is_part(j) && (m->signal == SIGKILL || m->signal == SIG_TERM_KILL);
 
-	for (struct job *k = j; k; k = het_is_part(j) ? NULL : k->ties->het_next) {
+	for (struct job *k = j; k; k = all ? k->ties->het_next : NULL) {
 		one = step_kill(c, k, m, uid, out);
 		done |= one == E_OK;
 		if (one != E_OK && rc == E_OK)

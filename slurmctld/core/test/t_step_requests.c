@@ -98,9 +98,57 @@ static void test_arbitrary(void)
 	ok(!arbitrary(",", 1, 1, 3, SSF_EXT_LAUNCHER), "for an external launcher, too");
 }
 
+/* Bit 0: the nodes of the leader are told, bit 1: those of the other component. */
+static unsigned signalled(uint32_t leader, uint32_t id, uint32_t step_id, uint16_t signal)
+{
+	struct job_step_kill_msg m;
+	unsigned told = 0;
+
+	wire_init(&job_step_kill_msg_desc, &m);
+	m.step_id = (struct step_id_members){ .job_id = id, .step_id = step_id, .step_het_comp = NO_VAL };
+	m.signal = signal;
+	rpc_as(&w, w.uid, REQUEST_CANCEL_JOB_STEP, &m);
+	for (const struct effect *e = w.out.v; e < w.out.v + w.out.count; e++)
+		if (e->type == REQUEST_SIGNAL_TASKS || e->type == REQUEST_TERMINATE_TASKS)
+			told |= 1u << (e->job_id - leader);
+	return told;
+}
+
+static void test_components(void)
+{
+	begin();
+
+	struct job_desc_msg part[2];
+
+	part[0] = *desc(&w, true);
+	part[1] = *desc(&w, false);
+	part[1].partition = "quantum";
+	rpc_as(&w, w.uid, REQUEST_SUBMIT_BATCH_HET_JOB, &(struct job_desc_list_msg){ .cnt = 2, .tmp_msg = part });
+
+	uint32_t id = ((const struct submit_response_msg *)reply(&w, RESPONSE_SUBMIT_BATCH_JOB))->step_id.job_id;
+
+	sched(&w);
+	for (uint32_t k = 0; k < 3; k++) {      /* step 0 in both, step 1 in the second */
+		struct job_step_create_request_msg *m = step_desc(&w, id + (k > 0));
+
+		m->step_id.step_id = k / 2;
+		m->flags = SSF_OVERLAP_FORCE;
+		ok(create(m), "step %u.%u", m->step_id.job_id, k / 2);
+	}
+	ok(signalled(id, id, 0, SIGUSR1) == 1, "a signal is for the component that is named");
+	ok(signalled(id, id, 0, SIG_TERM_KILL) == 3, "MPI_Abort ends the step in all");
+	ok(signalled(id, id + 1, 0, SIGKILL) == 2, "scancel of a component ends it there");
+	ok(signalled(id, id, 0, SIGKILL) == 3, "and of the leader in all");
+	ok(signalled(id, id, 1, SIGKILL) == 2 && !reply_rc(&w), "the leader need not have the step");
+	ok(!signalled(id, id, 2, SIGKILL) && reply_rc(&w) == E_INVALID_JOB_ID, "but one component has to");
+	ok(state_of(&w, id) == JOB_RUNNING && state_of(&w, id + 1) == JOB_RUNNING, "the job goes on");
+	world_end(&w);
+}
+
 int main(void)
 {
 	test_array_task();
 	test_arbitrary();
+	test_components();
 	return tap_done();
 }
