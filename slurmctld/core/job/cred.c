@@ -250,7 +250,7 @@ void step_gres_fill(struct core *c, struct effects *out, const struct job *j,
 void gres_prep_fill(struct core *c, struct effects *out, const struct job *j,
 		    struct gres_prep **list, uint32_t *count)
 {
-	const struct job_alloc *a = j->alloc;
+	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
 
 	*count = 0;
 	if (!a || !gres_types_used(c, a))

@@ -196,6 +196,32 @@ static bool node_reg_reported(const registration *m, uint32_t job_id, uint32_t s
 	return false;
 }
 
+/* A node that the job had lost before (--no-kill) was not told of its end. */
+static bool ended_on(const struct job *j, const struct node *n)
+{
+	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+
+	return a && alloc_find(a, n->index) < a->node_count;
+}
+
+/* The node was away when the job ended, and its Epilog is still to run.  It finds its devices by its place among the nodes. */
+static void epilog_facts_fill(struct core *c, const struct job *j, struct kill_job_msg *m, struct effects *out)
+{
+	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+	char *nodes;
+
+	m->het_job_id = j->rare->het_job_id;
+	m->exit_code = j->run->exit_code;
+	m->derived_ec = j->run->derived_ec;
+	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
+	if (!alloc_is_whole(c, a))
+		return;
+	nodes = node_shares_text(c, a->share, a->node_count, false);
+	m->nodes = arena_strdup(&out->mem, nodes);
+	free(nodes);
+	gres_prep_fill(c, out, j, &m->job_gres_prep, &m->job_gres_prep_count);
+}
+
 static void abort_there(struct core *c, struct node *n, const struct job *j, uint32_t job_id,
 			uint16_t type, struct effects *out)
 {
@@ -216,17 +242,11 @@ static void abort_there(struct core *c, struct node *n, const struct job *j, uin
 		m->start_time = j->start_time;
 		m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));
 	}
+	if (j && job_is_finished(j) && ended_on(j, n))
+		epilog_facts_fill(c, j, m, out);
 	e = effect_nodes(c, out, type, m);
 	effect_node_add(e, n);
 	e->job_id = job_id;
-}
-
-/* A node that the job had lost before (--no-kill) was not told of its end. */
-static bool ended_on(const struct job *j, const struct node *n)
-{
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
-
-	return a && alloc_find(a, n->index) < a->node_count;
 }
 
 static void check_reported(struct core *c, struct node *n, const registration *m,
