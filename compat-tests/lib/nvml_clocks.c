@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * The library of nvml_used.c with clocks.  The files "memory.N" and "graphics.N" in $CLOCKS say at what GPU N is locked. */
+ * The library of nvml_used.c with clocks.  The files "memory.N" and "graphics.N" in $CLOCKS say up to what GPU N is locked.
+ * A range that keeps an idle GPU from its slowest clock is refused. */
 #include "nvml_used.c"  /* NOLINT(bugprone-suspicious-include) */
 
 static int list_tell(const unsigned *all, unsigned count, unsigned *room, unsigned *mhz)
@@ -41,12 +42,12 @@ static int lock(const void *g, const char *clock, unsigned mhz)
 
 int nvmlDeviceSetMemoryLockedClocks(void *g, unsigned least, unsigned most)
 {
-	return least != most || lock(g, "memory", most);
+	return least != 400 || lock(g, "memory", most);
 }
 
 int nvmlDeviceSetGpuLockedClocks(void *g, unsigned least, unsigned most)
 {
-	return least != most || lock(g, "graphics", most);
+	return least != 300 || lock(g, "graphics", most);
 }
 
 int nvmlDeviceResetMemoryLockedClocks(void *g)

@@ -110,6 +110,7 @@ static void *gpu_find(unsigned long wanted)
 	return NULL;
 }
 
+/* From the slowest clock, which clock_choose() has sorted to the end, up to the one asked for: an idle GPU saves power. */
 static bool clocks_lock(struct held *h, const struct wish *w)
 {
 	unsigned mhz[CLOCKS_MAX], count = CLOCKS_MAX;
@@ -120,14 +121,14 @@ static bool clocks_lock(struct held *h, const struct wish *w)
 	if (!h->memory)
 		return false;
 	if (w->memory && count > 1) {           /* GPUs with one such clock refuse to lock it */
-		h->memory_locked = !lib.nvmlDeviceSetMemoryLockedClocks(h->gpu, h->memory, h->memory);
+		h->memory_locked = !lib.nvmlDeviceSetMemoryLockedClocks(h->gpu, mhz[count - 1], h->memory);
 		if (!h->memory_locked)
 			return false;
 	}
 	count = CLOCKS_MAX;
 	if (w->graphics && !lib.nvmlDeviceGetSupportedGraphicsClocks(h->gpu, h->memory, &count, mhz))
 		h->graphics = clock_choose(w->graphics, mhz, count);
-	h->graphics_locked = h->graphics && !lib.nvmlDeviceSetGpuLockedClocks(h->gpu, h->graphics, h->graphics);
+	h->graphics_locked = h->graphics && !lib.nvmlDeviceSetGpuLockedClocks(h->gpu, mhz[count - 1], h->graphics);
 	return h->graphics_locked || !w->graphics;
 }
 
