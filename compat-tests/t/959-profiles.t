@@ -127,11 +127,11 @@ def of_the_node(site):
     ok(wait_for(lambda: 200 in site.values(j, "Power") and site.values(j, "Reads") and site.values(j, "InMB")), "series of the node", site.lines(j))
     site.count(9)
     ok(wait_for(lambda: [site.values(j, name)[-1] for name in ("Reads", "ReadMB", "Writes", "WriteMB")] == [10, 60, 12, 80]), "Lustre", site.lines(j))
-    if OURS:    # stock takes bytes for packets, and packets for bytes
+    if OURS:    # stock before 26.05.6 takes bytes for packets, and packets for bytes
         ok(wait_for(lambda: [sum(site.values(j, name)) for name in ("PacketsIn", "PacketsOut", "InMB", "OutMB")] == [40, 80, 12, 16]),
            "SysfsInterfaces", site.lines(j))
-    want = [*(["80", "160"] if OURS else ["160", "320"]), "120", "160"]       # stock counts each interface twice
-    same(site.moved("sstat", j, "ic/sysfs", "fs/lustre"), want, "sstat has the node's packets and megabytes for each of two tasks")
+    want = [*([str(24 * MB), str(32 * MB)] if OURS else ["160", "320"]), "120", "160"]       # stock before 26.05.6 counts packets, twice
+    same(site.moved("sstat", j, "ic/sysfs", "fs/lustre"), want, "sstat has the node's bytes and megabytes for each of two tasks")
     site.end(j)
     ok(wait_for(lambda: site.moved("sacct", j, "ic/sysfs", "fs/lustre") == want, 30), "and so has sacct", site.moved("sacct", j, "ic/sysfs"))
     same([line for line in site.lines(j) if "task=" in line], [], "what nobody asked for is not sent")

@@ -2,8 +2,8 @@
  *
  * What the node moves while a step runs, as fs/lustre, ic/ofed and ic/sysfs.
  *
- * The accounts have years of these numbers from Slurm, so ours have its units: each task has the traffic of its
- * whole node, in megabytes, bytes and packets in that order. */
+ * The units are those of Slurm since 26.05.6: each task has the traffic of its whole node, in megabytes for Lustre
+ * and in bytes for networks. */
 #include "slurmd/site/traffic.h"
 #include "slurmd/stepd/step.h"
 #include "slurmd/stepd/track/acct.h"
@@ -14,7 +14,7 @@ static const struct {
 } counted[TRAFFIC_KINDS] = {
 	[TRAFFIC_LUSTRE] = { ACCT_LUSTRE, TRAFFIC_BYTES_IN, TRAFFIC_BYTES_OUT, 20 },
 	[TRAFFIC_OFED] = { ACCT_OFED, TRAFFIC_BYTES_IN, TRAFFIC_BYTES_OUT, 0 },
-	[TRAFFIC_SYSFS] = { ACCT_SYSFS, TRAFFIC_COUNT_IN, TRAFFIC_COUNT_OUT, 0 },
+	[TRAFFIC_SYSFS] = { ACCT_SYSFS, TRAFFIC_BYTES_IN, TRAFFIC_BYTES_OUT, 0 },
 };
 
 static struct {
