@@ -98,7 +98,7 @@ static void gres_keep_all(struct core *c, struct requirements *r, const struct r
 		r->blocked_gres = arena_zalloc(&c->placer->mem, (c->node_count + 1) *
 					       sizeof(*r->blocked_gres));
 	bitset_foreach(i, v->nodes)
-		if (resv_gres_of(v, i))
+		if (resv_gres_of(v, i) && (v == r->own || !resv_goes_over(r->own, v, i)))
 			gres_keep(c, r, v, i, from == c->now);
 }
 
@@ -109,8 +109,7 @@ static void window_gres(struct core *c, struct requirements *r, int64_t from, in
 	if (!r->any_gres && !r->whole)
 		return;
 	for (const struct resv *v = c->resv_first; v; v = v->next)
-		if (!resv_goes_over(own, v) && v->gres && v->nodes && resv_start(c, v) < to &&
-		    resv_end(c, v) > from)
+		if (v != own && v->gres && v->nodes && resv_start(c, v) < to && resv_end(c, v) > from)
 			gres_keep_all(c, r, v, from);
 	/* A whole node comes with all its devices, also those that the job's reservation has left to nobody. */
 	if (own && own->gres && own->nodes && !(own->flags & RESV_FLEX) && !r->whole)

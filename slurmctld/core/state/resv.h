@@ -203,8 +203,8 @@ const struct resv *resv_of_id(const struct core *c, uint32_t id);       /* NULL:
 void resv_draw_in(struct core *c, struct job *j, uint32_t id);
 /* PURGE_COMP: its reservations were not idle, even if the job has come and gone between two looks. */
 void resv_job_over(struct core *c, const struct job *j);
-/* May jobs of own (NULL: of none) have what r holds? */
-bool resv_goes_over(const struct resv *own, const struct resv *r);
+/* May jobs of own (NULL: of none) have what r holds of this node? */
+bool resv_goes_over(const struct resv *own, const struct resv *r, uint32_t node);
 /* A magnetic reservation takes in jobs that did not ask for it, if they end
  * before it does. */
 bool resv_draws(const struct core *c, const struct resv *r, const struct job *j, int64_t from, int64_t to);

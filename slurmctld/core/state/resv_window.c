@@ -57,13 +57,43 @@ static bool has_whole_nodes_over(const struct resv *own, const struct resv *r)
 	return r->core_text && !(r->flags & RESV_OVERLAP) && !own->core_text && !(own->flags & (RESV_FLEX | RESV_ANY_NODES));
 }
 
-bool resv_goes_over(const struct resv *own, const struct resv *r)
+/* With FLEX jobs leave their reservation, and OVERLAP is no right to what others have there.  As in Slurm, a
+ * reservation without nodes overlaps all. */
+static bool overlaps_in_part(const struct resv *own, const struct resv *r)
+{
+	return (own->flags & (RESV_OVERLAP | RESV_FLEX)) == (RESV_OVERLAP | RESV_FLEX) && !(r->flags & RESV_MAINT) &&
+		own->nodes && bitset_next(own->nodes, 0) != UINT32_MAX;
+}
+
+static bool goes_over_all(const struct resv *own, const struct resv *r)
 {
 	if (!own)
 		return false;
 	if (r == own || own->flags & RESV_MAINT)
 		return true;
-	return !(r->flags & RESV_MAINT) && (own->flags & RESV_OVERLAP || has_whole_nodes_over(own, r));
+	return !(r->flags & RESV_MAINT) && !overlaps_in_part(own, r) && (own->flags & RESV_OVERLAP || has_whole_nodes_over(own, r));
+}
+
+bool resv_goes_over(const struct resv *own, const struct resv *r, uint32_t node)
+{
+	return goes_over_all(own, r) || (own && overlaps_in_part(own, r) && bitset_test(own->nodes, node));
+}
+
+/* What r has, and own has not. */
+static void block_beyond(const struct core *c, struct resv_blocked *s, const struct resv *r, const struct resv *own)
+{
+	bitset_foreach(i, r->nodes) {
+		const struct bitset *theirs = resv_cores_of(r, i), *ours = resv_cores_of(own, i);
+
+		if (bitset_test(own->nodes, i) && !own->core_text)
+			continue;
+		if (theirs)
+			block_cores(c, s, i, theirs, false, ours);
+		else if (!r->core_text && ours)
+			block_cores(c, s, i, ours, true, NULL);
+		else if (!r->core_text)
+			bitset_set(s->nodes, i);
+	}
 }
 
 static enum resv_answer window_own(const struct core *c, const struct job *j, const struct part *p,
@@ -85,9 +115,11 @@ static enum resv_answer window_own(const struct core *c, const struct job *j, co
 		}
 	}
 	for (const struct resv *r = c->resv_first; r; r = r->next) {
-		if (resv_goes_over(own, r) || !resv_overlaps(c, r, from, to))
+		if (goes_over_all(own, r) || !resv_overlaps(c, r, from, to))
 			continue;
-		if (!r->core_text)
+		if (overlaps_in_part(own, r))
+			block_beyond(c, s, r, own);
+		else if (!r->core_text)
 			bitset_or(s->nodes, r->nodes);
 		else if (!is_of_devices(r) || s->whole)
 			block_resv(c, s, r, false, r->flags & RESV_MAINT ? NULL : own);
@@ -134,6 +166,24 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 	return a;
 }
 
+static bool has_cores_outside(const struct job_alloc *a, const struct job_share *s, const struct bitset *cores)
+{
+	for (uint32_t k = 0; cores && k < s->cores; k++)
+		if (bitset_test(a->cores, s->core_off + k) && !bitset_test(cores, k))
+			return true;
+	return false;
+}
+
+/* Is a job of own in the way of r on one of its nodes? */
+static bool is_in_the_way(const struct job_alloc *a, const struct resv *own, const struct resv *r)
+{
+	for (const struct job_share *s = a->share; s < a->share + a->node_count; s++)
+		if (bitset_test(r->nodes, s->node) &&
+		    (!resv_goes_over(own, r, s->node) || has_cores_outside(a, s, resv_cores_of(own, s->node))))
+			return true;
+	return false;
+}
+
 void resv_shorten(const struct core *c, struct job *j)
 {
 	const struct resv *own = resv_of_job(c, j);
@@ -141,8 +191,8 @@ void resv_shorten(const struct core *c, struct job *j)
 	for (const struct resv *r = c->resv_first; r; r = r->next) {
 		int64_t until = (resv_start(c, r) - c->now) / 60;
 
-		if (resv_goes_over(own, r) || until <= 0 || until >= j->time_limit_min || !r->nodes ||
-		    !j->alloc || !bitset_overlap(r->nodes, j->alloc->nodes))
+		if (goes_over_all(own, r) || until <= 0 || until >= j->time_limit_min || !r->nodes ||
+		    !j->alloc || !is_in_the_way(j->alloc, own, r))
 			continue;
 		j->time_limit_min = (uint32_t)until > j->rare->time_min_min ? (uint32_t)until :
 			j->rare->time_min_min;
