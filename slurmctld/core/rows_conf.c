@@ -141,6 +141,19 @@ static uint32_t node_state_of(const struct node_state_row *r, const struct conf_
 	return base | (flags & ~NODE_STATE_CLOUD) | (cn->state & NODE_STATE_CLOUD);
 }
 
+/* Nobody asks a node that is off or boots, so no answer would mend the states that some releases of Slurm have saved: no job
+ * wakes an UNKNOWN node, and ResumeTimeout gives up only a silent one. */
+static uint32_t node_power_mended(uint32_t state)
+{
+	if (state & NODE_STATE_POWERING_UP)
+		return state | NODE_STATE_NO_RESPOND;
+	if (!(state & (NODE_STATE_POWERED_DOWN | NODE_STATE_POWERING_DOWN)))
+		return state;
+	if ((state & NODE_STATE_BASE) == NODE_STATE_UNKNOWN)
+		state = NODE_STATE_IDLE | (state & ~NODE_STATE_BASE);
+	return state & ~(uint32_t)NODE_STATE_NO_RESPOND;
+}
+
 /* One for each member of STATE_PART_*. */
 static uint32_t part_lines(struct core *c, const struct conf_part *cp, uint32_t **out)
 {
@@ -228,6 +241,7 @@ enum err image_load_node(struct core *c, struct wire_in *in, uint64_t key, struc
 	n->version_known = wire_version_find(r.version, &n->version);
 	n->state = node_state_of(&r, n->conf);
 	node_follow_lines(n, &r);
+	n->state = node_power_mended(n->state);
 	/* Where slurm.conf names a node, its word counts again after a restart. */
 	if (!r.topology || (!(r.state & NODE_STATE_DYNAMIC_NORM) &&
 			    (!(r.state & NODE_STATE_CLOUD) ||
