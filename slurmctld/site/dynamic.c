@@ -448,8 +448,7 @@ static enum err lines_append(struct ctld *c, const char *more, struct err_text *
 	return e;
 }
 
-/* The nodes of a line go to b, up to the first that may not be added; *count has all that are there.
- * With a name that is taken none go. */
+/* The nodes of a line go to b, or none if one may not be added; *count has all that are there. */
 static enum err line_put(const struct ctld *c, const char *line, const char *addr, struct strbuf *b, uint32_t *count,
 			 struct err_text *why)
 {
@@ -464,27 +463,27 @@ static enum err line_put(const struct ctld *c, const char *line, const char *add
 		return E_INVALID_NODE_NAME;
 	while (n < fresh->node_count && !(bad = dynamic_node_valid(c, &fresh->nodes[n], *count + n, why)))
 		n++;
-	for (uint32_t i = 0; i < n && bad != E_NODE_ALREADY_EXISTS; i++, ++*count)
+	for (uint32_t i = 0; i < n && !bad; i++, ++*count)
 		dynamic_put_node(b, line, &fresh->nodes[i], addr);
 	conf_unref(fresh);
 	return bad;
 }
 
-/* After a fault the nodes before it are there, and the answer is an error all the same. */
 enum err dynamic_create(struct ctld *c, const char *line, struct err_text *why)
 {
 	struct strbuf b = { 0 };
 	uint32_t count = 0;
-	enum err bad, e;
+	enum err e;
 
 	if (line && !strncasecmp(line, "NodeName=", 9) && !dynamic_mentions(line, "State=CLOUD") &&
 	    !dynamic_mentions(line, "State=FUTURE") && !dynamic_mentions(line, "State=EXTERNAL"))
 		return err_set(why, E_INVALID_NODE_STATE,
 			       "Only State=FUTURE, CLOUD, or EXTERNAL allowed for nodes created by scontrol");
-	bad = line_put(c, line, NULL, &b, &count, why);
-	e = count ? lines_append(c, b.s, why) : E_OK;
+	e = line_put(c, line, NULL, &b, &count, why);
+	if (count)
+		e = lines_append(c, b.s, why);
 	strbuf_fini(&b);
-	return e ? e : bad;
+	return e;
 }
 
 /* Where the lines do not go together, each half is tried by itself. */
