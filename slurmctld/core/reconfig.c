@@ -98,13 +98,14 @@ static void node_forget(struct node *n)
 
 /* A node takes its new line.  Where that says the same as before, what scontrol or the node itself
  * has said stays: all of it where nobody asked for a reconfigure or no file names the node, else
- * the address of a node that has no fixed one. */
+ * the address of a node that has no fixed one, and the place in the network of a cloud's machine. */
 static void node_follow(struct core *c, struct node *n, const struct conf_node *cn, bool quiet)
 {
 	const struct conf_node *old = n->conf;
 	const struct node was = *n;
 	bool all = !n->keep && (quiet || n->state & NODE_STATE_DYNAMIC_NORM);
 	bool roams = all || (!n->keep && n->state & (NODE_STATE_CLOUD | NODE_STATE_DYNAMIC_FUTURE));
+	bool placed = all || (roams && n->state & NODE_STATE_CLOUD && node_has_daemon(n));
 	bool gres = all && streq(old->gres, cn->gres);
 	struct {
 		char **member;
@@ -116,7 +117,7 @@ static void node_follow(struct core *c, struct node *n, const struct conf_node *
 		{ &n->features, all && streq(old->features, cn->features), NULL },
 		{ &n->features_active, all && streq(old->features, cn->features), NULL },
 		{ &n->cpu_spec_list, all && streq(old->cpu_spec_list, cn->cpu_spec_list), NULL },
-		{ &n->topology, all && streq(old->topology, cn->topology), NULL },
+		{ &n->topology, placed && streq(old->topology, cn->topology), NULL },
 		{ &n->gres_text, gres, NULL },
 	};
 
