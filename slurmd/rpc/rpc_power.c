@@ -15,6 +15,7 @@
 #include "wire/proto/node.h"
 
 #define USUAL_REBOOT "__rebootprog__"   /* a stock controller's name for RebootProgram */
+#define NO_REBOOT "__featurechange__"   /* and for none, where it takes the features for rebootless */
 
 struct power_run {
 	struct daemon *d;
@@ -116,7 +117,9 @@ void node_rpc_reboot(struct req *q)
 	const char *features = m->features && *m->features ? m->features : NULL;
 	struct power_run *p;
 
-	if (!name || streq(name, USUAL_REBOOT))
+	if (streq(name, NO_REBOOT))
+		name = program = NULL;
+	else if (!name || streq(name, USUAL_REBOOT))
 		name = conf_power_action(q->site->conf, program) ? program : NULL;
 	if (name && !(program = action_program(q, name)))
 		return;
