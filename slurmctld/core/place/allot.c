@@ -270,6 +270,7 @@ static uint64_t gres_give(struct core *c, const struct requirements *r, const st
 			  uint32_t k, uint64_t want, const struct gres_view *v,
 			  const struct bitset *cores, struct job_share *s, bool rest)
 {
+	const struct offer_gres *x = &of->now[s->node]->gres[k];
 	uint32_t t = of->type[k];
 	uint64_t before = gres_asked_sum(c, t, s->gres), got = 0;
 	bool numbered = v->live || r->by_number;
@@ -277,7 +278,7 @@ static uint64_t gres_give(struct core *c, const struct requirements *r, const st
 
 	if (want && numbered)
 		got = (rest ? devices_more : devices_take)(c, r, t, want, v, cores, s);
-	if (want > got && !((got || near_only) && of->now[s->node]->gres[k].placed))
+	if (want > got && !((got || near_only) && x->placed && !x->untold))
 		gres_take(c, c->node[s->node], t, want - got, v, s->gres);
 	return gres_asked_sum(c, t, s->gres) - before;
 }

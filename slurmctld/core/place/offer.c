@@ -207,6 +207,9 @@ static bool offer_units(struct core *c, const struct offers *of, const struct re
 
 	x->units = gres_free(c, n, of->type[i], &v->gres);
 	offer_places(c, of, n, &v->gres, i, r->job->bitflags & GRES_ONE_TASK_PER_SHARING, x);
+	/* A cloud node that has never been up has told no devices.  Its GPUs have their say in tasks and CPUs all the same. */
+	x->untold = !x->placed && is_gpu(c, of->type[i]) && (g->task || of->tasks_per_gpu || of->cpus[i]);
+	x->placed |= x->untold;
 	offer_by_socket(n, g->socket, bound, o, x);
 	for (uint32_t k = 0; bound && k < n->sockets; k++)
 		if (!o->sock[k])

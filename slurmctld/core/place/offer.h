@@ -16,6 +16,7 @@ struct offer_gres {
 	bool parts;
 	bool of_one;                    /* parts that have to be of one device: those of several places do not add up */
 	bool placed;                    /* they are devices, and not only a number */
+	bool untold;                    /* ... or are taken for devices, though they have no numbers */
 };
 
 /* A node with RestrictedCoresPerGPU, as the request has found it. */
