@@ -14,12 +14,29 @@ void assoc_fellows_set(struct core *c, const struct fellows *f)
 		c->accounts->fellows = f;
 }
 
-static bool counts_in(const struct core *c, const struct fellow *f, const struct used *u)
+static bool counts_in(const struct core *c, const struct job *j, const struct part *p, const struct used *u)
 {
 	struct qos *q[2];
 
-	qos_in_order(c, f->job, f->part, q);
-	return used_is_of(u, assoc_find(c, f->job->assoc_id), q, f->job->uid);
+	qos_in_order(c, j, p, q);
+	return used_is_of(u, assoc_find(c, j->assoc_id), q, j->uid);
+}
+
+uint32_t fellows_submitted(const struct core *c, const struct used *u)
+{
+	const struct fellows *all = c->accounts->fellows;
+	uint32_t jobs = 0;
+
+	for (uint32_t i = 0; all && i < all->count; i++) {
+		const struct fellow *f = &all->v[i];
+		const char *names = job_str(f->job, JS_PARTITION);
+		const struct part *p = f->part;
+
+		while (p && !counts_in(c, f->job, p, u))
+			p = part_next_named(c, &names);
+		jobs += p ? 1 + f->more : 0;
+	}
+	return jobs;
 }
 
 /* A node that the group has already counts once. */
@@ -40,7 +57,7 @@ struct fellows_use fellows_in(const struct core *c, const struct used *u, uint32
 	for (uint32_t i = 0; u && all && i < all->count; i++) {
 		const struct fellow *f = &all->v[i];
 
-		if (!counts_in(c, f, u))
+		if (!counts_in(c, f->job, f->part, u))
 			continue;
 		sum.jobs += 1 + f->more;
 		if (!f->tres)

@@ -18,7 +18,7 @@ static uint32_t limit_hits(struct gate *g, uint32_t reason, uint64_t bound, cons
 /* Without the job itself: one that is moved counts where it was until then. */
 static uint32_t submitted_of(const struct gate *g, const struct used *u)
 {
-	return u->submitted - charge_submitted(g->c, g->j, u) + fellows_in(g->c, u, 0).jobs;
+	return u->submitted - charge_submitted(g->c, g->j, u) + fellows_submitted(g->c, u);
 }
 
 static uint32_t submit_qos_group(struct gate *g, const struct qos *q, uint32_t count)

@@ -129,7 +129,8 @@ static enum err entry_build(struct core *c, const struct core_event *ev,
 static void entry_count(struct fellows *checked, const struct job *j)
 {
 	for (struct fellow *f = checked->v; f < checked->v + checked->count; f++)
-		if (f->job->assoc_id == j->assoc_id && f->job->qos_id == j->qos_id && f->part == j->part) {
+		if (f->job->assoc_id == j->assoc_id && f->job->qos_id == j->qos_id && f->part == j->part &&
+		    streq(job_str(f->job, JS_PARTITION), job_str(j, JS_PARTITION))) {
 			f->more++;
 			return;
 		}
