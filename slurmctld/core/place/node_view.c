@@ -49,7 +49,8 @@ static void view_blocked(struct core *c, const struct requirements *r, const str
 }
 
 /* MaxCPUsPerSocket: cores of a socket beyond those that the partition's jobs may
- * have together are as good as used. */
+ * have together are as good as used.  Those for everybody stay open first: which restricted ones the job may have
+ * depends on the GPUs that it will get. */
 static void view_socket_limit(struct core *c, const struct requirements *r, const struct node *n,
 			      struct core_view *v)
 {
@@ -65,12 +66,15 @@ static void view_socket_limit(struct core *c, const struct requirements *r, cons
 
 		for (uint32_t k = s * cps; k < (s + 1) * cps; k++)
 			left -= left && bitset_test(v->part_used, k);
-		for (uint32_t k = s * cps; k < (s + 1) * cps; k++) {
-			if (bitset_test(v->used, k) || !left)
-				bitset_set(used, k);
-			else
-				left--;
-		}
+		for (int restricted = 0; restricted < 2; restricted++)
+			for (uint32_t k = s * cps; k < (s + 1) * cps; k++) {
+				if ((v->gpu_of && v->gpu_of[k] != GPU_CORE_FREE) != restricted)
+					continue;
+				if (bitset_test(v->used, k) || !left)
+					bitset_set(used, k);
+				else
+					left--;
+			}
 	}
 	v->used = used;
 }
@@ -113,7 +117,7 @@ static void view_joining(struct core *c, const struct requirements *r, const str
 		view_use(c, n, beyond, v);
 }
 
-/* The cores that jobs have, now or else `later`, and those that the partition's limits close. */
+/* The cores that jobs have, now or else `later`, and those that count against the partition's limits. */
 static void view_cores(struct core *c, const struct requirements *r, const struct node *n, const struct bitset *later,
 		       struct core_view *v)
 {
@@ -128,7 +132,6 @@ static void view_cores(struct core *c, const struct requirements *r, const struc
 			view_joining(c, r, n, own, v);
 		v->part_used = own;
 	}
-	view_socket_limit(c, r, n, v);
 }
 
 /* Only promises are known by number.  Where there is one, a job joins no others on their cores: see plan_loads(). */
@@ -275,7 +278,10 @@ static bool boot_would_kill(const struct core *c, const struct node *n, enum fit
 void node_view(struct core *c, const struct requirements *r, const struct node *n,
 	       enum fit_view view, struct core_view *v)
 {
+	bool by_core;
+
 	view_all(c, r, n, view, v);
+	by_core = v->used;
 	v->boot_kills = r->whole && job_reboots_nodes(c, r->job) && boot_would_kill(c, n, view, v);
 	if (view == FIT_LOAD && v->used)
 		view = FIT_NOW;
@@ -283,4 +289,6 @@ void node_view(struct core *c, const struct requirements *r, const struct node *
 	view_blocked(c, r, n, v);
 	view_gres(c, r, n, v);
 	view_gpu_cores(c, r, n, view, v);
+	if (by_core)            /* last: cores that the job cannot have do not use up the limit */
+		view_socket_limit(c, r, n, v);
 }
