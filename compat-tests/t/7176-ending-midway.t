@@ -56,6 +56,22 @@ def scripts_left():
         c.stop()
 
 
+def controller_scripts_left():
+    """slurmctld is killed while its own program of the site hangs.  The next one runs that again."""
+    for key in ("PrologSlurmctld", "EpilogSlurmctld"):
+        c = new_cluster(start=False)
+        c.write_conf(**{key: site_program("program", "echo $$ >>began; test $(wc -l <began) = 1 || exit 0; sleep 301; echo >late", c)})
+        c.start(nodes=["c1"])
+        j = submit(c, "true")
+        first = slurp(shared("began", c), 20).split()[0]
+        c.kill("slurmctld", signal.SIGKILL, wait=1)
+        c.start_ctld()
+        same((wait_end(j, 30, c), wait_nodes({"c1": "idle"}, c=c)), ("COMPLETED", True), f"{key}: the job ends")
+        ok(wait_for(lambda: len(slurp(shared("began", c)).split()) == 2), "the program has run again")
+        ok(not slurp(f"/proc/{first}/cmdline", 0), "and not beside its first run")
+        c.stop()
+
+
 def hung_file_server():
     """A file server holds a task, which SIGKILL does not end, and slurmstepd, which it may end.  The freezer stands for it."""
     ice = f"/sys/fs/cgroup/freezer/slurm-test-{os.getpid()}"
@@ -171,4 +187,5 @@ def not_of_stock():
     skip("daemons that are killed midway", "these moments are those of our daemons")
 
 
-main(*[scripts_left, hung_file_server, order_unsigned, prolog_unreported, plugin_unfinished, done_in_time] if DAEMONS == "ours" else [not_of_stock])
+main(*[scripts_left, controller_scripts_left, hung_file_server, order_unsigned, prolog_unreported, plugin_unfinished, done_in_time]
+     if DAEMONS == "ours" else [not_of_stock])

@@ -14,6 +14,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -97,9 +98,15 @@ struct who {
 	uint32_t count;
 };
 
+/* The next slurmctld runs it again, and must not find it still at work. */
+static bool ends_with_us(const struct program *k)
+{
+	return k->kind == RUN_PROLOG || k->kind == RUN_EPILOG;
+}
+
 /* In the child, which borrows our memory until it executes: system calls
  * only.  Signals are blocked, as in every thread of a pool. */
-static void programs_child(struct program *k, const struct who *id)
+static void programs_child(struct program *k, const struct who *id, pid_t parent)
 {
 	sigset_t none;
 	int null = open("/dev/null", O_RDWR);
@@ -116,6 +123,9 @@ static void programs_child(struct program *k, const struct who *id)
 		       syscall(THREAD_SETRESGID, id->gid, id->gid, id->gid) ||
 		       syscall(THREAD_SETRESUID, k->uid, k->uid, k->uid)))
 		_exit(126);
+	/* For a slurmctld that is killed.  The parent that counts is the thread, which stays until programs_stop(). */
+	if (ends_with_us(k) && (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != parent))
+		_exit(127);
 	descriptors_close(3, NULL, 0);
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
@@ -179,10 +189,10 @@ static void file_make(struct program *k)
 /* A copy of our memory, as fork makes, would cost the main thread. */
 static pid_t programs_spawn(struct program *k, const struct who *id)
 {
-	pid_t pid = vfork();
+	pid_t parent = getpid(), pid = vfork();
 
 	if (!pid)
-		programs_child(k, id);
+		programs_child(k, id, parent);
 	k->starting = 0;
 	return pid;
 }
@@ -560,7 +570,7 @@ static void programs_leave(struct program *k, int64_t until)
 	for (struct program *next; k; k = next) {
 		next = k->next;
 		watch_stop(&k->timer);
-		if (k->pid && (k->kind == RUN_PROLOG || k->kind == RUN_EPILOG))
+		if (k->pid && ends_with_us(k))
 			kill(-k->pid, SIGKILL);
 		if (k->file_var && k->all->ctld->again)
 			k->file_fd = -1;        /* the process stays, and so may the file */
