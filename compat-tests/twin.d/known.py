@@ -628,6 +628,8 @@ TABLE: tuple[Known, ...] = (
     Known("24.11|26.05", r"nodename=.* state=(drain|fail|future)|scontrol reboot", r"^job \S+ Reason$",
           r"ReqNodeNotAvail,_May_be_reserved_for_other_job", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "ours, as 22.05, also names nodes that are drained"),
+    Known("24.11|26.05", r"^kill [a-z]\d", r"^job \S+ Reason$", r"ReqNodeNotAvail,_May_be_reserved_for_other_job", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
+          "ours also names nodes that do not respond, stock only those that are DOWN"),
     Known(ANY, r"(?i)partition=|defmempercpu=", r"^job \S+ MinMemoryCPU$", r"\d+M", r"\d+M",
           "stock leaves the default memory as it was until its scheduler looks at the job"),
     Known(ANY, r"state=down", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "a job that lost its node shows what it had until it runs again"),
@@ -1385,10 +1387,28 @@ def scans(found: Differences) -> bool:
     return any((stock, ours) in SCANNED or stock != ours == stock + "+NOT_RESPONDING" for stock, ours in found.values())
 
 
+def still_spared(found: Differences) -> bool:
+    """Has stock given up a silent node and ours not?  Ours takes a jump of the clock for a pause of its own, and after each
+    pause silent nodes have one more round of pings."""
+    return any(name.startswith("node ") and field == "State" and stock.startswith("DOWN") and not ours.startswith("DOWN") and
+               "NOT_RESPONDING" in stock and "NOT_RESPONDING" in ours for (name, field), (stock, ours) in found.items())
+
+
+def answered_late(typed: list[str], found: Differences) -> bool:
+    """A node was resumed and set down at once, with ReturnToService=2.  Stock asks a resumed node to register within a second and
+    books the answer up to two seconds later: that brings the node back, which ours had heard before it was set down."""
+    orders = re.findall(r"nodename=(\S+) state=(resume|undrain|down)", "\n".join(typed[-4:]))
+    nodes = {node for at, (down, state) in enumerate(orders) if state == "down" for asked, earlier in orders[:at] if earlier != "down"
+             for node in node_names(down) & node_names(asked)}
+    return "conf ReturnToService=2" in typed and not typed[-1].startswith(("pass ", "boot ", "restart ")) and any(
+        re.fullmatch("(IDLE|MIXED|ALLOCATED) DOWN", " ".join(found.get((f"node {node}", "State"), ()))) for node in nodes)
+
+
 def parted(typed: list[str], found: Differences) -> bool:
     """Is one of the differences in PARTED?  There a row's site may match any line of the round."""
-    return any(re.search(row.typed, typed[-1]) and re.search(row.where, " ".join(key)) and re.fullmatch(row.stock, stock) and
-               re.fullmatch(row.ours, ours) and any(re.search(row.site, line) for line in typed) for row in PARTED for key, (stock, ours) in found.items())
+    return answered_late(typed, found) or any(
+        re.search(row.typed, typed[-1]) and re.search(row.where, " ".join(key)) and re.fullmatch(row.stock, stock) and
+        re.fullmatch(row.ours, ours) and any(re.search(row.site, line) for line in typed) for row in PARTED for key, (stock, ours) in found.items())
 
 
 def powering_down(seen: Seen) -> set[str]:
@@ -1640,6 +1660,24 @@ def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", ""), ("PENDING", "FAILED")) and \
         stock.get((key[0], "Reason")) == "Resources" and not any(name.startswith("reservation") for name, _ in stock) and \
         all(state == "IDLE" for (name, field), state in stock.items() if name.startswith("node") and field == "State")
+
+
+def sent_to_the_silent(typed: list[str], stock: Seen, found: Differences) -> bool:
+    """Stock has started a job on a node whose daemon is dead and that it shows as not responding.  An undrain or resume makes a
+    node available there before it has answered, and its silence does not take that back."""
+    opened = {node for line in typed for names in re.findall(r"nodename=(\S+) state=(?:undrain|resume)", line) for node in node_names(names)}
+    return any(f"kill {node}" in typed and "NOT_RESPONDING" in stock.get((f"node {node}", "State"), "")
+               for (name, field), (nodes, _) in found.items() if name.startswith("job ") and field == "NodeList"
+               for node in opened & node_names(nodes))
+
+
+def learnt_by_a_launch(typed: list[str], before: Seen, ours: Seen, found: Differences) -> bool:
+    """A jump of the clock has made a job and a round of pings due at once, and nobody knew yet that a node is dead.  Ours has sent
+    the job there and requeued it; stock's ping came before its scheduler."""
+    dead = [f"node {line[5:]}" for line in typed if line.startswith("kill ")]
+    return typed[-1].startswith("pass ") and \
+        any("NOT_RESPONDING" in ours.get((node, "State"), "") and "NOT_RESPONDING" not in before.get((node, "State"), "") for node in dead) and \
+        any(field == "SubmitTime" and there < here and before.get((job, "Reason")) == "BeginTime" for (job, field), (there, here) in found.items())
 
 
 def sidesteps(seen: Seen, job: str, lines: list[str]) -> bool:

@@ -198,9 +198,19 @@ class Pair:
             self.settle(0, SOON)
             self.both(lambda half: half.jump(16))
         seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
+        if line.startswith("pass ") and known.still_spared(either(seen, self.ours)):
+            seen, found = self.after_pings(quiet)
+            if not known.still_spared(either(seen, self.ours)):         # its jobs are a round apart now
+                self.clean(True)
+                return self.settle()
         if known.scans(found) or found and line.split()[2:3] == ["away"]:       # stock purges a minute after its start
             seen, found = self.after_scan(quiet)
+        if triggers and found:          # a scan that one of these jumps has brought may have ended a job
+            self.both(lambda half: half.jump(16))
+            seen, found = self.settle(quiet, SURE)
         if known.parted(self.told(), found) or found and (known.other_victims(self.before, seen, self.ours, self.told()) or
+                                                          known.sent_to_the_silent(self.told(), seen, found) or
+                                                          known.learnt_by_a_launch(self.told(), self.before, self.ours, found) or
                                                           known.powered_otherwise(self.typed, self.before, seen, self.ours)):
             self.clean(True)
             return self.settle()
@@ -253,6 +263,13 @@ class Pair:
     def after_scan(self, quiet: float = QUIET) -> tuple[sight.Seen, Differences]:
         """Let the minute pass in which stock scans its jobs."""
         self.both(lambda half: half.jump(61))
+        return self.settle(quiet, SURE)
+
+    def after_pings(self, quiet: float) -> tuple[sight.Seen, Differences]:
+        """Let a round of pings pass, in jumps of less than MessageTimeout: ours takes none of them for a pause."""
+        for _ in range(14):
+            self.both(lambda half: half.jump(8))
+            time.sleep(SURE)            # or ours sees several of them as one
         return self.settle(quiet, SURE)
 
     def part(self, seen: sight.Seen, found: Differences) -> tuple[sight.Seen, Differences]:
