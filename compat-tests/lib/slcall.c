@@ -50,7 +50,7 @@ static slurm_step_id_t id = { .step_id = NO_VAL, .step_het_comp = NO_VAL };
 static unsigned long number[2];
 static job_desc_msg_t desc;
 
-/* NULL is no text.  mem_per_cpu is pn_min_memory with its flag. */
+/* NULL is no text.  mem_per_cpu is pn_min_memory with its flag.  spank=N: so many variables of SPANK. */
 static int field_set(char *word)
 {
 	char *text = strchr(word, '=');
@@ -62,6 +62,12 @@ static int field_set(char *word)
 	n = strtoull(text, NULL, 0);
 	if (!strcmp(word, "mem_per_cpu")) {
 		desc.pn_min_memory = n | MEM_PER_CPU;
+		return 1;
+	}
+	if (!strcmp(word, "spank")) {
+		desc.spank_job_env = calloc(n + 1, sizeof *desc.spank_job_env);
+		for (; desc.spank_job_env && desc.spank_job_env_size < n; desc.spank_job_env_size++)
+			desc.spank_job_env[desc.spank_job_env_size] = desc.spank_job_env_size ? "B=" : "A=1";
 		return 1;
 	}
 	for (const struct field *f = fields; f < fields + sizeof fields / sizeof *fields; f++) {
