@@ -241,38 +241,29 @@ static enum err node_event_end(struct request *r, int64_t cl, const struct dbd_n
 static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_state *m,
 			  const char *reason)
 {
-	bool same = false, restarted = false;
+	bool same = false;
 	struct query q;
 	enum err e;
 
-	query_begin(&q, r->db,
-		    "SELECT state, reason, period_start FROM event WHERE period_end=0 AND cl=");
+	query_begin(&q, r->db, "SELECT state, reason FROM event WHERE period_end=0 AND cl=");
 	query_int(&q, "", cl);
 	query_str(&q, " AND node_name=", m->hostlist);
-	if (query_next(&q)) {
+	if (query_next(&q))
 		same = query_col(&q, 0) == m->state && streq(query_text(&q, 1), reason);
-		restarted = query_col(&q, 2) == m->event_time;
-	}
 	query_end(&q);
 	if (same)
 		return E_OK;
-	if (restarted) {
-		query_begin(&q, r->db, "UPDATE event SET reason=");
-		query_str(&q, "", reason);
-		query_int(&q, " WHERE cl=", cl);
-		query_str(&q, " AND node_name=", m->hostlist);
-		query_int(&q, " AND period_start=", m->event_time);
-		return query_run(&q);
-	}
 	e = node_event_end(r, cl, m);
 	if (e)
 		return e;
+	/* Of several events in one second the last one stays. */
 	query_begin(
 	    &q, r->db,
 	    "INSERT INTO event (cl, node_name, period_start, state, tres_str, reason_uid,"
 	    " reason, extra, instance_id, instance_type) VALUES (?, :hostlist, :event_time,"
 	    " :state, :tres_str, :reason_uid, ?, :extra, :instance_id, :instance_type) ON"
-	    " CONFLICT DO UPDATE SET period_end=0");
+	    " CONFLICT DO UPDATE SET period_end=0, state=excluded.state, tres_str=excluded.tres_str,"
+	    " reason_uid=excluded.reason_uid, reason=excluded.reason");
 	query_from(&q, &dbd_node_state_desc, m);
 	query_int(&q, NULL, cl);
 	query_str(&q, NULL, reason);
@@ -294,6 +285,26 @@ static enum err node_left_since(struct request *r, int64_t cl, const struct dbd_
 	return gone.event_time > m->event_time ? node_up(r, cl, &gone) : E_OK;
 }
 
+/* For a node that was never powered down: an event without length, in a past second that has no other.  An event that is
+ * open, such as a drain, goes on.  Returns that second. */
+static int64_t power_down_feign(struct request *r, int64_t cl, const struct dbd_node_state *m)
+{
+	struct query q;
+
+	query_begin(&q, r->db,
+		    "WITH RECURSIVE back(t) AS (SELECT ?3-1 UNION ALL SELECT t-1 FROM back WHERE EXISTS"
+		    " (SELECT 1 FROM event WHERE cl=?1 AND node_name=?2 AND period_start=t))"
+		    " INSERT INTO event (cl, node_name, period_start, period_end, state, tres_str, reason_uid, reason)"
+		    " SELECT ?1, ?2, min(t), min(t), ?4, ?5, ?6, 'node-update' FROM back RETURNING period_start");
+	query_int(&q, NULL, cl);
+	query_str(&q, NULL, m->hostlist);
+	query_int(&q, NULL, r->now);
+	query_int(&q, NULL, m->state | NODE_STATE_POWERED_DOWN);
+	query_str(&q, NULL, m->tres_str);
+	query_int(&q, NULL, m->reason_uid);
+	return query_value(&q, 0);
+}
+
 /* A cloud node's instance: kept with the event of its last power-down. */
 static enum err node_update(struct request *r, int64_t cl, const struct dbd_node_state *m)
 {
@@ -305,14 +316,8 @@ static enum err node_update(struct request *r, int64_t cl, const struct dbd_node
 	query_str(&q, " AND node_name=", m->hostlist);
 	query_int(&q, " AND state & ", NODE_STATE_POWERED_DOWN);
 	at = query_value(&q, 0);
-	if (!at) {
-		struct dbd_node_state first = *m;
-
-		at = first.event_time = r->now;
-		first.state |= NODE_STATE_POWERED_DOWN;
-		node_down(r, cl, &first, "node-update");
-		node_up(r, cl, &first);
-	}
+	if (!at)
+		at = power_down_feign(r, cl, m);
 	query_begin(&q, r->db,
 		    "UPDATE event SET extra=:extra, instance_id=:instance_id,"
 		    " instance_type=:instance_type WHERE node_name=:hostlist");
