@@ -229,12 +229,23 @@ static enum err job_store(struct request *r, int64_t cl, int64_t inx, const stru
 	return query_run(&q);
 }
 
+/* All that a start may change of a job's share in the usage, as one text.  NULL: the job is not known. */
+static const char *job_as_counted(struct request *r, int64_t inx)
+{
+	struct query q;
+
+	query_begin(&q, r->db, "SELECT printf('%d %d %d %d %d %d %d %d %s', eligible, start, associd, qosid, wckeyid,"
+			       " array_task_pending, resvid, req_cpus, tres_alloc_str) FROM job");
+	query_int(&q, " WHERE db_index=", inx);
+	return query_string(&q, r->mem);
+}
+
 static void job_start_one(struct request *r, const struct dbd_job_start *m, struct dbd_id_rc *out)
 {
 	bool resized = m->job_state & JOB_RESIZING;
 	int64_t submit = resized ? m->eligible_time : m->submit_time;
 	int64_t cl = record_cluster(r), inx, id = 0;
-	const char *wckey = m->wckey;
+	const char *wckey = m->wckey, *counted;
 
 	wire_init(&dbd_id_rc_desc, out);
 	out->job_id = m->job_id;
@@ -254,11 +265,11 @@ static void job_start_one(struct request *r, const struct dbd_job_start *m, stru
 		id = wckey_of_job(r, r->s->cluster, m->assoc_id, &wckey);
 	if (start_is_late(r, inx, m->start_time))
 		roll_since(r, cl, m->start_time);
-	roll_again(r, cl,
-		   m->start_time      ? m->start_time
-		   : m->eligible_time ? m->eligible_time
-				      : submit);
+	counted = job_as_counted(r, inx);
 	out->return_code = (uint32_t)job_store(r, cl, inx, m, wckey, id);
+	/* Hours that are counted anew lose the events and reservations that were purged since. */
+	if (!counted || !streq(counted, job_as_counted(r, inx)))
+		roll_again(r, cl, m->start_time ? m->start_time : m->eligible_time ? m->eligible_time : submit);
 	out->db_index = (uint64_t)inx;
 }
 

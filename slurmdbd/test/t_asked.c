@@ -249,7 +249,7 @@ static int64_t value_of(const char *select)
 }
 
 /* From when usage is added up again after a start that is older than jobs are kept. */
-static int64_t rolled_after_start(struct session *k)
+static int64_t rolled_after_start(struct session *k, uint32_t cpus)
 {
 	struct dbd_job_start m;
 	uint32_t n;
@@ -257,6 +257,7 @@ static int64_t rolled_after_start(struct session *k)
 	wire_init(&dbd_job_start_desc, &m);
 	m.db_index = m.job_id = 9000;
 	m.submit_time = m.eligible_time = m.start_time = 7200;
+	m.req_cpus = cpus;
 	m.name = "j";
 	db_exec(svc.write_db, "UPDATE cluster SET rolled_hour=4000000000");
 	ask(k, DBD_JOB_START, &m, &n);
@@ -270,8 +271,8 @@ static void late_and_twice(void)
 	uint32_t n;
 
 	set.purge_job = PURGE_HOURS | 12;
-	ok(rolled_after_start(&k) == 7200, "a start that comes late is counted");
-	ok(llabs(time(NULL) - rolled_after_start(&k)) < 86400, "told again, it leaves the hours of purged jobs alone");
+	ok(rolled_after_start(&k, 1) == 7200, "a start that comes late is counted");
+	ok(llabs(time(NULL) - rolled_after_start(&k, 2)) < 86400, "told again with a change, it leaves the hours of purged jobs alone");
 	wire_init(&dbd_job_suspend_desc, &m);
 	m.db_index = m.job_id = 9000;
 	for (int i = 0; i < 4; i++) {
