@@ -118,13 +118,17 @@ enum err job_fix_runaway(struct request *r)
 		const struct slurmdb_job_rec *j = &m->list[i];
 		struct query q;
 
-		query_begin(&q, r->db, "UPDATE job SET end=max(start, iif(eligible=4294967295, 0, eligible), submit), state=");
+		query_begin(&q, r->db, "UPDATE job SET end=max(start, iif(eligible=4294967295, 0, eligible), submit),"
+				       " time_suspended=0, state=");
 		query_int(&q, "", state);
 		query_int(&q, ", flags=flags | ", JOB_ALTERED);
 		query_int(&q, " WHERE end=0 AND db_index=", (int64_t)j->db_index);
 		e = query_run(&q);
-		query_begin(&q, r->db, "UPDATE step SET end=start, state=");
+		query_begin(&q, r->db, "UPDATE step SET end=start, time_suspended=0, state=");
 		query_int(&q, "", state);
+		query_int(&q, " WHERE end=0 AND db_index=", (int64_t)j->db_index);
+		query_run(&q);
+		query_begin(&q, r->db, "UPDATE suspend SET end=start");
 		query_int(&q, " WHERE end=0 AND db_index=", (int64_t)j->db_index);
 		query_run(&q);
 		roll_again(r, cluster_number(r, j->cluster), j->start ? j->start : j->submit);

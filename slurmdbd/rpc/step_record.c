@@ -101,7 +101,7 @@ static void derived_note(struct request *r, int64_t inx, const struct dbd_step_c
 	query_from(&q, &dbd_step_complete_desc, m);
 	if (m->exit_code == SIG_OOM)
 		query_int(&q, ", derived_ec=", SIG_OOM);
-	else
+	else if (m->exit_code != NO_VAL)        /* else it has never been launched */
 		query_int(&q, ", derived_ec=max(derived_ec, ", m->exit_code), query_add(&q, ")");
 	query_int(&q, " WHERE db_index=", inx);
 	query_run(&q);
