@@ -57,7 +57,7 @@ update reservationname=<res> <rebooked>\nupdate reservationname=<res> <rebooked>
     "shift": ["<home> <besides>"],
     "tree": [line + TREE for line in rows("""
 add account <accounts> <parent?> <limit?>\nadd user <people> account=<accounts> <given?> <given?>\nadd user <people> account=<account>
-modify account <account> set <limit> <parent?>\nmodify account <accounts> set <limit>\nmodify user <people> <where?> set <limit>
+modify account <account> set <parent>\nmodify account <accounts> set <limit>\nmodify user <people> <where?> set <limit>
 modify user <people> <where?> set <personal>\ndelete user <people> <where?>\ndelete user <people> wckey=w2\ndelete account <account>""")],
 }
 

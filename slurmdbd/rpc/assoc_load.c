@@ -40,7 +40,7 @@ void assoc_cond_add(struct query *q, const struct slurmdb_assoc_cond *c)
 	if (flags & ASSOCCOND_ONLY_DEFS)
 		query_add(q, " AND a.is_def=1");
 	if (flags & ASSOCCOND_SUB_ACCTS)
-		query_any(q, "instr(" ACCOUNTS_OF_LINEAGE ", '/' || column1 || '/')", LIST_OF(c, acct));
+		query_any(q, "instr('/root' || " ACCOUNTS_OF_LINEAGE ", '/' || column1 || '/')", LIST_OF(c, acct));
 	else
 		query_in(q, "a.acct", LIST_OF(c, acct));
 	query_in(q, "a.def_qos_id", LIST_OF(c, def_qos_id));

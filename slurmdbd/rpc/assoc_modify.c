@@ -130,7 +130,7 @@ static bool parent_change(struct request *r, struct target *t, const char *paren
 	const char *old = account_lineage(r, t->rec.cluster, t->rec.acct), *own;        /* one above it may just have moved */
 	struct query q;
 
-	if (!old || !t->rec.parent_acct || !strcasecmp(t->rec.parent_acct, parent))
+	if (!old || !t->rec.parent_acct)
 		return false;
 	if (!assoc_row(r, t->rec.cluster, parent, NULL, NULL, &above)) {
 		answer_name(r, arena_printf(r->mem, "Parent account %s doesn't exist on cluster %s",
@@ -281,8 +281,6 @@ static enum err target_tell(struct request *r, const struct target *t, bool move
 		c.acct_list = (const char **)(uintptr_t)&t->rec.acct;
 		c.acct_list_count = 1;
 	}
-	if (!t->rec.user && !strcmp(t->rec.acct, "root")) /* everything is below it */
-		c.acct_list_count = 0;
 	e = assoc_load(r, &c, &l);
 	for (uint32_t i = 0; i < l.count && !e; i++) {
 		struct slurmdb_assoc_rec rec = l.v[i];
@@ -319,6 +317,14 @@ static enum err default_qos_check(struct request *r, const struct slurmdb_assoc_
 	return e;
 }
 
+static bool changes_more_than_parent(const struct slurmdb_assoc_rec *m)
+{
+	for (const struct limit *l = assoc_limits; l->column; l++)
+		if (limit_said(l, m))
+			return true;
+	return m->qos_list_count || m->comment || m->flags & (ASSOC_USER_COORD | ASSOC_USER_COORD_NO);
+}
+
 static enum err target_change(struct request *r, struct target *t,
 			      const struct slurmdb_assoc_rec *m, bool own,
 			      struct txn_change *note, struct words *lost)
@@ -329,7 +335,10 @@ static enum err target_change(struct request *r, struct target *t,
 
 	if (e)
 		return e;
-	if (m->parent_acct && !t->rec.user) {
+	if (m->parent_acct && !t->rec.user && t->rec.parent_acct && !strcasecmp(t->rec.parent_acct, m->parent_acct)) {
+		if (!changes_more_than_parent(m))
+			return E_OK;
+	} else if (m->parent_acct && !t->rec.user) {
 		moved = parent_change(r, t, m->parent_acct, &e);
 		if (!moved || e)
 			return e;

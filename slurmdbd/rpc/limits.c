@@ -328,6 +328,11 @@ bool limits_raised(const struct slurmdb_assoc_rec *m, const struct slurmdb_assoc
 		if (said == &m->shares_raw || said == &m->def_qos_id ||
 		    (said == &m->priority && !now->priority))
 			continue;
+		if (said == &m->min_prio_thresh) {      /* the lower, the more jobs get resources kept for them */
+			if (above->min_prio_thresh < NO_VAL && *said < above->min_prio_thresh && *said < now->min_prio_thresh)
+				return true;
+			continue;
+		}
 		want = *said == INFINITE && l->inherited ? *num_of(l, above) : *said;
 		if (want < NO_VAL && want > *num_of(l, now))
 			return true;
