@@ -308,6 +308,30 @@ static void refusals(void)
 	world_end(&w);
 }
 
+static void launch_failures(void)
+{
+	struct job_requeue_msg failed = { .flags = JOB_LAUNCH_FAILED };
+	struct world w;
+	uint32_t id;
+
+	begin(&w, "ScronParameters=enable\nMaxBatchRequeue=2\nSchedulerParameters=nohold_on_prolog_fail\n");
+	register_all(&w);
+	failed.step_id.job_id = id = update(&w, "text\n", 1)->jobids[0];
+	for (int run = 0; run < 6; run++) {
+		tick(&w, (int)(job_find(w.c, id)->rare->begin_time - w.now));
+		sched(&w);
+		if (!job_is_running(job_find(w.c, id)))
+			break;
+		if (run % 2)
+			batch_complete(&w, id, 0);
+		else
+			rpc_as(&w, 0, REQUEST_JOB_REQUEUE, &failed);
+		clean(&w, id);
+	}
+	ok(job_find(w.c, id)->run->restart_cnt == 6, "launches that fail between good runs do not add up to a hold");
+	world_end(&w);
+}
+
 int main(void)
 {
 	texts();
@@ -315,5 +339,6 @@ int main(void)
 	zones();
 	life();
 	refusals();
+	launch_failures();
 	return tap_done();
 }
