@@ -195,3 +195,20 @@ uint32_t process_env_fit(char **env)
 	env[n] = NULL;
 	return n;
 }
+
+void process_spank_fit(char **env, uint32_t job_id)
+{
+	size_t room = (size_t)sysconf(_SC_ARG_MAX) / 4 * 3, n = 0;
+
+	for (char **p = env; *p; p++) {
+		size_t size = strncmp(*p, "SPANK_", 6) ? 0 : strlen(*p) + 1 + sizeof *p;
+
+		if (size > room)
+			continue;
+		room -= size;
+		env[n++] = *p;
+	}
+	if (env[n])
+		log_error("no room for all SPANK variables job_id=%u", job_id);
+	env[n] = NULL;
+}

@@ -40,5 +40,8 @@ enum err process_own_dir(const char *key, const char *dir, uid_t owner, struct e
 void process_oom_adjust(const char *variable, const char *usual);
 /* Drops the variables that are too long for execve(), each with an error in the log.  Returns how many are left. */
 uint32_t process_env_fit(char **env);
+/* A user says how many SPANK variables a job has, and must not keep a site's program from starting by that.  They get three
+ * quarters of what execve() takes, the first ones first; the rest are dropped, with an error in the log. */
+void process_spank_fit(char **env, uint32_t job_id);
 
 #endif

@@ -204,25 +204,6 @@ static void words_split(struct program *k)
 		k->argv = conf_power_argv(k->argv[0], k->argv[1], k->argv[1] ? k->argv[2] : NULL, &k->mem);
 }
 
-/* A user says how many SPANK variables his job has, and must not keep a program from starting by that.  They get three
- * quarters of what execve(2) takes, the first ones first. */
-static void spank_fit(struct program *k)
-{
-	size_t room = (size_t)sysconf(_SC_ARG_MAX) / 4 * 3, n = 0;
-
-	for (char **v = k->env; *v; v++) {
-		size_t size = strncmp(*v, "SPANK_", 6) ? 0 : strlen(*v) + 1 + sizeof *v;
-
-		if (size > room)
-			continue;
-		room -= size;
-		k->env[n++] = *v;
-	}
-	if (k->env[n])
-		log_error("%s: no room for all SPANK variables job_id=%u", k->argv[0], k->job_id);
-	k->env[n] = NULL;
-}
-
 static void programs_run(struct work *w)
 {
 	struct program *k = (struct program *)w;
@@ -240,7 +221,7 @@ static void programs_run(struct work *w)
 	if (k->file)
 		file_make(k);
 	process_env_fit(k->env);
-	spank_fit(k);
+	process_spank_fit(k->env, k->job_id);
 	k->pid = programs_spawn(k, &id);
 	if (k->pid < 0) {
 		log_error("%s: vfork: %s", k->argv[0], strerror(errno));

@@ -12,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "daemon/process.h"
 #include "slurmd/job/children.h"
@@ -302,40 +301,19 @@ static void put_gres(struct env *e, const struct site *s, const struct prep_job 
 	}
 }
 
-/* The user says how many there are, and a script that execve(2) refuses drains the node.  A quarter of the room is
- * kept for the other variables. */
-static void put_spank(struct env *e, const struct prep_job *j)
-{
-	size_t room = (size_t)sysconf(_SC_ARG_MAX) / 4 * 3;
-	uint32_t left_out = 0;
-
-	for (uint32_t k = 0; k < j->spank_env_count; k++) {
-		const char *x = j->spank_env[k];
-
-		if (!x || !strchr(x, '='))
-			continue;
-
-		const char *prefix = strncmp(x, "SPANK_", 6) ? "SPANK_" : "";
-		size_t size = strlen(prefix) + strlen(x) + 1 + sizeof x;
-
-		if (size > room) {
-			left_out++;
-			continue;
-		}
-		room -= size;
-		put_raw(e, arena_printf(e->mem, "%s%s", prefix, x));
-	}
-	if (left_out)
-		log_error("job %u: no room for %u of its SPANK variables", j->job_id, left_out);
-}
-
 char **prep_env(const struct site *s, const struct prep_job *j, bool epilog,
 		struct arena *mem)
 {
 	struct env e = { .mem = mem };
 	char sluid[SLUID_TEXT];
 
-	put_spank(&e, j);
+	for (uint32_t k = 0; k < j->spank_env_count; k++) {
+		const char *x = j->spank_env[k];
+
+		if (x && strchr(x, '='))
+			put_raw(&e, arena_printf(mem, "%s%s", strncmp(x, "SPANK_", 6) ?
+						 "SPANK_" : "", x));
+	}
 	put_gres(&e, s, j);
 	put_str(&e, "SLURMD_NODENAME", s->name);
 	put_str(&e, "SLURM_CONF", s->conf_path);
@@ -368,6 +346,7 @@ char **prep_env(const struct site *s, const struct prep_job *j, bool epilog,
 		put_cred(&e, j->cred, j->release);
 	put_user(&e, j);
 	process_env_fit(e.v);
+	process_spank_fit(e.v, j->job_id);
 	return e.v;
 }
 
