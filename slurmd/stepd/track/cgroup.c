@@ -105,8 +105,9 @@ static bool memory_limit(const struct step *s, const char *dir, uint64_t mb)
 	/* version 1 counts memory and swap together, and takes no limit of RAM above that of both */
 	if (c->constrainswapspace && put_number(dir, cgroup_swap_file(&groups), unified() ? m.both - m.ram : m.both) && !good)
 		good = put_number(dir, ram, m.ram);
-	if (good && m.soft < m.ram)
-		(void)put_number(dir, unified() ? "memory.high" : "memory.soft_limit_in_bytes", m.soft);
+	/* version 2 has no soft limit: above memory.high a process is slowed down until it stands, and never killed */
+	if (good && m.soft < m.ram && !unified())
+		(void)put_number(dir, "memory.soft_limit_in_bytes", m.soft);
 	if (c->constrainswapspace && !unified() && s->conf->cgroup_origin[CONF_CGROUP_KEY_memoryswappiness].text)
 		(void)put_number(dir, "memory.swappiness", between(c->memoryswappiness, 0, 100));
 	return good;
