@@ -107,6 +107,9 @@ static bool signal_meant(const struct cancel_tasks_msg *m, const struct step *s)
 
 	if (s->job_id != m->step_id.job_id)
 		return false;
+	/* other signals reach the steps through the script's sruns, which cannot hand these two on */
+	if ((m->flags & (KILL_FULL_JOB | KILL_JOB_BATCH)) == KILL_FULL_JOB && (m->signal == SIGSTOP || m->signal == SIGCONT))
+		return true;
 	if (m->flags & (KILL_FULL_JOB | KILL_JOB_BATCH))
 		return batch;
 	if (m->flags & KILL_STEPS_ONLY)

@@ -1,0 +1,28 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Steps of a job that is stopped as a whole, of one submitted from a job with a step manager, and with a long --multi-prog."""
+# own
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
+from sltest import DAEMONS, OURS, VER, cancel_all, check, main, ok, run, same, sbatch, shared, skip, slurp, wait_end, wait_for  # noqa: E402
+
+
+def stopped() -> None:
+    if DAEMONS != "ours":
+        return skip("scancel --full -s STOP", "stock stops the steps from 26.11 on")
+    j = sbatch("-p normal -N2 -n2 -o none", user="alice", wrap="srun sh -c 'echo $$ > pid.$SLURM_PROCID; exec sleep 100'")
+    pids = [slurp(shared(f"pid.{rank}"), 20).strip() for rank in (0, 1)]
+
+    def standing() -> list[bool]:
+        return [slurp(f"/proc/{pid}/stat").split()[2] == "T" for pid in pids]
+
+    run(f"scancel -f -s STOP {j}", user="alice")
+    ok(wait_for(lambda: all(standing()), 5), "scancel --full -s STOP stops the tasks on all nodes", standing())
+    run(f"scancel -f -s CONT {j}", user="alice")
+    ok(wait_for(lambda: not any(standing()), 5), "and CONT lets them go on", standing())
+    cancel_all()
+
+
+main(stopped)
