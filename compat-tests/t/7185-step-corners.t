@@ -25,4 +25,12 @@ def stopped() -> None:
     cancel_all()
 
 
-main(stopped)
+def inherited_manager() -> None:
+    if not OURS and VER < (26, 5):
+        return skip("SLURM_STEPMGR of another job", "sbatch removes it from 25.11.3 on")
+    j = sbatch("-p normal -o inherited", user="alice", wrap="echo ${SLURM_STEPMGR-none}", env={"SLURM_STEPMGR": "c4"})
+    wait_end(j)
+    same(slurp(shared("inherited")), "none\n", "a job does not inherit the step manager of the one that submits it")
+
+
+main(stopped, inherited_manager)

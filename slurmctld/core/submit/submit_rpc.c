@@ -219,6 +219,12 @@ void submit_enter(struct core *c, const struct job_desc_msg *d, struct job *j,
 	c->wants_sched = true;
 }
 
+/* sbatch before 25.11.3 hands on the step manager of the job that it runs in: the new job's sruns would ask that node. */
+static bool names_manager(const char *variable)
+{
+	return variable && !strncmp(variable, "SLURM_STEPMGR=", strlen("SLURM_STEPMGR="));
+}
+
 void submit_keep_script(const struct job_desc_msg *d, const struct job *j, struct effects *out)
 {
 	struct effect *e = effects_add(out, EFF_SCRIPT_PUT);
@@ -230,7 +236,8 @@ void submit_keep_script(const struct job_desc_msg *d, const struct job *j, struc
 		env[n++] = arena_printf(&out->mem, "%c%s", SCRIPT_ARG,
 					d->argv[i] ? d->argv[i] : "");
 	for (uint32_t i = 0; i < d->environment_count; i++)
-		env[n++] = arena_strdup(&out->mem, d->environment[i]);
+		if (!names_manager(d->environment[i]))
+			env[n++] = arena_strdup(&out->mem, d->environment[i]);
 	env[n] = NULL;
 	e->job_id = e->script_id = j->id;
 	e->script = arena_strdup(&out->mem, d->script);
