@@ -33,4 +33,12 @@ def inherited_manager() -> None:
     same(slurp(shared("inherited")), "none\n", "a job does not inherit the step manager of the one that submits it")
 
 
-main(stopped, inherited_manager)
+def long_programs() -> None:
+    if VER < (26, 5):
+        return skip("a long --multi-prog", "srun reads more than 60 kB from 25.05.2 on")
+    with open(shared("programs"), "w") as f:
+        f.write(f"# {'x' * 60}\n" * 30000 + "0 echo last\n")
+    check("srun -p normal -n1 --multi-prog programs", "the file of --multi-prog may be longer than a command line", out="last\n", user="alice")
+
+
+main(stopped, inherited_manager, long_programs)

@@ -83,13 +83,15 @@ bool submit_argv_is_long(const struct job_desc_msg *d)
 enum err submit_lengths(const struct core *c, const struct job_desc_msg *d)
 {
 	size_t line = NUMBER(max_submit_line_size);
+	/* Without a script only the command is kept of a long list.  srun has the whole file of --multi-prog in it. */
+	uint32_t kept = d->script || !d->argv_count ? d->argv_count : 1;
 
 	for (enum job_string s = 0; s < JS_COUNT; s++)
 		if (too_long(job_text_told(s, d),
 			     job_texts[s].limit == TEXT_LINE ? line : job_texts[s].limit))
 			return E_PATHNAME_TOO_LONG;
 	if (too_long(d->origin_cluster, 1024) || too_long(d->script, NUMBER(max_script_size)) ||
-	    list_too_long(d->argv, d->argv_count, line) ||
+	    list_too_long(d->argv, kept, line) ||
 	    list_too_long(d->spank_job_env, d->spank_job_env_count, line))
 		return E_PATHNAME_TOO_LONG;
 	return E_OK;
