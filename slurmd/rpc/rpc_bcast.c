@@ -28,6 +28,7 @@
 #include "daemon/clock.h"
 #include "slurmd/job/asuser.h"
 #include "slurmd/job/mpi_door.h"
+#include "slurmd/job/steps.h"
 #include "slurmd/rpc/rpc.h"
 #include "wire/base/log.h"
 #include "wire/proto/base.h"
@@ -44,10 +45,12 @@
 #define BLOCK_MAX (UINT32_C(512) << 20) /* after unpacking */
 #define STALLED_SEC 300
 #define PROGRAMS_KEPT 256
+#define COMPONENTS_MAX 128              /* of a heterogeneous job */
 
 struct file {
 	struct file *next;
-	uint32_t uid, job_id, step_id;
+	uint32_t uid, job_id, step_id;  /* the sender, and what his credential names */
+	uint32_t for_job;               /* the job that gets it on this node */
 	char *name;
 	int fd;
 	bool busy;
@@ -205,7 +208,7 @@ void bcast_job_ended(struct daemon *d, uint32_t job_id)
 
 	for (struct file *f = d->bcast ? d->bcast->files : NULL; f; f = next) {
 		next = f->next;
-		if (f->job_id == job_id)
+		if (f->for_job == job_id)
 			file_give_up(d, f);
 	}
 }
@@ -217,7 +220,7 @@ static void earlier_give_up(struct daemon *d, const struct file *later)
 
 	for (struct file *f = bcast_of(d)->files; f; f = next) {
 		next = f->next;
-		if (f != later && f->uid == later->uid && f->job_id == later->job_id && streq(f->name, later->name))
+		if (f != later && f->uid == later->uid && f->for_job == later->for_job && streq(f->name, later->name))
 			file_give_up(d, f);
 	}
 }
@@ -289,7 +292,7 @@ static uint32_t file_open(struct block *b, const struct file_bcast *m)
 		code = EACCES;
 	} else if (m->flags & BCAST_EXE) {
 		char *libs = mem_printf("%s_libs", b->file->name);
-		char *mark = mem_printf(BCAST_LIBS_MARK, b->file->name, b->file->job_id);
+		char *mark = mem_printf(BCAST_LIBS_MARK, b->file->name, b->file->for_job);
 
 		if (m->flags & BCAST_FORCE)
 			libs_clear(libs);
@@ -367,7 +370,7 @@ static void block_run(struct work *w)
 
 	/* where the job's tasks will look for it */
 	if (b->file->fd < 0)
-		back = namespace_visit(&b->q->site->ns, b->file->job_id);
+		back = namespace_visit(&b->q->site->ns, b->file->for_job);
 	/* without groups in the credential (disable_send_gids): this node's */
 	e = asuser_begin(&u, b->q->who.uid, b->q->who.gid, id->gids, id->gids_count);
 	if (e) {
@@ -406,6 +409,18 @@ static void block_done(struct work *w)
 	free(b);
 }
 
+/* sbcast before 25.05 names only the leader, on the nodes of all components.  Their numbers follow the leader's, so the
+ * component of this node is the first of the user's jobs from there on. */
+static uint32_t job_here(const struct daemon *d, const struct sbcast_cred *c)
+{
+	uint32_t leader = c->step_id.job_id, offset = COMPONENTS_MAX;
+
+	for (const struct step *s = leader && c->het_job_id == leader ? steps_first(d) : NULL; s; s = s->next)
+		if (s->uid == c->id.uid && s->job_id - leader < offset)
+			offset = s->job_id - leader;
+	return offset < COMPONENTS_MAX ? leader + offset : leader;
+}
+
 static struct file *file_new(struct req *q, const char *name)
 {
 	const struct file_bcast *m = q->body;
@@ -414,6 +429,7 @@ static struct file *file_new(struct req *q, const char *name)
 	f->uid = q->who.uid;
 	f->job_id = m->cred.cred.step_id.job_id;
 	f->step_id = m->cred.cred.step_id.step_id;
+	f->for_job = job_here(q->d, &m->cred.cred);
 	f->name = mem_strdup(name);
 	f->fd = -1;
 	if (!bcast_of(q->d)->files)
