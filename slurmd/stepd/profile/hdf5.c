@@ -4,6 +4,7 @@
  *
  * The functions are those of HDF5 1.10 and later, as its manual describes them.  Objects are not closed one by one:
  * H5close() does that, and the process ends. */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -60,6 +61,37 @@ static enum err library_load(struct err_text *why)
 	return optional_load(files, symbols, why);
 }
 
+static bool is_empty(int fd)
+{
+	DIR *dir = fdopendir(dup(fd));
+	const struct dirent *e = NULL;
+
+	while (dir && (e = readdir(dir)) && (streq(e->d_name, ".") || streq(e->d_name, "..")))
+		;
+	if (dir)
+		closedir(dir);
+	return dir && !e;
+}
+
+/* Whichever node finds the user's directory as mkdir() has left it gives it away: the one that made it may be slow, or
+ * have ended since. */
+static bool directory_give(int top, const struct step *s)
+{
+	struct stat st;
+	bool good = true;
+	int fd;
+
+	if (mkdirat(top, s->user, 0700) && errno != EEXIST)
+		return false;
+	fd = openat(top, s->user, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	if (fd < 0)             /* a link of the site's, or closed to root by a file server: it is not new */
+		return true;
+	if (!fstat(fd, &st) && st.st_uid == 0 && !(st.st_mode & 077) && is_empty(fd))
+		good = !fchown(fd, s->uid, s->gid);
+	close(fd);
+	return good;
+}
+
 /* The user can put links into his directory, so the file is written with his rights alone. */
 static bool directory_enter(const struct step *s, const char *dir)
 {
@@ -70,11 +102,7 @@ static bool directory_enter(const struct step *s, const char *dir)
 	top = !mkdir(dir, 0755) || errno == EEXIST ? open(dir, O_PATH | O_DIRECTORY | O_NOFOLLOW) : -1;
 	if (top < 0)
 		return false;
-	good = mkdirat(top, s->user, 0700) ? errno == EEXIST : !fchownat(top, s->user, s->uid, s->gid, AT_SYMLINK_NOFOLLOW);
-	good = good && user_become(s) == E_OK && !prctl(PR_SET_DUMPABLE, 0);
-	/* another node may have made it, and not given it away yet */
-	for (int tries = 0; good && faccessat(top, s->user, W_OK, 0) && tries < 20; tries++)
-		usleep(50000);
+	good = directory_give(top, s) && user_become(s) == E_OK && !prctl(PR_SET_DUMPABLE, 0);
 	close(top);
 	return good;
 }
