@@ -411,11 +411,13 @@ static void block_done(struct work *w)
 
 /* sbcast before 25.05 names only the leader, on the nodes of all components.  Their numbers follow the leader's, so the
  * component of this node is the first of the user's jobs from there on. */
-static uint32_t job_here(const struct daemon *d, const struct sbcast_cred *c)
+static uint32_t job_here(const struct req *q, const struct sbcast_cred *c)
 {
 	uint32_t leader = c->step_id.job_id, offset = COMPONENTS_MAX;
 
-	for (const struct step *s = leader && c->het_job_id == leader ? steps_first(d) : NULL; s; s = s->next)
+	if (!leader || c->het_job_id != leader || wire_version_in(q->frame.header.version, SINCE(25_05)))
+		return leader;
+	for (const struct step *s = steps_first(q->d); s; s = s->next)
 		if (s->uid == c->id.uid && s->job_id - leader < offset)
 			offset = s->job_id - leader;
 	return offset < COMPONENTS_MAX ? leader + offset : leader;
@@ -429,7 +431,7 @@ static struct file *file_new(struct req *q, const char *name)
 	f->uid = q->who.uid;
 	f->job_id = m->cred.cred.step_id.job_id;
 	f->step_id = m->cred.cred.step_id.step_id;
-	f->for_job = job_here(q->d, &m->cred.cred);
+	f->for_job = job_here(q, &m->cred.cred);
 	f->name = mem_strdup(name);
 	f->fd = -1;
 	if (!bcast_of(q->d)->files)
