@@ -2,20 +2,12 @@
  *
  * Changes of associations that sacctmgr does not ask for, or only after long work: a user's flags
  * on his own, and a tree of accounts that is very deep. */
-#include <stdlib.h>
-#include <unistd.h>
-
 #include "slurmdbd/rpc/assoc.h"
 #include "slurmdbd/rpc/limits.h"
-#include "wire/base/log.h"
-#include "wire/base/tap.h"
+#include "slurmdbd/test/books.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
-
-static struct settings set;
-static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
-			      .changed = PTHREAD_COND_INITIALIZER, .end_fd = -1 };
 
 /* Account 1 is above 2, and so on to 800.  alice is in the first. */
 static const char content[] =
@@ -103,26 +95,13 @@ static void with_small_stack(void *(*test)(void *))
 	pthread_attr_destroy(&attr);
 }
 
-int main(void)
+static void tests(void)
 {
-	char dir[] = "/tmp/t_accounts_treeXXXXXX";
-	struct err_text why = { "" };
-
-	log_init("t_accounts_tree");
-	log_set_levels(LVL_ERROR, LVL_QUIET);
-	if (!mkdtemp(dir))
-		return 1;
-	settings_init(&set);
-	set.database = arena_printf(&set.mem, "%s/db", dir);
-	svc.write_db = db_open(set.database, true, &why);
-	ok(svc.write_db && !db_exec(svc.write_db, content), "a database with accounts %s", why.text);
 	own_flags();
 	with_small_stack(deep_tree);
-	while (svc.readers)
-		db_close(svc.reader[--svc.readers]);
-	db_close(svc.write_db);
-	unlink(set.database);
-	settings_fini(&set);
-	rmdir(dir);
-	return tap_done();
+}
+
+int main(void)
+{
+	return books_test("t_accounts_tree", content, tests);
 }

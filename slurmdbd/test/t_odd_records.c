@@ -2,13 +2,9 @@
  *
  * Records at odd moments: events of a node within one second, a step that never ran, a job that is told again, and one
  * that was lost while it was suspended. */
-#include <stdlib.h>
-#include <unistd.h>
-
 #include "slurmdbd/net/session.h"
 #include "slurmdbd/rpc/rpc.h"
-#include "wire/base/log.h"
-#include "wire/base/tap.h"
+#include "slurmdbd/test/books.h"
 #include "wire/proto/dbd.h"
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
@@ -17,9 +13,6 @@
 static constexpr int64_t T = 1'500'000'000;
 static constexpr uint32_t DRAINED = NODE_STATE_IDLE | NODE_STATE_DRAIN;
 
-static struct settings set;
-static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
-			      .changed = PTHREAD_COND_INITIALIZER, .end_fd = -1 };
 static struct session root = { .svc = &svc, .fd = -1, .wake_fd = -1, .version = WIRE_VERSION_NEWEST,
 			       .user = (char[]){ "root" }, .cluster = (char[]){ "linux" } };
 
@@ -161,29 +154,17 @@ static void lost_while_suspended(void)
 	ok(value("SELECT count(*) FROM suspend WHERE end=0") == 0, "and it does not stay suspended");
 }
 
-int main(void)
+static void tests(void)
 {
-	char dir[] = "/tmp/t_odd_recordsXXXXXX";
-	struct err_text why = { "" };
-
-	log_init("t_odd_records");
-	log_set_levels(LVL_ERROR, LVL_QUIET);
-	if (!mkdtemp(dir))
-		return 1;
-	settings_init(&set);
-	set.database = arena_printf(&set.mem, "%s/db", dir);
-	svc.write_db = db_open(set.database, true, &why);
-	ok(svc.write_db && !db_exec(svc.write_db, "PRAGMA synchronous=OFF; INSERT INTO cluster (name) VALUES ('linux')"),
-	   "a database %s", why.text);
 	within_a_second();
 	instances();
 	step_never_ran();
 	job_told_again();
 	lost_while_suspended();
 	session_rollback(&root);
-	db_close(svc.write_db);
-	unlink(set.database);
-	settings_fini(&set);
-	rmdir(dir);
-	return tap_done();
+}
+
+int main(void)
+{
+	return books_test("t_odd_records", "PRAGMA synchronous=OFF; INSERT INTO cluster (name) VALUES ('linux')", tests);
 }
