@@ -54,7 +54,7 @@ static void run_here(struct core *c, const struct conf_power_action *a, const st
 		argv[2] = arena_strdup(&out->mem, o->features);
 	}
 	e = effect_run(out, RUN_POWER, (const char *const *)argv);
-	e->timeout_sec = o->timeout_sec;
+	e->timeout_sec = o->timeout_sec == UINT16_MAX ? 0 : o->timeout_sec;     /* INFINITE */
 	e->file = o->resume_file;
 	e->file_var = o->resume_file ? "SLURM_RESUME_FILE" : NULL;
 }

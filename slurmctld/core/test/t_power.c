@@ -109,6 +109,21 @@ static void failing(void)
 	world_end(&w);
 }
 
+static void endless(void)
+{
+	const struct effect *e;
+	struct world w;
+
+	begin(&w, "PartitionName=spot Nodes=c1 ResumeTimeout=INFINITE\n");
+	tick(&w, 102);
+	tick(&w, 12);
+	ask(&w, "c1", NODE_STATE_POWER_UP);
+	tick(&w, 0);
+	e = find_effect(&w, EFF_RUN, 0);
+	ok(e && streq(e->argv[0], "/r") && !e->timeout_sec, "with ResumeTimeout=INFINITE ResumeProgram is never killed");
+	world_end(&w);
+}
+
 static void asked(void)
 {
 	struct world w;
@@ -395,6 +410,7 @@ int main(void)
 	long_boots();
 	life();
 	failing();
+	endless();
 	asked();
 	excluding();
 	excluded_after_reconfigure("SuspendExcNodes=c1\n", "c1");
