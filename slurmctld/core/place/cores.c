@@ -218,6 +218,15 @@ static uint32_t cpus_for_tasks(const struct requirements *r, uint32_t cpus, uint
 	return *tasks * r->cpt;
 }
 
+/* The CPUs whose memory whole tasks on so many of `open` CPUs pay for.  With gres cpus_charged() leaves out their odd threads. */
+static uint32_t cpus_paid(const struct requirements *r, const struct node *n, uint32_t cpus, uint32_t open)
+{
+	cpus -= cpus % r->cpt;
+	if (r->any_gres)
+		cpus = cpus_taken(r, core_cpus(r, n), cpus);
+	return cpus_charged(r, n, cpus < open ? cpus : open);
+}
+
 /* Memory per CPU takes CPUs away until the rest fits. */
 static uint32_t cpus_for_mem(const struct requirements *r, const struct node *n, uint32_t cpus,
 			     uint64_t avail)
@@ -229,7 +238,7 @@ static uint32_t cpus_for_mem(const struct requirements *r, const struct node *n,
 		return r->mem <= avail ? cpus : 0;
 	if (r->whole && r->mem * cpus > avail)
 		return 0;
-	while (cpus && r->mem * cpus_charged(r, n, cpus - cpus % r->cpt) > avail)
+	for (uint32_t open = cpus; cpus && r->mem * cpus_paid(r, n, cpus, open) > avail; )
 		cpus = (cpus - 1) / unit * unit;
 	/* The tasks of a whole node are counted later: one with cores of its own may need the odd thread. */
 	if (r->cpt > 1 && !(r->whole && r->tpcore == 1))
