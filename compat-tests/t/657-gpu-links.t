@@ -34,33 +34,33 @@ def gres():
 
 
 # What both releases do: the request, the core of its first task (or all of them), the devices.  "|":
-# jobs that are there before.
+# jobs that are there before.  "/": the better linked ones that ours gives, where stock before 26.11 does not.
 CASES = """
 c1 -n1 --gres=gpu:1                                     0       0
-c1 -n1 --gres=gpu:3                                     4       1-3
+c1 -n1 --gres=gpu:3                                     4       1-3/0,2-3
 c1 -n2 --gres=gpu:2                                     0-1     0-1
-c1 -n8 --gres=gpu:2                                     0-7     0,3
-c1 -n8 --gres=gpu:3                                     0-7     0-1,3
+c1 -n8 --gres=gpu:2                                     0-7     0,3/0,2
+c1 -n8 --gres=gpu:3                                     0-7     0-1,3/0-2
 c1 -n1 --gpus=2                                         0       0-1
 c1 -n8 --gpus=2                                         0-7     0,2
 c1 -n8 --gpus=3                                         0-7     0-2
-c1 --gpus=3                                             0       0-1,3
+c1 --gpus=3                                             0       0-1,3/0-2
 c1 -n2 --gpus-per-task=1                                0-1     0-1
 c1 -n2 -c2 --gpus-per-task=2                            0-1,4-5 0-3
-c1 -n2 --gres=gpu:2 --ntasks-per-socket=1               0,4     0,3
-c1 -n2 --sockets-per-node=2 --gpus-per-socket=1         0,4     0,3
+c1 -n2 --gres=gpu:2 --ntasks-per-socket=1               0,4     0,3/0,2
+c1 -n2 --sockets-per-node=2 --gpus-per-socket=1         0,4     0,3/0,2
 c1 -n1 --gres=gpu:2 | -n1 --gres=gpu:1                  4       2-3
-c1 -n1 --gres=gpu:3 --gres-flags=enforce-binding        0,4     0-1,3
+c1 -n1 --gres=gpu:3 --gres-flags=enforce-binding        0,4     0-1,3/0-2
 c1 -n1 --gpus=2 --gres-flags=enforce-binding | -n1 --gres=gpu:1 4 2-3
-c2 -n1 --gres=gpu:2                                     8       0,4
-c2 -n1 --gres=gpu:4                                     8       0-1,4-5
+c2 -n1 --gres=gpu:2                                     8       0,4/0,3
+c2 -n1 --gres=gpu:4                                     8       0-1,4-5/0-3
 c2 -n1 --gpus=2                                         8       0,3
 c2 -n1 --gpus=4                                         8       0,2-3,7
 c2 -n2 --gpus=6                                         0,8     0-3,6-7
-c2 -n4 --gpus-per-task=1                                0-1,8-9 0-1,4-5
-c2 -n1 --gres=gpu:2 --gres-flags=enforce-binding        0,8     0,4
+c2 -n4 --gpus-per-task=1                                0-1,8-9 0-1,4-5/0-3
+c2 -n1 --gres=gpu:2 --gres-flags=enforce-binding        0,8     0,4/0,3
 c2 -n1 --gpus=3 | -n1 --gres=gpu:1 | -n1 --gpus=1       10      4,6-7
-c2 -n1 --gres=gpu:2 | -n1 --gres=gpu:3                  9       1,7
+c2 -n1 --gres=gpu:2 | -n1 --gres=gpu:3                  9       1,7/2,5
 c3 -n1 --gpus=2                                         4       0-1
 """
 
@@ -83,7 +83,7 @@ def chosen():
         args, *before = args.split("|")
         held = [start(node, a)[0] for a in before]
         j, got = start(node, args)
-        same(got, (cores, gpus), " ".join(line.split()[:-2]))
+        same(got, (cores, gpus.split("/")[-1 if OURS else 0]), " ".join(line.split()[:-2]))
         run(["scancel", *held, j], c)
         wait_for(lambda: run("squeue -h", c).out == "", 30)
 

@@ -1175,6 +1175,8 @@ APART: tuple[Apart, ...] = (
           "stock keeps the job without a script", "state=resume|^boot "),
     Apart(ANY, "--gres=shard:5|--gres=mps:101", "JobState", "PENDING", "", "no GPU has so many parts: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"(?=.*-t (0:30|5 )).* --signal=B:USR1@(60|400)", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
+    Apart(ANY, "-G|--gpus|--gres|--tres-per|--ntasks-per-gpu", r"on \w+ GRES", r"\S+", r"\S+", "stock before 26.11 takes the GPUs with the fewest links first",
+          site="gres.conf=links"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",
           "where GPUs have cores stock takes one socket of a node for it, and waits"),
     Apart(ANY, r"(?=.*shard).*--exclusive", "JobState", "PENDING", "RUNNING", "stock wants all GPUs and all their parts, and waits for ever"),

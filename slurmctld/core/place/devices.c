@@ -2,11 +2,11 @@
  *
  * Which devices of a node a job gets, by number: those near its cores (Cores= of
  * gres.conf) before others, and among these by the links between them (Links=).  The
- * order is Slurm's, so that a job has the same devices under either controller.
+ * order is that of Slurm 26.11, so that a job has the same devices under either controller.
  *
  * Slurm has two ways.  Of devices for a whole job (--gpus=2) it takes all that could do
  * and gives back those with the fewest links to the best linked one.  Of devices for each
- * node, socket or task it takes one after the other, and looks at those with the fewest
+ * node, socket or task it takes one after the other, and looks at those with the most
  * links to what it has first. */
 #include "slurmctld/core/place/node_view.h"
 #include "wire/proto/node.h"
@@ -111,14 +111,14 @@ static void links_count(struct choice *x, uint32_t taken)
 			x->order[i].links += links_between(x, taken, x->order[i].device);
 }
 
-/* Fewest links first; equal ones stay as they are. */
+/* Most links first; equal ones stay as they are. */
 static void links_sort(struct choice *x)
 {
 	for (uint32_t i = 1; i < x->count; i++) {
 		struct linked one = x->order[i];
 		uint32_t at = i;
 
-		for (; at && x->order[at - 1].links > one.links; at--)
+		for (; at && x->order[at - 1].links < one.links; at--)
 			x->order[at] = x->order[at - 1];
 		x->order[at] = one;
 	}
@@ -133,13 +133,13 @@ static bool type_left(const struct choice *x, uint32_t device)
 }
 
 /* Up to want devices of a set.  Every one that is taken changes the order, and the next is
- * looked for from the second place on: that too is Slurm's. */
+ * looked for from its beginning. */
 static uint64_t take(struct choice *x, uint64_t from, uint64_t want)
 {
 	uint64_t got = 0;
 
-	for (uint32_t i = 0; i < x->count && got < want; i++) {
-		uint32_t d = x->order[i].device;
+	for (uint32_t i = 0; i < x->count && got < want; ) {
+		uint32_t d = x->order[i++].device;
 		uint64_t bit = UINT64_C(1) << d;
 
 		if (!(from & x->open & bit) || !type_left(x, d))
@@ -416,8 +416,7 @@ static void order_by_load(struct choice *x)
 		const struct gres_place *p = x->place[i];
 
 		if (p && p->parts)
-			x->order[i].links = -(int64_t)(parts_left(x, i) * x->n->gres[p->type].total /
-						       p->parts);
+			x->order[i].links = (int64_t)(parts_left(x, i) * x->n->gres[p->type].total / p->parts);
 	}
 	links_sort(x);
 }
