@@ -3,6 +3,7 @@
  * MaxMemPerNode and MaxMemPerCPU: whether a request keeps to them, and what
  * becomes of one that wants more per CPU.  It gets more CPUs instead. */
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/place/task_cpus.h"
 #include "wire/proto/job.h"
 
 struct ask {
@@ -183,16 +184,8 @@ bool mem_limit_job(const struct core *c, const struct part *p, const struct job 
 /* "cpu=2" of TresPerTask. */
 static void tell_cpus(struct job *j, uint32_t cpt)
 {
-	const char *old = job_str(j, JS_TRES_PER_TASK), *at = old ? strstr(old, "cpu=") : NULL;
-	char text[1200];
-
-	if (old && !at)
-		at = strstr(old, "cpu:");       /* as 23.11 spells it */
-	if (!at || !(j->bitflags & JOB_CPUS_SET))
-		return;
-	snprintf(text, sizeof(text), "%.*s%u%s", (int)(at + 4 - old), old, cpt,
-		 at + 4 + strspn(at + 4, "0123456789"));
-	job_str_set(j, JS_TRES_PER_TASK, text);
+	if (j->bitflags & JOB_CPUS_SET)
+		task_cpus_tell(j, cpt);
 }
 
 /* What the limit of that partition makes of the job.  False: it stays as it is. */

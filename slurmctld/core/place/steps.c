@@ -7,6 +7,7 @@
 #include "conf/names.h"
 #include "slurmctld/core/place/step_i.h"
 #include "slurmctld/core/place/steps.h"
+#include "slurmctld/core/place/task_cpus.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "wire/proto/step.h"
 
@@ -20,12 +21,12 @@ static uint32_t nodes_or_all(uint32_t v, uint32_t all)
  * fits the job's nodes. */
 static uint32_t cpus_per_task(const struct step_req *q)
 {
-	const char *t = q->msg->tres_per_task ? strstr(q->msg->tres_per_task, "cpu") : NULL;
+	const char *t = task_cpus_find(q->msg->tres_per_task);
 	uint32_t cpt;
 	int64_t left;
 
-	if (t && (t[3] == ':' || t[3] == '='))
-		return (uint32_t)strtoul(t + 4, NULL, 10);
+	if (t)
+		return (uint32_t)strtoul(t, NULL, 10);
 	if (q->tasks == NO_VAL || q->msg->cpus_per_tres || !q->cpus || q->cpus % q->tasks)
 		return 0;
 	cpt = q->cpus / q->tasks;

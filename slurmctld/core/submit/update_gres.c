@@ -4,6 +4,7 @@
  * made after it. */
 #include <stdlib.h>
 
+#include "slurmctld/core/place/task_cpus.h"
 #include "slurmctld/core/state/job_texts.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/resv.h"
@@ -214,7 +215,7 @@ enum err update_gres(struct core *c, struct job *j, const struct change *k)
 		job_str_set(j, JS_TRES_PER_JOB, sum);
 	free(sum);
 	if (d->cpus_per_task != NO_VAL16 || (d->tres_per_task && j->bitflags & JOB_CPUS_SET))   /* srun ends if the two differ */
-		update_cpus_in_text(j);
+		task_cpus_tell(j, j->cpus_per_task);
 	return E_OK;
 }
 

@@ -45,8 +45,6 @@ enum err update_fits_part(struct core *c, struct job *j);
 void update_note_tres(struct core *c, struct job *j, const struct job_desc_msg *d);
 /* As many nodes as tasks is the most that a job gets which named no number of them. */
 uint32_t update_most_nodes(const struct job *j);
-/* "cpu=4" in what each task has says the same as the number of its CPUs. */
-void update_cpus_in_text(struct job *j);
 
 /* ---- update_gres.c ----------------------------------------------------- */
 

@@ -4,6 +4,7 @@
  * can be given back. */
 #include <stdlib.h>
 
+#include "slurmctld/core/place/task_cpus.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/submit/update_i.h"
 #include "wire/proto/job.h"
@@ -124,19 +125,6 @@ static bool tasks_are_enough(const struct job *j, const struct job_desc_msg *d)
 	return d->num_tasks && (d->min_nodes != NO_VAL || d->num_tasks >= j->min_nodes);
 }
 
-void update_cpus_in_text(struct job *j)
-{
-	const char *text = job_str(j, JS_TRES_PER_TASK), *at = text ? strstr(text, "cpu") : NULL;
-	char *now;
-
-	if (!at || (at != text && at[-1] != ',') || (at[3] != '=' && at[3] != ':'))
-		return;
-	now = mem_printf("%.*s%u%s", (int)(at + 4 - text), text, j->cpus_per_task,
-			 at + 4 + strspn(at + 4, "0123456789"));
-	job_str_set(j, JS_TRES_PER_TASK, now);
-	free(now);
-}
-
 static bool gives_nodes_back(const struct job *j, const struct change *k)
 {
 	return update_holds_nodes(j) && k->d->min_nodes != NO_VAL;
@@ -221,7 +209,7 @@ enum err update_size(struct core *c, struct job *j, const struct change *k)
 #define SET16(to, from) if (d->from != NO_VAL16) to = d->from;
 	SET16(j->cpus_per_task, cpus_per_task)
 	if (d->cpus_per_task != NO_VAL16)
-		update_cpus_in_text(j);
+		task_cpus_tell(j, j->cpus_per_task);
 	if (d->pn_min_cpus)             /* none is no news */
 		SET16(j->pn_min_cpus, pn_min_cpus)
 	SET16(job_rare(j)->ntasks_per_node, ntasks_per_node)
