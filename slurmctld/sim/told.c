@@ -54,9 +54,21 @@ static bool is_told_again(struct vcluster *v, uint64_t index, uint32_t job_id, u
 	return true;
 }
 
+/* After a restart it is not known under which record a step of a shrunk job began: its end is told under two. */
+static bool is_told_under_both(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t step_id)
+{
+	struct vwish *w = wish_at(v, job_id);
+	bool second = w->resized && (v->restarts || v->crashes) && w->step_ended_as && w->step_ended_as != index && w->step_ended == step_id;
+
+	w->step_ended_as = second ? 0 : index;
+	w->step_ended = step_id;
+	return second;
+}
+
 static void ends(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t step_id)
 {
 	uint32_t before = v->opens;
+	bool second = step_id != NO_VAL && is_told_under_both(v, index, job_id, step_id);
 
 	/* A step of a job that has changed its size ends under whichever of its records has it. */
 	for (uint32_t i = v->opens; i--;)
@@ -67,7 +79,8 @@ static void ends(struct vcluster *v, uint64_t index, uint32_t job_id, uint32_t s
 		wish_at(v, job_id)->ended_before = wish_at(v, job_id)->ended_as;
 		wish_at(v, job_id)->ended_as = index;
 	}
-	if (v->opens == before && (step_id == NO_VAL || !(v->reconfigs || is_told_again(v, index, job_id, step_id))))  /* told_forget_steps() */
+	if (v->opens == before && !second &&
+	    (step_id == NO_VAL || !(v->reconfigs || is_told_again(v, index, job_id, step_id))))  /* told_forget_steps() */
 		vcluster_fault(v, "job %u, step %d ends in the accounts, where it is not open", job_id, (int)step_id);
 }
 

@@ -56,6 +56,8 @@ struct vmail {
 struct vwish {
 	uint8_t acked;          /* 1 acknowledged, 2 seen finished */
 	uint64_t ended_as;      /* the number under which the accounts have its last end */
+	uint64_t step_ended_as;         /* the record under which step_ended, its last, has ended; 0: none */
+	uint32_t step_ended;
 	uint64_t ended_before;          /* the record that ended before ended_as */
 	bool resized;           /* they have several records of one life */
 	bool script;            /* is in the store */
