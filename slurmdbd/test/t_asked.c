@@ -10,19 +10,14 @@
 #include "slurmdbd/rpc/jobs_cond.h"
 #include "slurmdbd/rpc/rpc.h"
 #include "slurmdbd/net/session.h"
-#include "wire/base/log.h"
+#include "slurmdbd/test/books.h"
 #include "wire/base/strbuf.h"
-#include "wire/base/tap.h"
 #include "wire/proto/dbd.h"
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
 #include "wire/proto/misc.h"
 #include "wire/states.h"
-
-static struct settings set;
-static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
-			      .changed = PTHREAD_COND_INITIALIZER, .end_fd = -1 };
 
 static const char content[] =
 	"PRAGMA synchronous=OFF;"
@@ -403,19 +398,8 @@ static void unused_once(void)
 	ok(unused_at(start + 200 * hour) == 98 * hour, "and does not grow by jobs that were purged");
 }
 
-int main(void)
+static void tests(void)
 {
-	char dir[] = "/tmp/t_askedXXXXXX";
-	struct err_text why = { "" };
-
-	log_init("t_asked");
-	log_set_levels(LVL_ERROR, LVL_QUIET);
-	if (!mkdtemp(dir))
-		return 1;
-	settings_init(&set);
-	set.database = arena_printf(&set.mem, "%s/db", dir);
-	svc.write_db = db_open(set.database, true, &why);
-	ok(svc.write_db && !db_exec(svc.write_db, content), "a database with jobs %s", why.text);
 	long_lists();
 	lives();
 	private_jobs();
@@ -424,11 +408,9 @@ int main(void)
 	late_and_twice();
 	told_again();
 	unused_once();
-	while (svc.readers)
-		db_close(svc.reader[--svc.readers]);
-	db_close(svc.write_db);
-	unlink(set.database);
-	settings_fini(&set);
-	rmdir(dir);
-	return tap_done();
+}
+
+int main(void)
+{
+	return books_test("t_asked", content, tests);
 }

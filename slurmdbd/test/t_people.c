@@ -7,18 +7,13 @@
 
 #include "slurmdbd/rpc/limits.h"
 #include "slurmdbd/net/session.h"
-#include "wire/base/log.h"
+#include "slurmdbd/test/books.h"
 #include "wire/base/strbuf.h"
-#include "wire/base/tap.h"
 #include "wire/proto/assoc.h"
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
 #include "wire/proto/dbd_rec.h"
 #include "wire/proto/misc.h"
-
-static struct settings set;
-static struct service svc = { .set = &set, .lock = PTHREAD_MUTEX_INITIALIZER,
-			      .changed = PTHREAD_COND_INITIALIZER, .end_fd = -1 };
 
 /* phys with astro and its own stars; all users of bio coordinate it */
 static const char content[] =
@@ -288,30 +283,17 @@ static void grow(void)
 	   accounts_few, accounts_many);
 }
 
-int main(void)
+static void tests(void)
 {
-	char dir[] = "/tmp/t_peopleXXXXXX";
-	struct err_text why = { "" };
-
-	log_init("t_people");
-	log_set_levels(LVL_ERROR, LVL_QUIET);
-	if (!mkdtemp(dir))
-		return 1;
-	settings_init(&set);
-	set.database = arena_printf(&set.mem, "%s/db", dir);
-	svc.write_db = db_open(set.database, true, &why);
-	ok(svc.write_db && !db_exec(svc.write_db, content), "a database with people %s", why.text);
 	users(WIRE_VERSION_OLDEST);
 	users(WIRE_VERSION_NEWEST);
 	accounts(WIRE_VERSION_OLDEST);
 	accounts(WIRE_VERSION_NEWEST);
 	coordinator();
 	grow();
-	while (svc.readers)
-		db_close(svc.reader[--svc.readers]);
-	db_close(svc.write_db);
-	unlink(set.database);
-	settings_fini(&set);
-	rmdir(dir);
-	return tap_done();
+}
+
+int main(void)
+{
+	return books_test("t_people", content, tests);
 }
