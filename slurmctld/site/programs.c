@@ -98,7 +98,7 @@ struct who {
 	uint32_t count;
 };
 
-/* The next slurmctld runs it again, and must not find it still at work. */
+/* A prolog or epilog ends with slurmctld: the next slurmctld runs it again, and must not find it still at work. */
 static bool ends_with_us(const struct program *k)
 {
 	return k->kind == RUN_PROLOG || k->kind == RUN_EPILOG;

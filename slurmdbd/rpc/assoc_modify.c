@@ -174,7 +174,7 @@ struct heir {
 	struct slurmdb_assoc_rec rec;
 };
 
-/* Those right below account a that have no value of their own, in front of `rest`. */
+/* The associations right below account a that inherit what m changes, as a list that goes on with `rest`. */
 static struct heir *heirs_of(struct request *r, const struct slurmdb_assoc_rec *a,
 			     const struct slurmdb_assoc_rec *m, bool moved, struct heir *rest)
 {

@@ -256,7 +256,7 @@ static enum err node_down(struct request *r, int64_t cl, const struct dbd_node_s
 	e = node_event_end(r, cl, m);
 	if (e)
 		return e;
-	/* Of several events in one second the last one stays. */
+	/* A node has one event for each second: a later event replaces an earlier one of that second. */
 	query_begin(
 	    &q, r->db,
 	    "INSERT INTO event (cl, node_name, period_start, state, tres_str, reason_uid,"

@@ -137,8 +137,8 @@ static struct user_of *slot_add(struct sums *t, uint32_t id)
 	return u;
 }
 
-/* Its parent, as a rule.  Since 25.05 sreport expects what a user has used in a partition also in his association
- * without one; earlier releases add the two up. */
+/* The association to which the usage of association `id` is added: as a rule its parent.  sreport since 25.05 expects a
+ * user's usage in a partition also in the user's association without a partition; earlier releases add the two up. */
 static uint32_t counted_by(const struct sums *t, uint32_t id)
 {
 	struct query q;

@@ -319,7 +319,7 @@ struct fellows_use {
 void assoc_fellows_set(struct core *c, const struct fellows *f);
 /* What they add to a group's jobs, and to its use of one resource. */
 struct fellows_use fellows_in(const struct core *c, const struct used *u, uint32_t tres);
-/* How many of them a group counts as submitted: the QOS of each partition that they name does. */
+/* How many fellows a group counts as submitted.  A fellow counts in the QOS of each partition that it names. */
 uint32_t fellows_submitted(const struct core *c, const struct used *u);
 
 /* ---- relative.c -------------------------------------------------------- */

@@ -571,7 +571,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	if (finished) {
 		record_back(c, j);
 		job_past(j, NULL);
-		if (j->bitflags & CRON_JOB)     /* MaxBatchRequeue is for each time of its entry */
+		if (j->bitflags & CRON_JOB)     /* MaxBatchRequeue counts anew for each run of a scrontab entry */
 			j->batch = 1;
 	}
 	if (!j->alloc)

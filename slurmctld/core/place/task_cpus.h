@@ -8,9 +8,9 @@
 
 struct job;
 
-/* Where its number begins in the text; NULL: there is none. */
+/* Where the number of CPUs begins in a TresPerTask; NULL: it names no CPUs. */
 const char *task_cpus_find(const char *text);
-/* Puts another number there, if the job's text has one. */
+/* Replaces the number of CPUs in the job's TresPerTask, if that has one. */
 void task_cpus_tell(struct job *j, uint32_t cpus);
 
 #endif

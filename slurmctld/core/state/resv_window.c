@@ -79,7 +79,7 @@ bool resv_goes_over(const struct resv *own, const struct resv *r, uint32_t node)
 	return goes_over_all(own, r) || (own && overlaps_in_part(own, r) && bitset_test(own->nodes, node));
 }
 
-/* What r has, and own has not. */
+/* Blocks the nodes and cores that reservation r holds and the job's own reservation does not. */
 static void block_beyond(const struct core *c, struct resv_blocked *s, const struct resv *r, const struct resv *own)
 {
 	bitset_foreach(i, r->nodes) {
