@@ -654,12 +654,19 @@ static bool note_modes(struct core *c, struct node *n, const registration *m)
 	return as_ordered || !(n->state & NODE_POWER_AWAY) || !n->run_jobs;
 }
 
+/* Has the node booted since its last answer?  A time of boot may be two seconds off, unless it has just moved by more. */
+static bool booted_since_answer(const struct node *n, int64_t former_boot)
+{
+	return n->boot_time > n->last_response + (former_boot && former_boot != n->boot_time ? 0 : 2);
+}
+
 void rpc_node_register(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const registration *m = ev->body;
 	struct node *n = node_find(c, m->node_name);
 	const struct gres_conf_info *told;
 	char why[512];
+	int64_t former_boot;
 	bool anew, known, rebooted, away, drained, ordered, in_mode;
 
 	if (!ev->caller.root_or_slurm) {
@@ -687,6 +694,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 	/* The time of a boot moves when our clock is set.  Under one and the same daemon there was none. */
 	anew = !m->slurmd_start_time || n->slurmd_start_time != m->slurmd_start_time;
 	known = n->slurmd_start_time || n->boot_time || n->run_jobs;
+	former_boot = n->boot_time;
 	note_facts(c, n, ev, m);
 	node_set_leaving(c, n, m->flags & SLURMD_REG_FLAG_LEAVING);
 	told = devices_told(c, n, m);
@@ -700,7 +708,7 @@ void rpc_node_register(struct core *c, const struct core_event *ev, struct effec
 		return;
 	if (n->state & NODE_STATE_REBOOT_ISSUED && !node_boots_for_job(n))      /* in time, whatever is wrong with it */
 		n->reboot_time = 0;
-	rebooted = known && anew && n->boot_time > n->last_response + 2 &&
+	rebooted = known && anew && booted_since_answer(n, former_boot) &&
 		   (n->state & NODE_STATE_BASE) != NODE_STATE_UNKNOWN &&
 		   !(n->state & NODE_STATE_POWERING_UP);
 	away = n->state & NODE_POWER_AWAY;

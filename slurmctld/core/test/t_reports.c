@@ -37,6 +37,21 @@ static void crashed(void)
 	world_end(&W);
 }
 
+/* A virtual machine is back within seconds, and the node may have answered just before. */
+static void boots_at_once(void)
+{
+	begin("");
+	W.slurmd_start_time = W.now;
+	register_all(&W);
+	tick(&W, 1);
+	W.slurmd_start_time = W.now;
+	register_node(&W, "c1", 0, NULL, 0);
+	ok(base(&W, "c1") == NODE_STATE_DOWN, "a node that boots a second after its last answer has rebooted");
+	register_node(&W, "c2", 5001, NULL, 0);
+	ok(base(&W, "c2") == NODE_STATE_IDLE, "one whose daemon starts then has not");
+	world_end(&W);
+}
+
 static void clock_is_set(void)
 {
 	uint32_t id;
@@ -268,6 +283,7 @@ static void primary_group(void)
 int main(void)
 {
 	crashed();
+	boots_at_once();
 	clock_is_set();
 	of_the_last_run();
 	script_rebooted();
