@@ -93,8 +93,10 @@ def others_live(site):
 
 
 def components(site):
+    """Without PMIx: with it an old srun may hang when components end together (docs/limits.md)."""
     dies = site_program("dies", "sleep 1; kill -KILL $PPID", site.c)
-    for line in (f"srun -p normal sleep 300 : -p normal {dies}", f"salloc -p normal -N2 srun -N1 -n1 sleep 300 : -N1 -n1 {dies}"):
+    for line in (f"srun --mpi=none -p normal sleep 300 : -p normal {dies}",
+                 f"salloc -p normal -N2 srun --mpi=none -N1 -n1 sleep 300 : -N1 -n1 {dies}"):
         same(run(line, c=site.c, timeout=60).rc, 137, f"{line.split()[0]}: the other component of a step ends, too")
 
 
