@@ -59,6 +59,7 @@ class Apart(NamedTuple):
     site: str = ""          # what slurm.conf has, beside the job's own line
     lately: str = ""        # one of the last five lines: ours lets two seconds pass after some
     more: str = ""          # "stock" or "ours": both values are numbers, and that side has the larger one
+    earlier: str = ""       # any line of the round
 
 
 class Better(NamedTuple):
@@ -99,6 +100,8 @@ LIMIT = r"(QOS|Assoc|Max)\w+"
 MAX_TIMES = "00:30:00|02:00:00|1-00:00:00|UNLIMITED"
 BOOKLESS = "^conf AccountingStorageType=$"
 ONE_THREAD = r"(--threads-per-core=1|--hint=(nomultithread|\w+_bound))"
+TYPED_UNRESERVED = r"(?!.*--reservation).*[av]100"
+UNTYPED_RESERVED = r"create reservation.* tres(pernode)?=\S*gres/gpu=\d"
 TABLE: tuple[Known, ...] = (
     Known(ANY, r"srun .*(-c1|--exact)", r"^sacct \S+ \S+\.\d+$", r".*\|cpus\.sh\|.*\|cpu=16,.*", r".*\|cpu=8,.*",
           "a step has a task for each core of the node, and its job fewer cores: stock counts more CPUs than the job has"),
@@ -259,6 +262,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "StartTime=now", r"^sacct ", r"\S+\|\S+\|CANCELLED[^|]*\|.*", "", "StartTime makes a held job eligible on stock, and sacct lists it"),
     Known(ANY, "StartTime=now|requeue|state=down", r"^job \S+ Ages$", "no", "", "it waits for its time and for something else: ours tells the time"),
     Known(ANY, "create reservationname=", "^command err$", ".*nodes are busy", ".*Duplicate reservation name", "it is refused for two reasons: either is told"),
+    Known(ANY, "create reservationname=", "^command out$", "If no partition is requested.*", "", "the same: scontrol adds this hint to one of them"),
+    Known(ANY, r"create reservationname=.*gres/gpu.* flags=\S*overlap", r"^reservation \S+ CoreIDs$", r"[\d, -]+", r"[\d, -]+",
+          "beside GPUs stock reserves the cores of an OVERLAP reservation once more, ours takes free ones first"),
     Known(ANY, "gres=(gpu:0)?$", r"^(partition \S+ TRES|node \S+ CfgTRES)$", r".*gres/gpu=.*", ANY,
           "stock goes on counting GPUs that a node offers no more"),
     Known(ANY, "^restart slurmctld moved", r"^sacct \S+ [^.]+$", r".*\|REQUEUED\|.*", r".*\|FAILED\|.*",
@@ -276,6 +282,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "Resume.sh", r"^job \S+ BatchHost$", "", r"\w+", "ours tells where the script will run before the nodes are up"),
     Known(ANY, "Resume.sh", r"^job \S+ AllocTRES$", r"cpu=\S+", r"\(null\)", "stock goes on showing what a job had that its nodes failed", "PENDING"),
     Known(ANY, "scontrol reboot", r"^node \S+ Reason$", "", r"reboot requested .*", "stock forgets that reason when a job starts there"),
+    Known(ANY, "scontrol reboot", r"^node \S+ Reason$", r"reboot issued.*", r"reboot requested : reboot issued.*", "the same, when that job has ended"),
     Known(ANY, "Resume.sh", r"^node \S+ Reason$", "", r"(x|Node unexpectedly rebooted|POWER_DOWN_ASAP) .*",
           "stock forgets the reason of a node that is powered down when it starts anew or the node boots, and gives none for an order"),
     Known(ANY, "Resume.sh", r"^job \S+ Reason$", r"ReqNodeNotAvail,_\S+|Priority", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
@@ -1115,6 +1122,8 @@ BETTER: tuple[Better, ...] = (
            "stock wants room for whole planes on each node"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d)(?=.* -c\d).* -w", "Requested nodes are busy|Cancelled pending job step", r"\1",
            "without -n stock counts a step's tasks by the nodes that it has not named, finds too few of these, and waits for ever"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*-p \w+,).*--time-min", "Invalid time-min specification", r"\1",
+           "stock's first partition is closed to the job, and it overlooks the MaxTime of those behind that", "ReqResv=YES"),
     Better(ANY, rf"create reservationname=(\w+) .*{FLOATS}", "overlaps with another", r"root# scontrol delete reservationname=\1",
            "a floating reservation never begins: stock allows it over others, too, unless these repeat"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun .*--gpus-per-task=1 --exact", "Unspecified error", r"\1", "the job has these GPUs and their CPUs: stock refuses without a reason"),
@@ -1177,6 +1186,11 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*-t (0:30|5 )).* --signal=B:USR1@(60|400)", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
     Apart(ANY, "-G|--gpus|--gres|--tres-per|--ntasks-per-gpu", r"on \w+ GRES", r"\S+", r"\S+", "stock before 26.11 takes the GPUs with the fewest links first",
           site="gres.conf=links"),
+    Apart(ANY, TYPED_UNRESERVED, r"NodeList|on \w+ GRES", r"g\S+", r"g\S+", "stock gives a job that names a type the GPUs of a reservation that names none",
+          earlier=UNTYPED_RESERVED),
+    Apart(ANY, TYPED_UNRESERVED, "JobState", "RUNNING", "PENDING", "the same", earlier=UNTYPED_RESERVED),
+    Apart(ANY, ANY, "JobState", "PENDING", "CONFIGURING", "a node that is forced up while it powers down takes jobs on stock only when it has booted",
+          earlier="power up force"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",
           "where GPUs have cores stock takes one socket of a node for it, and waits"),
     Apart(ANY, r"(?=.*shard).*--exclusive", "JobState", "PENDING", "RUNNING", "stock wants all GPUs and all their parts, and waits for ever"),
@@ -1385,8 +1399,9 @@ SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEAD
 
 
 def scans(found: Differences) -> bool:
-    """May stock be behind by no more than its next scan, or its next ping?"""
-    return any((stock, ours) in SCANNED or stock != ours == stock + "+NOT_RESPONDING" for stock, ours in found.values())
+    """May stock be behind by no more than its next scan, which also replaces the nodes of reservations, or its next ping?"""
+    return any((stock, ours) in SCANNED or stock != ours == stock + "+NOT_RESPONDING" or name.startswith("reservation ") and field == "Nodes"
+               for (name, field), (stock, ours) in found.items())
 
 
 def still_spared(found: Differences) -> bool:
@@ -2030,7 +2045,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     cleaning = any(field == "State" and "COMPLETING" in state for (_, field), state in seen.items())
     return any(re.search(row.releases, release) and re.fullmatch(row.field, key[1]) and limit >= row.limit and cleaning >= row.cleaning and
                (not row.updated or any(re.search(rf"jobid=\{{{job}\D.*{row.updated}", line) for line in typed)) and
-               any(re.search(row.lately, line) for line in typed[-5:]) and
+               any(re.search(row.lately, line) for line in typed[-5:]) and any(re.search(row.earlier, line) for line in typed) and
                site_has(lines, row.site) and
                re.match(row.waits, found.get((key[0], "Reason"), ("", ""))[1]) and
                (not row.waited or re.fullmatch(row.waited, before.get((key[0], "Reason"), ""))) and re.fullmatch(row.stock, stock) and
