@@ -246,7 +246,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"Priority=0|u?hold |-H ", r"^job \S+ EligibleTime$", TIME, "Unknown", "no held job is eligible on ours; on stock some are",
           "PENDING|CANCELLED"),
     Known(ANY, ANY, r"^job \S+ SchedNodeList$", r"\S+", "", "stock goes on showing its plan for a job that has left the queue"),
-    Known(ANY, "--reservation|magnetic|ReservationName=", r"^sacct \S+ \S+ Reservation$", r"\w*", r"\w+",
+    Known(ANY, r"--reservation|magnetic|ReservationName=|jobid=\S+ reservation=", r"^sacct \S+ \S+ Reservation$", r"\w*", r"\w+",
           "stock names none that has not begun (FLEX), and after a start without state an earlier one of that number"),
     Known(ANY, "Features=", r"^sacct \S+ \S+ Constraints$", r"\S*", r"\S*", "stock tells the accounts of that update when the job starts"),
     Known(ANY, "CPUsPerTask=", r"^job \S+ TresPerTask$", r"cpu=\d+", r"cpu=\d+", "stock leaves the old number there when the partition refuses the job",
@@ -424,6 +424,8 @@ TABLE: tuple[Known, ...] = (
           "no node has that much memory: stock hopes for one"),
     Known(ANY, r"-p learn.*--mem(-per-cpu)?=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemory(TRES|Node|CPU))$", r"\S*", r"\S*",
           "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING|CANCELLED UNPLACED"),
+    Known(ANY, ANEW, r"^job \S+_\d+ (Priority|Nice)$", r"\d+", r"\d+",
+          "tasks of an array that have to make room: after a start stock has them in another order", site="scontrol top "),
     Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ (Priority|Nice)$", r"\d+", r"\d+", "stock reckons priorities again in its next period, so not of a job that has started by then"),
     Known(ANY, r"(?i)priorityjobfactor=", "^queue order$", ".+", ".+", "the same"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ Priority$", "4294967294", r"\d+", "stock ends such a job before it has a priority", "CANCELLED"),
@@ -1560,6 +1562,13 @@ def other_victims(before: Seen, stock: Seen, ours: Seen, typed: list[str]) -> bo
          any((k[1], state) == ("JobState", "RUNNING") and k[0] not in running for k, state in stock.items()))
 
 
+def blames_working_nodes(stock: Seen, job: str) -> bool:
+    """Stock calls nodes unavailable that are in service: its pass has set them aside for a job that stands before this one."""
+    blamed = re.fullmatch(r"ReqNodeNotAvail,_UnavailableNodes:(\S+)", stock.get((job, "Reason"), ""))
+    return bool(blamed) and all(re.fullmatch(r"(IDLE|MIXED|ALLOCATED)(\+PLANNED)?", stock.get((f"node {node}", "State"), ""))
+                                for node in node_names(blamed[1]))
+
+
 def overtakes(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """A job runs on one side, and on the other waits only for its turn.
 
@@ -1571,7 +1580,8 @@ def overtakes(typed: list[str], stock: Seen, ours: Seen, found: Differences, key
     whole = key[0].split("_")[0]
     if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
         untold = "|None" * ("," in stock.get((key[0], "Partition"), ""))      # of several partitions stock takes its reason back
-        return any(re.fullmatch(f"Priority|{KEPT}{untold}", stock.get((name, "Reason"), "")) for name in (key[0], whole)) and \
+        return any(re.fullmatch(f"Priority|{KEPT}{untold}", stock.get((name, "Reason"), "")) or blames_working_nodes(stock, name)
+                   for name in (key[0], whole)) and \
             ours.get((key[0], SCHEDULER)) == "Backfill" and delays_nobody(stock, ours, whole)
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
@@ -2120,6 +2130,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
                 return idle.reason
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
+    if key[1] == "Reason" and values[1] == "Priority" and blames_working_nodes(seen, key[0]):
+        return "stock calls the nodes unavailable that it has set aside for a job before this one"
     if key == ("queue", "order") and same_but_for(values, [line for line in typed if re.search(r"--reservation=\w+,", line)]):
         return "a job for several reservations: ours shows its priority in the best of their partitions, stock in the first"
     if key[1] in ("Licenses", "env SLURM_JOB_LICENSES") and licenses(values[0]) == licenses(values[1]) and \
