@@ -71,6 +71,7 @@ class Better(NamedTuple):
     back: str
     reason: str
     job: str = ""           # a pattern for slurm.conf and the submission of the job that `back` names, joined by blanks
+    earlier: str = ""       # any line of the round
 
 
 ANY = r".*"
@@ -424,8 +425,6 @@ TABLE: tuple[Known, ...] = (
           "no node has that much memory: stock hopes for one"),
     Known(ANY, r"-p learn.*--mem(-per-cpu)?=", r"^job \S+ (CpusPerTres|MemPerTres|MinMemory(TRES|Node|CPU))$", r"\S*", r"\S*",
           "stock shows the memory that comes with GPUs by default, though the job has its own", "PENDING|CANCELLED UNPLACED"),
-    Known(ANY, ANEW, r"^job \S+_\d+ (Priority|Nice)$", r"\d+", r"\d+",
-          "tasks of an array that have to make room: after a start stock has them in another order", site="scontrol top "),
     Known(ANY, r"(?i)priorityjobfactor=", r"^job \S+ (Priority|Nice)$", r"\d+", r"\d+", "stock reckons priorities again in its next period, so not of a job that has started by then"),
     Known(ANY, r"(?i)priorityjobfactor=", "^queue order$", ".+", ".+", "the same"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ Priority$", "4294967294", r"\d+", "stock ends such a job before it has a priority", "CANCELLED"),
@@ -809,6 +808,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "^conf .*DefCpuPerGPU=", r"^job \S+ CpusPerTres$", "", r"gpu:\d", "stock shows the default when it has looked for nodes for the job", "PENDING"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*(Job violates accounting/QOS policy|Required node not available|Requested reservation is in use).*",
           ".*Requested node configuration is not available", "both refuse: ours names the obstacle that will not go away"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*Immediate execution impossible, insufficient priority", ".*Requested reservation is in use",
+          "it cannot start at once for two reasons: either is told"),
+    Known(ANY, r"sbatch (?!.*job\.sh)(?=.*-p \w+,).*--tmp=", "^command err$", ".*Temporary disk specification.*partition configuration not available now",
+          ".*partition configuration not available now", "stock adds what is wrong in another of the job's partitions"),
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*(Requested nodes are busy|Required node not available.*|Requested reservation is in use)",
           ".*(Requested partition configuration not available now|Partition in DOWN state)",
           "both refuse: ours names the partition's time limit or state, stock what it finds on the nodes"),
@@ -1080,6 +1083,10 @@ BETTER: tuple[Better, ...] = (
     Better("24.11|26.05", r"create reservationname=(\w+) (?!.*partitionname=).*(corecnt|tres)=", "Requested nodes are busy",
            r"root# scontrol delete reservationname=\1",
            "stock wants all memory of a node for some of its cores, unless a partition with DefMemPerCPU is named"),
+    Better("24.11|26.05", r"create reservationname=(\w+) .*nodecnt=", "Requested nodes are busy", r"root# scontrol delete reservationname=\1",
+           "stock reserves no whole nodes of a partition that has MaxCPUsPerNode", earlier=r"(?i)partitionname=main maxcpuspernode=\d"),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*-n\d\d", "Requested nodes are busy", r"\1",
+           "under FORCE stock finds no row that has room on all nodes; ours counts the jobs of each core", earlier="oversubscribe=force"),
     Better("24.11|26.05", r"create reservationname=(\w+) .*tres(pernode)?=gres/gpu=\d ", "Requested nodes are busy", r"root# scontrol delete reservationname=\1",
            "stock reserves no free GPU of a node that has a job; ours does when idle nodes have too few"),
     Better("22.05|24.11", r"sbatch -J (\w+) .*-L '[^']*\|", "Invalid license specification", r"root# scancel -n \1",
@@ -1967,6 +1974,7 @@ def taken_back(release: str, typed: list[str], stock: str) -> str:
     for row in BETTER:
         match = re.search(row.typed, typed[-1])
         if match and re.search(row.releases, release) and re.search(row.stock, stock) and \
+                any(re.search(row.earlier, line) for line in typed) and \
                 re.search(row.job, " ".join(line for line in typed if line.startswith("conf ") or f" -J {match.expand(row.back)} " in line)):
             return match.expand(row.back)
     return ""
@@ -2083,6 +2091,13 @@ def topped_together(typed: list[str], seen: Seen) -> bool:
     return any(records.count(job) > 1 for job in named)
 
 
+def topped_over_tasks(typed: list[str], key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """Do only tasks of one array differ in their order, after a start and `scontrol top`?"""
+    among_tasks = key[1] in ("Nice", "Priority") and "_" in key[0] or \
+        key == ("queue", "order") and len({re.sub(r"_\d+", "", order) for order in values}) == 1
+    return among_tasks and any("scontrol top " in line for line in typed) and any(re.search(ANEW, line) for line in typed)
+
+
 def topped_otherwise(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
     """Tasks of an array have each other's nodes after `scontrol top` has named the array.  Stock lifts only the record that
     has the array's id, which is the last task; ours lifts all tasks in their order."""
@@ -2130,6 +2145,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
                 return idle.reason
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
+    if topped_over_tasks(typed, key, values):
+        return "tasks of an array that have to make room at the top: after a start stock has them in another order"
     if key[1] == "Reason" and values[1] == "Priority" and blames_working_nodes(seen, key[0]):
         return "stock calls the nodes unavailable that it has set aside for a job before this one"
     if key == ("queue", "order") and same_but_for(values, [line for line in typed if re.search(r"--reservation=\w+,", line)]):
