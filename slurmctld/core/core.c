@@ -225,9 +225,7 @@ static void job_fail_for_edit(struct core *c, struct job *j, struct effects *out
 	effect_log(out, 2, "JobId=%u lost its nodes: configuration changed", j->id);
 	job_run(j)->exit_code = 1;
 	if (j->batch && het_may_requeue(c, j)) {
-		job_run(j)->state_back = JOB_NODE_FAIL;
-		het_requeue(c, j, 0, job_requeue_delay(c), out);
-		job_run(j)->state_back = 0;
+		het_requeue_node_failed(c, j, out);
 	} else {
 		job_reason(c, j, FAIL_DOWN_NODE, NULL);
 		het_end(c, j, JOB_NODE_FAIL, out);

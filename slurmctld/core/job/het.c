@@ -151,6 +151,13 @@ void het_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 		job_requeue(c, k, flags, delay_sec, out);
 }
 
+void het_requeue_node_failed(struct core *c, struct job *j, struct effects *out)
+{
+	job_run(j)->state_back = JOB_NODE_FAIL;
+	het_requeue(c, j, 0, job_requeue_delay(c), out);
+	job_run(j)->state_back = 0;
+}
+
 void het_end(struct core *c, struct job *j, uint32_t state, struct effects *out)
 {
 	het_end_but(c, j, state, NULL, out);

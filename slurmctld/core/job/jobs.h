@@ -340,6 +340,8 @@ bool het_may_requeue(const struct core *c, const struct job *j);
 /* job_requeue, job_end for all components, or for j when it is no component. */
 void het_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_sec,
 		 struct effects *out);
+/* het_requeue() after the usual delay.  Accounts and mail have NODE_FAIL as the end of j's run. */
+void het_requeue_node_failed(struct core *c, struct job *j, struct effects *out);
 void het_end(struct core *c, struct job *j, uint32_t state, struct effects *out);
 /* het_end(), but other components go on if `spared` (or NULL) says so. */
 void het_end_but(struct core *c, struct job *j, uint32_t state, bool (*spared)(const struct job *), struct effects *out);

@@ -598,7 +598,7 @@ static void batch_answer(struct core *c, struct job *j, struct node *n, uint32_t
 			   ((code == E_COMMUNICATIONS_CONNECTION_ERROR || code == E_UNKNOWN_FORWARD_ADDR ||
 			     code == E_PROTOCOL_AUTHENTICATION_ERROR) && !j->run->launched)) {
 			/* --no-requeue forbids a second run, and there was no first */
-			het_requeue(c, j, 0, job_requeue_delay(c), out);
+			het_requeue_node_failed(c, j, out);
 		} else {
 			job_run(j)->exit_code = 1;
 			job_reason(c, j, FAIL_DOWN_NODE, NULL);

@@ -254,6 +254,18 @@ static void test_node_fail(struct world *w)
 	ok(job_is_pending(job_find(w->c, id)) && !job_find(w->c, id)->run->exit_code, "it waits again");
 }
 
+static void test_dead_node(struct world *w)
+{
+	uint32_t id = submit(w, desc(w, true));
+	const struct dbd_job_complete *e;
+
+	sched(w);
+	node_answer(w, job_str(job_find(w->c, id), JS_BATCH_HOST), REQUEST_BATCH_JOB_LAUNCH, id, E_COMMUNICATIONS_CONNECTION_ERROR, 0);
+	e = record(w, DBD_JOB_COMPLETE, 0);
+	ok(e && e->job_id == id && e->job_state == JOB_NODE_FAIL, "a run that was sent to a dead node ends as NODE_FAIL: %u", e ? e->job_state : 0);
+	ok(job_is_pending(job_find(w->c, id)), "and the job waits again");
+}
+
 static void test_update(struct world *w)
 {
 	struct job_desc_msg *d = desc(w, true);
@@ -411,6 +423,7 @@ int main(void)
 	world_begin(&w, conf_text);
 	register_all(&w);
 	test_node_fail(&w);
+	test_dead_node(&w);
 	world_end(&w);
 	test_steps_of_sizes(2, 0, 0);
 	test_steps_of_sizes(2, 5, 0);
