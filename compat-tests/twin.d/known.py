@@ -230,6 +230,8 @@ TABLE: tuple[Known, ...] = (
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
     Known("26.05", " -q high,small", r"^job \S+ QOS$", "small", "high", "a job that never started shows the QOS that was tried last", "CANCELLED"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
+    Known("24.11|26.05", "--set --reconfig", "^cluster programs$", "(Trigger ?)*", "(Trigger ?)+",
+          "stock starts anew for a reconfigure, and pulls no trigger for it, against its manual"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
     Known(ANY, "Resume.sh|requeue|state=down", r"^job \S+ AllocTRES$", r"cpu=(\d+),.*billing=(?!\1$)\d+", r"cpu=(\d+),.*billing=\1",
@@ -798,7 +800,9 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"modify qos \w+ set Priority=", r"^job \S+ Reason$", "Resources|Priority", "Resources|Priority",
           "stock reckons the priorities of waiting jobs again in its next period", "BEHIND"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+_\d+ Reason$", LIMIT, "None", "stock tells a running task why the rest of its array waits", "RUNNING"),
-    Known(ANY, "^kill ", r"^job \S+ BatchFlag$", "2", "1", "stock counts a launch that has not reached its node before the job waits again", "COMPLETING"),
+    Known(ANY, r"^kill [a-z]\d", r"^sacct \S+ \S+\.batch$", r"\S+\|batch\|CANCELLED\|\|.*", r"\S+\|batch\|CANCELLED\|0:15\|.*",
+          "a script that was sent to a dead node: stock never ends its step in the accounts"),
+    Known(ANY, "^kill ", r"^job \S+ BatchFlag$", "2", "1", "stock counts a launch that has not reached its node before the job waits again", "COMPLETING|PENDING"),
     Known(ANY, "scontrol suspend", r"^job \S+ Priority$", "0", r"\d+", "stock holds a job that was suspended when it is requeued", "COMPLETING"),
     Known(ANY, "scontrol suspend", r"^job \S+ processes$", r"script@\w+", r"script@\w+\(stopped\)", "on stock a job that was suspended during its Prolog runs", "SUSPENDED"),
     Known(ANY, "ArrayTaskThrottle=", r"^sacct \S+ \S+_\[", r"|\S+\d\]\|\S+\|PENDING\|.*", r"|\S+%1\]\|\S+\|PENDING\|.*", "stock tells the accounts of a new throttle when a task starts"),
@@ -1381,6 +1385,8 @@ APART: tuple[Apart, ...] = (
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
+    Known(ANY, r"^restart [a-z]\d", r"^job \S+ JobState$", "COMPLETING", "PENDING", "a job was sent to a dead node: when that is back, stock repeats "
+          "the job's end only with its next round", site=r"^kill [a-z]\d"),
     Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED)(\+COMPLETING)?(\+DRAIN)?(\+NOT_RESPONDING)?", r"DOWN(\+DRAIN)?\+NOT_RESPONDING",
           "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ Reason$", "", "ResumeTimeout reached.*",
