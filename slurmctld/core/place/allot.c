@@ -453,6 +453,7 @@ static uint32_t share_restrict(const struct core *c, const struct requirements *
 	const struct node *n = c->node[s.node];
 	struct offer *o = of->now[s.node];
 	uint32_t had = bitset_count(o->cores), cores = had, least = s.cpus > r->mem_cpus ? s.cpus : r->mem_cpus, with_gpus = 0;
+	uint32_t for_tasks = cores_of_tasks(r, n, s.tasks * r->cpt < s.cpus ? s.tasks * r->cpt : s.cpus);
 	uint64_t *units = arena_alloc(&c->placer->mem, of->count * sizeof(*units));
 
 	s.cpus = (uint16_t)cpus;
@@ -462,10 +463,10 @@ static uint32_t share_restrict(const struct core *c, const struct requirements *
 		with_gpus += (uint32_t)units[k] * of->cpus[k];
 		cores = restricted_limit(of, o, k, units[k], NULL);
 	}
-	if (cores >= had || cores >= cores_for_cpus(r, n, cpus))
+	if (cores >= had || (cores >= for_tasks && cores >= cores_for_cpus(r, n, cpus)))
 		return cpus;
 	cpus = cores * core_cpus(r, n);
-	if (cpus < least || cpus < with_gpus)
+	if (cores < for_tasks || cpus < least || cpus < with_gpus)
 		restricted_learn(c, of, s.node, units);
 	return cpus;
 }
@@ -573,7 +574,7 @@ static uint32_t gpus_for_cores(struct core *c, const struct requirements *r, con
 	uint32_t gpus = 1;
 
 	while (o->restricted && of->count == 1 && of->need->job && gpus < of->node[s->node]->gres->units &&
-	       restricted_limit(of, offer_copy(c, of, o), 0, gpus, NULL) < cores_for_cpus(r, c->node[s->node], s->cpus))
+	       restricted_limit(of, offer_copy(c, of, o), 0, gpus, NULL) < cores_of_tasks(r, c->node[s->node], s->cpus))
 		gpus++;
 	return gpus;
 }

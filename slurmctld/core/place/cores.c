@@ -48,6 +48,11 @@ uint32_t cores_for_cpus(const struct requirements *r, const struct node *n, uint
 	return (sockets < n->sockets ? sockets : n->sockets) * n->cores_per_socket;
 }
 
+uint32_t cores_of_tasks(const struct requirements *r, const struct node *n, uint32_t cpus)
+{
+	return cores_for_cpus(r, n, r->any_gres ? cpus_taken(r, core_cpus(r, n), cpus) : cpus);
+}
+
 uint32_t cpus_charged(const struct requirements *r, const struct node *n, uint32_t cpus)
 {
 	uint32_t tpc = node_tpc(n);

@@ -111,6 +111,8 @@ uint64_t gres_asked_sum(const struct core *c, uint32_t t, const uint64_t *v);
 uint32_t core_cpus(const struct requirements *r, const struct node *n);
 /* Cores that the request takes to have so many CPUs; whole sockets with CR_Socket. */
 uint32_t cores_for_cpus(const struct requirements *r, const struct node *n, uint32_t cpus);
+/* Cores for tasks that use so many CPUs, with the odd threads of tasks that may not share a core. */
+uint32_t cores_of_tasks(const struct requirements *r, const struct node *n, uint32_t cpus);
 /* CPUs that --mem-per-cpu counts when the request has so many for its tasks. */
 uint32_t cpus_charged(const struct requirements *r, const struct node *n, uint32_t cpus);
 /* The free cores of a node that the request may have, and how many of each socket. */

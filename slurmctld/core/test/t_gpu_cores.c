@@ -130,6 +130,27 @@ static void by_sockets(void)
 	world_end(&W);
 }
 
+/* With one GPU, n4 and n5 have five cores each: ten CPUs, but room for only two tasks that need two cores. */
+static void own_cores(void)
+{
+	struct job_desc_msg d;
+	const struct job *j;
+	uint32_t room = 0;
+
+	begin_restricted("CR_Core_Memory,CR_ONE_TASK_PER_CORE", 1);
+	d = on_node(NULL, "gres/gpu:2", 4);
+	d.exc_nodes = "n2,n6";
+	d.min_nodes = d.max_nodes = NO_VAL;
+	d.cpus_per_task = d.pn_min_cpus = 3;
+	d.min_cpus = 12;
+	d.bitflags |= JOB_CPUS_SET;
+	j = submit_and_look(d);
+	for (uint32_t i = 0; j && j->alloc && i < j->alloc->node_count; i++)
+		room += bitset_count_range(j->alloc->cores, j->alloc->share[i].core_off, j->alloc->share[i].cores) / 2;
+	ok(room == 4, "one task a core and -c3: the job has cores for %u of its 4 tasks", room);
+	world_end(&W);
+}
+
 /* Each of 200 nodes has 8 cores for all, and 2 with each of its 4 GPUs. */
 static void wide(void)
 {
@@ -163,6 +184,7 @@ int main(int argc, char **argv)
 	for (uint32_t i = 0; i < 12; i++)
 		random_jobs(i & 2 ? "CR_CPU_Memory" : "CR_Core_Memory", (uint16_t)(i / 4), i & 1 ? 1 : RUNNING_MOST, argc > 2 ? (uint32_t)atoi(argv[2]) : 2000);
 	by_sockets();
+	own_cores();
 	wide();
 	return tap_done();
 }
