@@ -802,7 +802,10 @@ void offer_fit(const struct core *c, const struct offers *of, const struct requi
 		for (uint32_t i = 0; i < of->count && good; i++)
 			if ((pass == 0) == (of->need[i].socket != 0))
 				good = fit_one(&f, i, &o->gres[i]);
-	if (!good) {
+	/* gres that are only counted have not cut the tasks to the cores */
+	if (!f.with_gres && r->tpcore == 1 && !r->overcommit)
+		f.most = (uint32_t)least64(f.most, cores_left(o) / offer_ceil(r->cpt, f.per_core));
+	if (!good || !f.most) {
 		o->cpus = 0;
 		return;
 	}

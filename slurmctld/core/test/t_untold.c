@@ -58,6 +58,23 @@ static bool fares_alike(const struct request *q, uint32_t *started)
 	return false;
 }
 
+/* A node with eight cores of two threads has room for two such tasks, though its CPUs come to three. */
+static void own_cores(void)
+{
+	struct job_desc_msg d = *desc(&untold, true);
+	struct outcome o;
+
+	d.min_nodes = NO_VAL;
+	d.num_tasks = 4;
+	d.cpus_per_task = d.pn_min_cpus = 5;
+	d.min_cpus = 20;
+	d.ntasks_per_core = 1;
+	d.bitflags |= JOB_NTASKS_SET | JOB_CPUS_SET;
+	d.tres_per_job = "gres/gpu:a:1";
+	o = outcome_in(&untold, &d);
+	ok(o.nodes == 2 && o.cpus == 24, "-n4 -c5 --ntasks-per-core=1 --gpus=a:1: %u nodes, %u CPUs", o.nodes, o.cpus);
+}
+
 int main(int argc, char **argv)
 {
 	uint32_t started = 0, other = 0;
@@ -74,6 +91,7 @@ int main(int argc, char **argv)
 		strbuf_fini(&q.words);
 	}
 	ok(started && !other, "%u jobs have started, %u have fared otherwise", started, other);
+	own_cores();
 	world_end(&untold);
 	world_end(&W);
 	return tap_done();
