@@ -1048,6 +1048,8 @@ BETTER: tuple[Better, ...] = (
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(--gpus-per-task|--ntasks-per-gpu| -n\d+ -G\d)).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks that the GPUs allow"),
+    Better(ANY, r"sbatch -J (\w+) (?=.* -N\d -G\d)(?=.*--threads-per-core).*--mincpus=", "Requested node configuration is not available", r"\1",
+           "the same: beside -N, --threads-per-core makes sbatch count the tasks"),
     Better(ANY, r"sbatch -J (\w+) .*-C '\w+\*\d' .*-n\d\d", "Requested node configuration is not available", r"\1",
            "stock takes the first nodes that have the feature, though only larger ones have room for the tasks"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gres=none", "cpus_per_gres also requires", r"\1",
@@ -1287,6 +1289,8 @@ APART: tuple[Apart, ...] = (
           "with a range of nodes, and --mincpus that is no whole number of tasks, stock waits for ever", r" -N\d-"),
     Apart(ANY, r"--core-spec=.*--mem=", "env SLURM_CPUS_ON_NODE", "[1-4]", r"[5-9]|1\d",
           "the job has the whole node but for those cores; with --mem stock gives it only the CPUs of its tasks"),
+    Apart(ANY, r"(?=.* -c\d)(?=.*--mem=).*--core-spec=", "env SLURM_CPUS_ON_NODE", r"\d+", r"\d+",
+          "the job has the whole node but for those cores; stock leaves out the CPUs that make no whole task", more="ours"),
     Apart(ANY, r"sbatch.* -p \w+,", "Reason", "PartitionNodeLimit", "None",
           "its first partition is closed to the user (RootOnly, AllocNodes): stock takes no number of nodes for the job, and lets it wait for ever"),
     Apart(ANY, "slow.sh", "programs", r".*(\w+_slurmctld) \1.*", ANY, "with a reconfigure stock runs EpilogSlurmctld of a completing job once more", "reconfigure|^set "),
@@ -1540,7 +1544,8 @@ def delays_a_first(stock: Seen, ours: Seen, found: Differences, key: tuple[str, 
     ahead = [name for (name, field), nodes in stock.items()
              if field == PLANNED and nodes and part in stock[name, "Partition"].split(",") and behind(stock, job, name) and behind(ours, job, name)]
     end = stamp(ours.get((job, "EndTime"), ""))
-    unmoved = {name for name in ahead if 0 < end <= int(stock[name, START]) and int(ours.get((name, START), "0")) <= int(ours.get((name, PROMISED), "0")) + 120}
+    unmoved = {name for name in ahead if 0 < end <= int(stock[name, START]) + 120 and
+               int(ours.get((name, START), "0")) <= int(ours.get((name, PROMISED), "0")) + 120}
     return any(node_names(stock[name, PLANNED]) & node_names(ours[job, "NodeList"]) and not any(behind(stock, name, other) for other in ahead) and
                0 < int(stock[name, START]) < int(ours.get((name, START), "0")) - 240 - still_to_run(ours, name)
                for name in ahead if "+" not in name and name not in unmoved)
@@ -1595,10 +1600,19 @@ def overtakes(typed: list[str], stock: Seen, ours: Seen, found: Differences, key
         untold = "|None" * ("," in stock.get((key[0], "Partition"), ""))      # of several partitions stock takes its reason back
         return any(re.fullmatch(f"Priority|{KEPT}{untold}", stock.get((name, "Reason"), "")) or blames_working_nodes(stock, name)
                    for name in (key[0], whole)) and \
-            ours.get((key[0], SCHEDULER)) == "Backfill" and delays_nobody(stock, ours, whole)
+            ours.get((key[0], SCHEDULER)) == "Backfill" and (delays_nobody(stock, ours, whole) or beside_whole_shards(typed, stock, ours, key[0]))
     return found[key] in (("RUNNING", "PENDING"), ("RUNNING", "")) and stock.get((key[0], SCHEDULER)) != "Backfill" and \
         "Priority" in (ours.get((key[0], "Reason")), ours.get((whole, "Reason"))) and \
         any(field == "Reason" and re.fullmatch(KEPT, why) and int(ours.get((name, START), "0")) for (name, field), why in stock.items())
+
+
+def beside_whole_shards(typed: list[str], stock: Seen, ours: Seen, job: str) -> bool:
+    """Stock never plans a job that wants shards and whole nodes.  Ours does, so those behind that one begin later here.  A job that
+    is over before stock expects any of them to begin is not to blame."""
+    names = [f"job {name}" for line in typed for name in re.findall(r" -J (\w+) (?=.*shard)(?=.*--exclusive)", line)]
+    end = stamp(ours.get((job, "EndTime"), ""))
+    return any(int(ours.get((name, START), "0")) and stock.get((name, START)) == "0" for name in names) and \
+        all(0 < end <= int(at) + 120 for (name, field), at in stock.items() if field == START and int(at) and name != job)
 
 
 def passes_an_array(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -1969,7 +1983,7 @@ def trade_devices(before: Seen, seen: Seen, found: Differences, key: tuple[str, 
     """As many GPUs of the same types on a node that a job has just left, but others, and another job starts there too.  Ours
     starts one of them on a GPU that was free, before those of the job that has ended are clean; stock waits for the node."""
     job, field = key
-    counts = {re.sub(r"\(IDX:[^)]*\)", "", had) for had in found[key]}
+    counts = {tuple(re.findall(r"([\w:]+:[1-9]\d*)\(IDX:", had)) or had for had in found[key]}     # stock names types of which it has none
     starts = {name for name, other in (*seen, *found) if other == field and before.get((name, "JobState")) == "PENDING"}
     return len(counts) == 1 and job in starts and len(starts) > 1 and field.split()[1] in just_left(before, seen) and \
         not {(job, "AllocTRES"), (job, "NodeList")} & set(found)
@@ -1998,6 +2012,15 @@ def skipped_number(line: str, stock: str, ours: str) -> str:
     job, there, here = re.match(r"in \{(j\d+)", line), *(re.search(r"(?: step=|StepId=\d+\.)(\d+) ", text) for text in (stock, ours))
     return job[1] if job and there and here and int(there[1]) > int(here[1]) and \
         sorted(stock.replace(there[0], here[0]).splitlines()) == sorted(ours.splitlines()) else ""
+
+
+def keeps_memory(typed: list[str], stock: str) -> str:
+    """The job of a step that has just run with --mem-per-gpu, and with GPUs on only some of its nodes.  Stock never gives the memory
+    of those GPUs back to the job, so that later steps avoid their nodes or wait."""
+    step = re.match(r"in \{(j\d+)\}: srun ", typed[-1])
+    lines = [line for line in typed if step and f" -J {step[1]} " in line] + typed[-1:]
+    nodes, with_gpus = (set(re.findall(rf"\d on (\w+) .* cuda={gpus}", stock)) for gpus in ("", r"\d"))
+    return step[1] if step and set() < with_gpus < nodes and any("--mem-per-gpu" in line for line in lines) else ""
 
 
 def left_over(release: str, line: str, stock: str) -> str:

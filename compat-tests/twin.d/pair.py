@@ -188,7 +188,7 @@ class Pair:
         if void:
             self.give_up(void)
             said = [Said()] * len(said)
-        rest = known.left_over(self.release, line, said[0].err)
+        rest = known.left_over(self.release, line, said[0].err) or known.keeps_memory(self.typed, said[0].out)
         if rest:
             self.give_up(rest)
         if known.first_of_parts(self.typed, said[0].err, said[1].err) or referee.two_faults(self.halves[:2], line, said[:2]):
