@@ -737,6 +737,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
+    Known(ANY, r"srun -n1 \./task", "^command out$", r"0 on (a1|a2|b1) [^\n]* cpus=2:3\n?", r"0 on (a1|a2|b1) [^\n]* cpus=3:3\n?",
+          "the node's CPUs are its sockets: stock tells a step that has all three of its job of two", site="NodeName=.* CPUs=4"),
     Known(ANY, r"srun -l .*--pty", "^command out$", ".+", ".+", "srun labels each piece that comes from a terminal, wherever that begins"),
     Known(ANY, r"scancel (\S+\.\d|-s )", r"^job \S+ DerivedExitCode$", r"0:\d+", "0:0", "stock keeps the code of a step of the job's earlier run", "PENDING|COMPLETING"),
     Known(ANY, "prolog_slurmctld", r"^job \S+ held by$", "prolog_slurmctld", "", "ours ends the PrologSlurmctld of a run that is over",
@@ -2113,6 +2115,12 @@ def state_of(seen: Seen, job: str) -> str:
         " HOPELESS" * (seen.get((job, "Reason")) == "DependencyNeverSatisfied")
 
 
+def thought_hopeless(typed: list[str], seen: Seen, job: str) -> bool:
+    """Does another job with one thread a core and --cpus-per-gpu wait on stock, without a plan?"""
+    names = [f"job {name}" for line in typed for name in re.findall(r" -J (\w+) (?=.*--hint=compute_bound)(?=.*--cpus-per-gpu)", line)]
+    return any(name != job and seen.get((name, "JobState")) == "PENDING" and seen.get((name, START)) == "0" for name in names)
+
+
 def topped_together(typed: list[str], seen: Seen) -> bool:
     """Has `scontrol top` named a job that has several records?"""
     named = {job for line in typed if "scontrol top " in line for job in re.findall(r"\{(j\d+)", line)}
@@ -2189,6 +2197,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock mails the end of an array of which tasks still run; ours waits for these"
     if past_both_ends(typed, seen, key, values):
         return "the clock has jumped over the end of the reservation and the job's limit: ours names the earlier, stock the limit"
+    if key[1] == "Reason" and values == ("Resources", "Priority") and thought_hopeless(typed, seen, key[0]):
+        return "stock takes a job ahead of it for one that can never run, until its GPUs are free, and does not count it"
     if fits_no_size(typed, seen, key, values):
         return "MinNodes is above MaxNodes: stock's reason depends on what has looked at the job last"
     if weighs_a_thread(typed, seen, key, values):
