@@ -1176,6 +1176,14 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*--gpus=\w+:\d,)(?=.*--exclusive)", "AllocTRES", r".*mem=8000M.*", r".*mem=4000M.*",
           "stock charges the memory of a whole node's GPUs once for each type that was named"),
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
+    Apart(ANY, "sbatch", "TimeLimit", "00:35:00", "04:10:00", "an administrator has given a waiting job more time than MaxWall of its "
+          "association: stock takes that back when it looks at the job's limits again",
+          r"jobid=\S+ .*(Partition|QOS|Account)=|sacctmgr -i modify |requeue", updated="TimeLimit=250"),
+    Apart(ANY, r"sbatch(?!.* (-t|--time)).* -p shared,main", "TimeLimit", "00:40:00|02:00:00", "00:30:00", "its first partition has no default "
+          "time: stock's backfill gives it the MaxTime of the other, its other scheduler and ours the DefaultTime",
+          site="PartitionName=shared .*DefaultTime=NONE"),
+    Apart(ANY, "^conf PartitionName=.*OverSubscribe=EXCLUSIVE", "Reason", "QOSMaxCpuPerJobLimit", "Resources", "while the nodes are busy stock "
+          "counts more CPUs than the node has on which it will start the job", site="SchedulerType=sched/builtin"),
     Apart(ANY, "conf .*DefaultTime=NONE", "Reason|TimeLimit", r"PartitionTimeLimit|0[1-5]:\d\d:00", "None|00:40:00|02:00:00",
           "it has named no time: stock gives it a MaxWall above MaxTime and lets it wait for ever, ours the smaller one"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "COMPLETED", "its script ended while slurmctld was away: stock's node tells that later", r" away \{"),
