@@ -663,6 +663,8 @@ TABLE: tuple[Known, ...] = (
           "tasks that wait for their throttle are no longer eligible on stock after a release or a reconfigure, and sacct leaves them out"),
     Known(ANY, GPUS_UPDATED, r"^sacct \S+ \S+_\[", "", r"\S+_\[\S*%\d+\]\|\S+\|(PENDING|CANCELLED by \d+)\|.*", "when a throttle lets the next "
           "task go, stock tells the accounts before it has dropped that reason: the tasks stay ineligible there until one starts, and sacct leaves them out"),
+    Known(ANY, r"jobid=\S+ Requeue=|scontrol top ", r"^sacct \S+ \S+_\[", "", r"\S+_\[\S*%\d+\]\|\S+\|(PENDING|CANCELLED by \d+)\|.*",
+          "an update makes stock tell the accounts that tasks which wait for their throttle are not eligible"),
     Known(ANY, r"jobid=\S+ NumNodes=", "^command err$", "Job is no longer pending execution.*", "Requested operation not supported.*",
           "a running job can have neither more nodes nor the tasks that would come with them: either is told"),
     Known(ANY, "delete user", "^command err$", ".*can not remove the default account.*", r".*Job\(s\) active.*",
@@ -1126,6 +1128,8 @@ BETTER: tuple[Better, ...] = (
            "MaxMemPerCPU has raised -c: stock leaves the old number in one variable"),
     Better(ANY, r"sbatch -J (\w+) -p shared(?!.* -t )", "Requested partition configuration not available now", r"\1",
            "with EnforcePartLimits stock refuses a job for a time that it has given it itself"),
+    Better(ANY, r"sbatch -J (\w+)(?!.* -t )(?!.* -p (?!main ))", "Requested partition configuration not available now", r"\1",
+           "the same in main", r"(?=.*EnforcePartLimits=A).*PartitionName=main (\w+=\S+ )*DefaultTime=NONE"),
     Better(ANY, r"sbatch -J (\w+) -p learn(?!.* --mem(=|-per-cpu))", "Requested partition configuration not available now", r"\1",
            "with EnforcePartLimits stock holds all memory of a node against MaxMemPerNode; the job asks for that of its GPUs"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun .* -G1 ", "Cancelled pending job step", r"\1", "the job has what this step wants, and no other step: on stock it waits for ever"),
@@ -1151,6 +1155,9 @@ BETTER: tuple[Better, ...] = (
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
           updated=r"NumNodes=\d-", lately=r"root# .*NumNodes=\d-"),
+    Apart(ANY, r"sbatch.* (--gpus|--gres|-G)", "Priority", r"\d+", r"\d+", "the size of a waiting job: ours counts the CPUs that come with its GPUs "
+          "after a reconfigure, stock only if it has found nodes for the job since", r"^set (DefCpuPerGPU|PriorityWeightJobSize)=",
+          waited=WAITS, site="DefCpuPerGPU=", more="ours"),
     Apart(ANY, " --exclusive", "Priority", r"\d+", r"\d+", "the size of a job of whole nodes: stock counts those that it has tried last, ours those of an empty partition",
           site="PriorityWeightJobSize"),
     Apart(ANY, "sbatch", "NumCPUs", r"\d+", r"\d+", "the update leaves a job with GPUs more CPUs than its tasks take: stock never starts it", "MinCPUsNode=",
@@ -1166,7 +1173,8 @@ APART: tuple[Apart, ...] = (
           "time if backfill starts it, and else does not", updated="Deadline="),
     Apart(ANY, " -k ", "JobState", "RUNNING|STOPPED", "FAILED", "the node of its script was set down and has registered again: both kill "
           "the script, and on stock the job keeps its other nodes until its time is over", "reconfigure|^set |^restart |state=resume"),
-    Apart(ANY, "-p short", "NumCPUs", r"\d+", r"\d+", "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket",
+    Apart(ANY, "-p short|^conf PartitionName=main MaxCPUsPerNode=", "NumCPUs", r"\d+", r"\d+",
+          "stock lays tasks on both sockets of a node, far beyond MaxCPUsPerNode; ours on as few as it can", site="CR_Socket",
           more="stock"),
     Apart(ANY, r"(?=.* -N[2-9])(?!.* -n\d)", "NumCPUs", "2", "[4-9]", "stock counts the CPUs of one task for all nodes together", updated="CPUsPerTask=2"),
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
@@ -1908,19 +1916,31 @@ def counted_as_new(typed: list[str], stock: Seen, key: tuple[str, str], values: 
 
 
 def weighs_a_thread(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
-    """A job waits for an odd number of CPUs, and its priority differs by the weight of one, the second thread of its last core.  Ours
-    counts that from the next PriorityCalcPeriod or reconfigure on; stock unless its backfill was the last to look at the job."""
+    """A job waits for an odd number of CPUs, in all or on each node, and its priority differs by the weight of one for each, the second
+    thread of the last core.  Ours counts that from the next PriorityCalcPeriod or reconfigure on; stock unless its backfill was the
+    last to look at the job, or nothing has since it was requeued."""
     weights = re.findall(r"PriorityWeightJobSize=(\d+)", " ".join(typed)) if key[1] == "Priority" else []
     if not weights or stock.get((key[0], "JobState")) != "PENDING" or not all(map(str.isdigit, values)):
         return False
     cpus = sum(int(count) for (_, field), count in stock.items() if field == "CPUTot")
-    return stock[key[0], "NumCPUs"][-1] in "13579" and "0" not in values and abs(int(values[0]) - int(values[1])) <= int(weights[-1]) / cpus / 2 + 1
+    asked, nodes = int(stock[key[0], "NumCPUs"].split("-")[-1]), int((re.findall(r"node=(\d+)", stock.get((key[0], "ReqTRES"), "")) or [1])[0])
+    threads = nodes if nodes and asked % (2 * nodes) == nodes else asked % 2
+    return bool(threads) and "0" not in values and abs(int(values[0]) - int(values[1])) <= threads * int(weights[-1]) / cpus / 2 + 1
 
 
 def mails_early(seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """The waiting tasks of an array were cancelled while others run.  Stock mails the array's end then, and again at its end."""
     return key[1].startswith("mail-Ended ") and not values[1] and seen.get((key[0], "JobState")) == "CANCELLED" and \
         any(name.startswith(f"{key[0]}_") and (field, state) == ("JobState", "RUNNING") for (name, field), state in seen.items())
+
+
+def revives_flag(typed: list[str], key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """Only stock shows UsersAreCoords, and nobody has set that since the account was deleted, in this round or an earlier one.
+    A dump shows the flag by leaving out the account's description."""
+    since = re.split(r"root# [^\n]*delete account sub\b", "\n".join(typed))[-1]
+    dumped = re.sub(r"(?<=Account - 'sub'):Description='\w*':Organization='\w*'", "", values[1])
+    return key[0] == "command" and "=UsersAreCoords" not in since and \
+        (values[0].replace("|UsersAreCoords", "|None") == values[1] or values[0] == dumped)
 
 
 def past_both_ends(typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
@@ -2207,6 +2227,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "the clock has jumped over the end of the reservation and the job's limit: ours names the earlier, stock the limit"
     if key[1] == "Reason" and values == ("Resources", "Priority") and thought_hopeless(typed, seen, key[0]):
         return "stock takes a job ahead of it for one that can never run, until its GPUs are free, and does not count it"
+    if revives_flag(typed, key, values):
+        return "an account that had jobs is deleted and added again: stock gives it its old flags, ours those that are named"
     if fits_no_size(typed, seen, key, values):
         return "MinNodes is above MaxNodes: stock's reason depends on what has looked at the job last"
     if weighs_a_thread(typed, seen, key, values):
