@@ -243,6 +243,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch (?!.*job\.sh)", r"^sacct \S+ [^.]+ Start$", "None", TIME,
           "an srun or salloc that could not start at once starts when it ends; on stock not if the accounts have heard of it before"),
     Known(ANY, "^pass ", r"^job \S+ PreemptTime$", TIME, TIME, "ours preempts at once, stock in its next round, which may come after the clock's jump"),
+    Known(ANY, r"sbatch.* -p \w+,.* --mem(-per-cpu)?=", r"^sacct \S+ \S+ ReqCPUS$", r"\d+", r"\d", "of a job for several partitions stock "
+          "tells the accounts the CPUs that its memory needs in the one that it looked at last", site="MaxMemPerCPU="),
     Known(ANY, "update jobid=", r"^sacct \S+ \S+ ReqCPUS$", r"\d+", r"\d+", "stock's accounts keep the number from before an update"),
     Known(ANY, r"Priority=0|u?hold |suspend ", r"^job \S+ EligibleTime$", "Unknown", TIME, "stock forgets since when a job was eligible that is held while it runs",
           "RUNNING|SUSPENDED|STOPPED|CONFIGURING|COMPLET|FAIL|CANCELLED|TIMEOUT|PREEMPTED"),
@@ -1194,6 +1196,7 @@ APART: tuple[Apart, ...] = (
           "counts more CPUs than the node has on which it will start the job", site="SchedulerType=sched/builtin"),
     Apart(ANY, "conf .*DefaultTime=NONE", "Reason|TimeLimit", r"PartitionTimeLimit|0[1-5]:\d\d:00", "None|00:40:00|02:00:00",
           "it has named no time: stock gives it a MaxWall above MaxTime and lets it wait for ever, ours the smaller one"),
+    Apart(ANY, r"sbatch(?!.* -t ).* -a ", "Reason", "PartitionTimeLimit", "", "the same of an array, whose tasks all start here", site="DefaultTime=NONE"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "COMPLETED", "its script ended while slurmctld was away: stock's node tells that later", r" away \{"),
     Apart(ANY, r"(?=.*(-G|--gpus|--gres)).* -w [ab]\d", "JobState", "PENDING", "",
           "it names a node without GPUs: while that is FUTURE stock takes the job, and lets it wait for ever"),

@@ -112,7 +112,7 @@ struct job_size sched_size_when_empty(struct core *c, const struct job *j)
 }
 
 /* ---- now --------------------------------------------------------------- */
-/* In one partition after the other; the last one's refusal is told. */
+/* In one partition after the other; the last one's refusal is told, but see job_wait_among(). */
 static enum err place_parts(struct core *c, const struct job *j, struct part *const *part,
 			    uint32_t parts, struct gate_ask *t)
 {
@@ -130,7 +130,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 
 		part[i]->shut_to = j->id;
 		if (wait) {
-			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : wait;
+			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : job_wait_among(t->reason, wait);
 			if (t->reason == WAIT_QOS || t->reason == WAIT_ACCOUNT)
 				assoc_part_words(c, j, part[i], t->desc);
 			if (e == E_REQUESTED_PART_CONFIG_UNAVAILABLE && assoc_is_limit(wait))

@@ -414,7 +414,8 @@ static bool limit_stops(const struct core *c, struct backfill *b, const struct s
 
 		if (p->stopped_qos) {
 			stopped += p->stopped_qos == e->job->qos_id && sched_key_compare(&p->stopped_at, &e->tree.key) < 0;
-		} else if (reason && !strncmp(assoc_reason_name(reason), "QOSGrp", 6) && !assoc_never_runs(c, e->job, q->part[i])) {
+		} else if (reason && !strncmp(assoc_reason_name(reason), "QOSGrp", 6) && !part_refuses(c, e->job, q->part[i]) &&
+			   !assoc_never_runs(c, e->job, q->part[i])) {
 			p->stopped_qos = e->job->qos_id;
 			p->stopped_at = e->tree.key;
 		}

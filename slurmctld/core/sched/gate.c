@@ -158,13 +158,21 @@ uint32_t job_may_start(const struct core *c, const struct job *j, const struct p
 	return wait;
 }
 
+uint32_t job_wait_among(uint32_t before, uint32_t wait)
+{
+	bool of_part = wait == WAIT_PART_NODE_LIMIT || wait == WAIT_PART_TIME_LIMIT || wait == WAIT_PN_MEM_LIMIT ||
+		wait == WAIT_PART_CONFIG || wait == WAIT_PART_DOWN || wait == WAIT_PART_INACTIVE;
+
+	return of_part && assoc_is_limit(before) ? before : wait;
+}
+
 uint32_t job_may_start_in_any(const struct core *c, const struct job *j, struct part *const *part,
 			      uint32_t parts, bool with_size)
 {
 	uint32_t wait = WAIT_PART_DOWN;
 
 	for (uint32_t i = 0; i < parts && wait; i++) {
-		wait = job_may_start(c, j, part[i]);
+		wait = job_wait_among(wait, job_may_start(c, j, part[i]));
 		if (!wait && with_size)
 			wait = assoc_may_ask(c, j, part[i]);
 	}

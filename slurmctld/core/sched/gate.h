@@ -16,7 +16,10 @@ uint32_t part_refuses(const struct core *c, const struct job *j, const struct pa
 /* As far as it is not a matter of nodes, may the job start in partition p now?  0, or why it
  * waits (WAIT_*).  WAIT_LICENSES: nothing else is in its way. */
 uint32_t job_may_start(const struct core *c, const struct job *j, const struct part *p);
-/* The same for several partitions: 0 when one of them will do, else the reason of the last.
+/* The reason of a job that has met `before` in one partition and `wait` in the next.  It is `wait`, unless that only says
+ * that the next partition is not for the job and `before` is a limit of its account or QOS. */
+uint32_t job_wait_among(uint32_t before, uint32_t wait);
+/* job_may_start() for several partitions: 0 when one of them will do, else the reason that job_wait_among() leaves.
  * with_size: its association and QOS may also have as much as it asks for. */
 uint32_t job_may_start_in_any(const struct core *c, const struct job *j, struct part *const *part,
 			      uint32_t parts, bool with_size);

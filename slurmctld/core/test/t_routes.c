@@ -272,6 +272,27 @@ static void several_qos(void)
 	world_end(&W);
 }
 
+/* `other` never takes the job, and in p it waits for its user's other job. */
+static void limit_before_partition(const char *conf, const char *other, const char *parts)
+{
+	struct job_desc_msg *d;
+	uint32_t id;
+
+	begin(conf, "", other);
+	Q[0].max_jobs_pu = 1;
+	accounts_tell();
+	job_with(1000, NULL, NULL, NULL);
+	d = desc(&W, true);
+	d->partition = parts;
+	d->min_nodes = d->min_cpus = d->num_tasks = 2;
+	d->time_limit = 100;
+	id = submit(&W, d);
+	sched(&W);
+	ok(streq(assoc_reason_name(job_find(W.c, id)->reason), "QOSMaxJobsPerUserLimit"),
+	   "in %s with %s a job tells the limit that it waits for", parts, other);
+	world_end(&W);
+}
+
 /* ---- updates ------------------------------------------------------------- */
 
 static void refused_update(void)
@@ -600,6 +621,10 @@ int main(void)
 	never_keeps_nothing(false);
 	never_keeps_nothing(true);
 	several_qos();
+	limit_before_partition("", "MaxNodes=1", "p,other");
+	limit_before_partition("", "MaxNodes=1", "other,p");
+	limit_before_partition("SchedulerType=sched/builtin", "MaxTime=60", "p,other");
+	limit_before_partition("", "State=DOWN", "p,other");
 	refused_update();
 	tasks_follow_gpus();
 	gpus_of_tasks();
