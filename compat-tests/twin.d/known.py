@@ -1160,6 +1160,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"sbatch.* (--gpus|--gres|-G)", "Priority", r"\d+", r"\d+", "the size of a waiting job: ours counts the CPUs that come with its GPUs "
           "after a reconfigure, stock only if it has found nodes for the job since", r"^set (DefCpuPerGPU|PriorityWeightJobSize)=",
           waited=WAITS, site="DefCpuPerGPU=", more="ours"),
+    Apart(ANY, r"sbatch(?!.* -p \w+,).* -q high,normal", "Reason", "Resources", "Priority", "its partition denies its best QOS: stock gives it the "
+          "weight of that in a QOS of Priority=0, too, so it passes the jobs that are ahead of it there", site="DenyQos=high"),
     Apart(ANY, " --exclusive", "Priority", r"\d+", r"\d+", "the size of a job of whole nodes: stock counts those that it has tried last, ours those of an empty partition",
           site="PriorityWeightJobSize"),
     Apart(ANY, "sbatch", "NumCPUs", r"\d+", r"\d+", "the update leaves a job with GPUs more CPUs than its tasks take: stock never starts it", "MinCPUsNode=",
