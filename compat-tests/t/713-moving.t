@@ -71,7 +71,9 @@ for j, name in ended.items():
     ok(wait_for(lambda: slurp(f"{s.dir}/{name}") == "ran\nran\n", 30), f"{name} runs again when it is requeued after the move")
     wait_end(j, 30, c=c)
 
-new = s.submit("new", "-p normal --mem=50 -w c2", STEP, code="5")
+new = s.submit("new", "-p normal --mem=50 -w c2 -H --begin=now+2", STEP, code="5")
+time.sleep(3)                   # it becomes eligible later than its begin time
+run(f"scontrol release {new}", c=c)
 wait_state(new, "RUNNING", c=c)
 follows = s.submit("follows", f"-p normal --mem=50 -d afternotok:{new}")
 wait_for(lambda: any(x.startswith(new + ".0") for x in s.steps()), 10)
