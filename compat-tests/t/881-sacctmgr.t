@@ -39,6 +39,7 @@ def start():
     global c
     c = new_cluster(daemons=sldbd.beside(REL, DAEMONS), conf=sldbd.ACCT, start=False)
     sldbd.accounted(c, "ours" if OURS else REL, nodes=("c1",))
+    ok(sldbd.registered(c, REL), "the controller registers its cluster")
     has("list assoc format=cluster,account,user", ["linux|root|", "linux|root|root"])
     has("list cluster format=cluster,controlport", ["linux|6817"])
     has("list user format=user,defaultaccount,adminlevel", ["root|root|Administrator"])
