@@ -227,12 +227,13 @@ static bool takes_reserved(const struct vcluster *v, const struct job *j, const 
 	return bad;
 }
 
-/* Has the job a reservation of whole nodes that ends, and the job with it, before the cores of r are kept? */
-static bool ends_before_cores(const struct vcluster *v, const struct job *j, const struct resv *r)
+/* Has the job a reservation of whole nodes, and r one of cores?  Where the two meet, the cores go to the jobs of the
+ * whole nodes.  Else the job has to end, with its reservation, before the cores are kept. */
+static bool has_nodes_over_cores(const struct vcluster *v, const struct job *j, const struct resv *r)
 {
 	for (const struct resv *o = v->w.c->resv_first; o && r->core_text; o = o->next)
 		if (streq(job_str(j, JS_RESERVATION), o->name))
-			return !o->core_text && o->end <= r->start && resv_job_end(v->w.c, j) <= r->start;
+			return !o->core_text && o->start < r->end && (r->start < o->end || resv_job_end(v->w.c, j) <= r->start);
 	return false;
 }
 
@@ -242,7 +243,7 @@ static void check_reserved(struct vcluster *v, const struct job *j)
 	int64_t end = j->start_time + (int64_t)j->time_limit_min * 60;
 
 	for (const struct resv *r = v->w.c->resv_first; r; r = r->next)
-		if (r->nodes && r->start < end && r->end > j->start_time && takes_reserved(v, j, r) && !ends_before_cores(v, j, r))
+		if (r->nodes && r->start < end && r->end > j->start_time && takes_reserved(v, j, r) && !has_nodes_over_cores(v, j, r))
 			vcluster_fault(v, "job %u starts at %lld for %u minutes on nodes of %s, kept "
 				       "from %lld to %lld", j->id, (long long)j->start_time,
 				       j->time_limit_min, r->name, (long long)r->start,
