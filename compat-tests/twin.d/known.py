@@ -1227,6 +1227,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, TYPED_UNRESERVED, r"NodeList|on \w+ GRES", r"g\S+", r"g\S+", "stock gives a job that names a type the GPUs of a reservation that names none",
           earlier=UNTYPED_RESERVED),
     Apart(ANY, TYPED_UNRESERVED, "JobState", "RUNNING", "PENDING", "the same", earlier=UNTYPED_RESERVED),
+    Apart(ANY, ANY, "JobState", "", "CANCELLED|PREEMPTED|NODE_FAIL", "it has ended while it was suspended: stock counts MinJobAge from the suspension",
+          "^pass ", site="MinJobAge=290", earlier="scontrol suspend |SUSPEND"),
     Apart(ANY, ANY, "JobState", "PENDING", "CONFIGURING", "a node that is forced up while it powers down takes jobs on stock only when it has booted",
           earlier="power up force"),
     Apart(ANY, r"(?=.*--gpus-per-task).*--ntasks-per-socket=1", "JobState", "PENDING", "RUNNING",

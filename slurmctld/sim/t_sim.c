@@ -46,6 +46,8 @@ int main(int argc, char **argv)
 		run(3976, steps, true);         /* the edit that adds nodes is drawn twice */
 		run(30093, steps, true);        /* a partition with a QOS is created again under a running job */
 		run(37127, steps, true);        /* a step of a shrunk job ends after a restart */
+		run(40059, steps, true);        /* whole nodes are reserved over reserved cores */
+		run(42231, steps, true);        /* a job is preempted that was suspended for longer than MinJobAge */
 		run(50674, steps, true);        /* sched/builtin, and victims that are gone at once */
 		run(62123, steps, true);        /* whole nodes, and one thread of each core */
 		run(73407, steps, true);        /* whole nodes with specialized cores */

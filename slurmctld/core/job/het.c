@@ -199,14 +199,22 @@ void het_pending_ended(struct core *c, struct job *j, uint32_t state, struct eff
 
 /* ---- going ------------------------------------------------------------- */
 
+/* When a job has really ended.  The EndTime of one that ended while it was suspended is that of its suspension. */
+static int64_t ended_at(const struct job *j)
+{
+	bool suspended = j->run->suspend_time && j->run->end_time == j->run->suspend_time;
+
+	return suspended && j->time_last_active > j->run->end_time ? j->time_last_active : j->run->end_time;
+}
+
 int64_t het_purge_at(const struct core *c, const struct job *l)
 {
-	int64_t last = burst_is_over(c, l) ? l->run->end_time : c->now;
+	int64_t last = burst_is_over(c, l) ? ended_at(l) : c->now;
 
 	for (const struct job *k = l->ties->het_next; k; k = k->ties->het_next) {
 		if (!job_is_finished(k) || job_is_completing(k) || !burst_is_over(c, k))
 			last = c->now;
-		last = k->run->end_time > last ? k->run->end_time : last;
+		last = ended_at(k) > last ? ended_at(k) : last;
 	}
 	return last + c->conf->minjobage;
 }

@@ -54,6 +54,34 @@ static void batch_life(void)
 	world_end(&w);
 }
 
+/* The EndTime of such a job is that of its suspension, which may be long ago. */
+static void ends_suspended(void)
+{
+	struct suspend_msg m;
+	struct world w;
+	uint32_t id;
+
+	world_begin(&w, NULL);
+	register_all(&w);
+	id = submit(&w, desc(&w, true));
+	sched(&w);
+	node_answer(&w, "c1", REQUEST_BATCH_JOB_LAUNCH, id, E_OK, 0);
+	tick(&w, 1);
+	wire_init(&suspend_msg_desc, &m);
+	m.step_id.job_id = id;
+	m.op = SUSPEND_JOB;
+	rpc_as(&w, 0, REQUEST_SUSPEND, &m);
+	tick(&w, 100);
+	ok(state_of(&w, id) == JOB_SUSPENDED, "a job is suspended for longer than MinJobAge");
+	world_cancel(&w, "1");
+	clean(&w, id);
+	tick(&w, 30);
+	ok(job_find(w.c, id), "cancelled, it is still shown");
+	tick(&w, 31);
+	ok(!job_find(w.c, id), "until MinJobAge has passed");
+	world_end(&w);
+}
+
 /* A busy node starts the script, and says so too late: it must not run again. */
 static void late_answer(void)
 {
@@ -794,6 +822,7 @@ static void oom_while_suspended(void)
 int main(void)
 {
 	batch_life();
+	ends_suspended();
 	late_answer();
 	alloc_and_step();
 	refused();
