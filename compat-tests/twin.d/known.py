@@ -230,8 +230,6 @@ TABLE: tuple[Known, ...] = (
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
     Known("26.05", " -q high,small", r"^job \S+ QOS$", "small", "high", "a job that never started shows the QOS that was tried last", "CANCELLED"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
-    Known("24.11|26.05", "--set --reconfig", "^cluster programs$", "(Trigger ?)*", "(Trigger ?)+",
-          "stock starts anew for a reconfigure, and pulls no trigger for it, against its manual"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
     Known(ANY, "Resume.sh|requeue|state=down", r"^job \S+ AllocTRES$", r"cpu=(\d+),.*billing=(?!\1$)\d+", r"cpu=(\d+),.*billing=\1",
@@ -2156,6 +2154,14 @@ def thought_hopeless(typed: list[str], seen: Seen, job: str) -> bool:
     return any(name != job and seen.get((name, "JobState")) == "PENDING" and seen.get((name, START)) == "0" for name in names)
 
 
+def misses_reconfigure(typed: list[str], key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """Has ours pulled more triggers than stock, but at most one more for each --reconfig trigger and reconfigure?"""
+    if key != ("cluster", "programs") or not all(re.fullmatch("(Trigger ?)*", value) for value in values):
+        return False
+    most = sum("--set --reconfig" in line for line in typed) * sum(bool(re.search(ANEW, line)) for line in typed)
+    return 0 < values[1].count("Trigger") - values[0].count("Trigger") <= most
+
+
 def topped_together(typed: list[str], seen: Seen) -> bool:
     """Has `scontrol top` named a job that has several records?"""
     named = {job for line in typed if "scontrol top " in line for job in re.findall(r"\{(j\d+)", line)}
@@ -2234,6 +2240,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "the clock has jumped over the end of the reservation and the job's limit: ours names the earlier, stock the limit"
     if key[1] == "Reason" and values == ("Resources", "Priority") and thought_hopeless(typed, seen, key[0]):
         return "stock takes a job ahead of it for one that can never run, until its GPUs are free, and does not count it"
+    if misses_reconfigure(typed, key, values):
+        return "stock starts anew for a reconfigure, and pulls no trigger for it, against its manual"
     if revives_flag(typed, key, values):
         return "an account that had jobs is deleted and added again: stock gives it its old flags, ours those that are named"
     if fits_no_size(typed, seen, key, values):
