@@ -199,12 +199,10 @@ void het_pending_ended(struct core *c, struct job *j, uint32_t state, struct eff
 
 /* ---- going ------------------------------------------------------------- */
 
-/* When a job has really ended.  The EndTime of one that ended while it was suspended is that of its suspension. */
+/* When a job has really ended, which may be long after its EndTime. */
 static int64_t ended_at(const struct job *j)
 {
-	bool suspended = j->run->suspend_time && j->run->end_time == j->run->suspend_time;
-
-	return suspended && j->time_last_active > j->run->end_time ? j->time_last_active : j->run->end_time;
+	return job_ended_suspended(j) && j->time_last_active > j->run->end_time ? j->time_last_active : j->run->end_time;
 }
 
 int64_t het_purge_at(const struct core *c, const struct job *l)

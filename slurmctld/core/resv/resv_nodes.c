@@ -162,7 +162,8 @@ static void without_jobs(struct change *k, struct resv_try *t, bool by_core)
 
 static void without_resvs(struct change *k, struct resv_try *t, uint32_t n, bool by_core)
 {
-	if (!k->old && k->r->flags & RESV_TIME_FLOAT)   /* see check_overlap() */
+	/* A floating reservation never begins.  As in Slurm, a new one chooses its nodes without a look at the others. */
+	if (!k->old && k->r->flags & RESV_TIME_FLOAT)
 		return;
 	for (const struct resv *o = k->c->resv_first; o; o = o->next) {
 		if ((n == RESV_TRY_OVERLAP && o->flags & RESV_OVERLAP) || !resv_meets(k, o))

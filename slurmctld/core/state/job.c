@@ -170,6 +170,11 @@ void job_progress(struct core *c, struct job *j)
 	job_save_later(c, j, JOB_ROWS_PROGRESS);
 }
 
+bool job_ended_suspended(const struct job *j)
+{
+	return j->run->suspend_time && j->run->end_time == j->run->suspend_time;
+}
+
 /* A slurmstepd pauses up to eleven seconds before it repeats its report. */
 #define REPORT_SEC 15
 

@@ -284,6 +284,8 @@ void job_progress(struct core *c, struct job *j);
 enum job_rows { JOB_ROWS_SAVED, JOB_ROWS_PROGRESS, JOB_ROWS_ALL };
 void job_save_later(struct core *c, struct job *j, enum job_rows what);
 
+/* Has the job ended while it was suspended?  Its EndTime is then that of its suspension. */
+bool job_ended_suspended(const struct job *j);
 /* The time by which the job's script has reported, if it ended while slurmctld was away.  0: the job has started since, or has no script. */
 int64_t job_heard_by(const struct core *c, const struct job *j);
 

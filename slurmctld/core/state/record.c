@@ -421,7 +421,7 @@ static struct run_keys run_keys_of(const struct job *j)
 {
 	return is_requeued(j) ? j->alloc->requeued :
 		(struct run_keys){ j->sluid, record_index(j), j->submit_time, j->run->resize_time, j->start_time,
-				   j->run->end_time == j->run->suspend_time ? j->run->end_time : 0, j->run->own_steps };
+				   job_ended_suspended(j) ? j->run->end_time : 0, j->run->own_steps };
 }
 
 /* Steps are closed at once, for a crash forgets this run.  They are told once more when their nodes say what they have used. */

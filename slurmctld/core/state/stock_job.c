@@ -223,7 +223,8 @@ void job_to_record(const struct core *c, const struct job *j, struct job_record 
 	d->mem_update_delay = j->rare->mem_update_delay == NO_VAL16 ? 0 : j->rare->mem_update_delay;
 	d->mem_update_margin = j->rare->mem_update_margin == NO_VAL16 ? 0 : j->rare->mem_update_margin;
 	d->cpus_per_task = j->cpus_per_task;
-	d->begin_time = j->rare->begin_time > j->eligible_time ? j->rare->begin_time : j->eligible_time;  /* see begin_from() */
+	/* Slurm has one time for both, and shows it as EligibleTime. */
+	d->begin_time = j->rare->begin_time > j->eligible_time ? j->rare->begin_time : j->eligible_time;
 	d->features_use = FEATURES_ASKED;
 	d->plane_size = j->rare->plane_size;
 	d->orig_min_cpus = d->min_cpus;

@@ -54,18 +54,26 @@ static void batch_life(void)
 	world_end(&w);
 }
 
-/* The EndTime of such a job is that of its suspension, which may be long ago. */
+/* A new world with one job, whose launch on c1 has got this answer. */
+static uint32_t world_with_launch(struct world *w, uint32_t answer)
+{
+	uint32_t id;
+
+	world_begin(w, NULL);
+	register_all(w);
+	id = submit(w, desc(w, true));
+	sched(w);
+	node_answer(w, "c1", REQUEST_BATCH_JOB_LAUNCH, id, answer, 0);
+	return id;
+}
+
+/* MinJobAge counts from a job's real end, though the EndTime of a suspended job is that of its suspension. */
 static void ends_suspended(void)
 {
 	struct suspend_msg m;
 	struct world w;
-	uint32_t id;
+	uint32_t id = world_with_launch(&w, E_OK);
 
-	world_begin(&w, NULL);
-	register_all(&w);
-	id = submit(&w, desc(&w, true));
-	sched(&w);
-	node_answer(&w, "c1", REQUEST_BATCH_JOB_LAUNCH, id, E_OK, 0);
 	tick(&w, 1);
 	wire_init(&suspend_msg_desc, &m);
 	m.step_id.job_id = id;
@@ -87,13 +95,8 @@ static void late_answer(void)
 {
 	struct step_id_members step;
 	struct world w;
-	uint32_t id;
+	uint32_t id = world_with_launch(&w, E_COMMUNICATIONS_READ_TIMEOUT);
 
-	world_begin(&w, NULL);
-	register_all(&w);
-	id = submit(&w, desc(&w, true));
-	sched(&w);
-	node_answer(&w, "c1", REQUEST_BATCH_JOB_LAUNCH, id, E_COMMUNICATIONS_READ_TIMEOUT, 0);
 	ok(state_of(&w, id) == JOB_RUNNING, "a launch without an answer may have been done");
 	node_answer(&w, "c1", REQUEST_PING, 0, 0, 0);   /* and the node is not silent any more */
 	tick(&w, 6);
