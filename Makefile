@@ -24,17 +24,18 @@ endif
 
 # Debian names a release of Lua, others do not
 LUA     := $(shell $(PKG_CONFIG) --exists lua5.4 2>/dev/null && echo lua5.4 || echo lua)
-PKGS    := libevent libevent_pthreads sqlite3 json-c nettle hogweed hwloc yaml-0.1 liblz4 libnghttp2 libprotobuf-c $(LUA)
+PKGS    := libevent sqlite3 json-c nettle hogweed hwloc yaml-0.1 liblz4 libnghttp2 libprotobuf-c $(LUA)
 CFLAGS  ?= -O2 -g
 WARN    := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla $(WERROR)
 CPPFLAGS += -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -I. $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 ALLCFLAGS = -std=c23 $(WARN) $(CFLAGS) $(if $(SAN),$(SANFLAGS))
-LDFLAGS += $(if $(SAN),$(SANFLAGS))
+# Only some compilers leave out libraries that a program does not call.
+LDFLAGS += -Wl,--as-needed $(if $(SAN),$(SANFLAGS))
 LIBS_AUTH := $(shell $(PKG_CONFIG) --libs json-c nettle 2>/dev/null) -lmunge
 LIBS_RSA  := $(shell $(PKG_CONFIG) --libs hogweed 2>/dev/null) -lgmp
-LIBS_CTLD := $(shell $(PKG_CONFIG) --libs libevent libevent_pthreads sqlite3 yaml-0.1 libnghttp2 libprotobuf-c $(LUA) 2>/dev/null) $(LIBS_RSA) $(LIBS_AUTH) -lpthread -lm -lz
+LIBS_CTLD := $(shell $(PKG_CONFIG) --libs libevent sqlite3 yaml-0.1 libnghttp2 libprotobuf-c $(LUA) 2>/dev/null) $(LIBS_RSA) $(LIBS_AUTH) -lpthread -lm -lz
 LIBS_DBD  := $(shell $(PKG_CONFIG) --libs sqlite3 2>/dev/null) $(LIBS_RSA) $(LIBS_AUTH) -lpthread -lm
-LIBS_NODE := $(shell $(PKG_CONFIG) --libs libevent libevent_pthreads hwloc yaml-0.1 liblz4 2>/dev/null) $(LIBS_AUTH) -lutil -lpthread -lm -ldl -lresolv
+LIBS_NODE := $(shell $(PKG_CONFIG) --libs libevent yaml-0.1 liblz4 2>/dev/null) $(LIBS_AUTH) -lutil -lpthread -lm -ldl -lresolv
 # One process a step: it starts faster without libraries it does not use.
 LIBS_STEP := $(shell $(PKG_CONFIG) --libs libevent yaml-0.1 2>/dev/null) $(LIBS_AUTH) -lutil -lpthread -lm -ldl
 

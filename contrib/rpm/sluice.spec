@@ -14,7 +14,7 @@ URL:            https://localhost/sluice
 Source0:        sluice-%{version}.tar.gz
 BuildRequires:  (gcc >= 16 or clang >= 22)
 BuildRequires:  make munge-devel libmicrohttpd-devel zlib-devel
-BuildRequires:  pkgconfig(libevent) pkgconfig(libevent_pthreads) pkgconfig(sqlite3)
+BuildRequires:  pkgconfig(libevent) pkgconfig(sqlite3)
 BuildRequires:  pkgconfig(json-c) pkgconfig(nettle) pkgconfig(hogweed) gmp-devel pkgconfig(hwloc) pkgconfig(yaml-0.1)
 BuildRequires:  pkgconfig(liblz4) pkgconfig(lua) >= 5.4
 BuildRequires:  pkgconfig(libnghttp2) pkgconfig(libprotobuf-c) /usr/bin/protoc-c
@@ -35,7 +35,7 @@ that is there.  It needs the user slurm, or whom SlurmUser names.
 
 %package slurmd
 Summary:        Node daemon for Slurm clusters
-Recommends:     munge
+Recommends:     munge hwloc-libs
 Provides:       slurm-slurmd
 Conflicts:      slurm-slurmd
 %description slurmd
