@@ -118,6 +118,7 @@ static const struct conf_name enforce_names[] = {
 	{"limits", 0x03, 0}, {"2", 0x03, 0}, {"safe", 0x13, 0},
 	{"wckeys", 0x05, 0}, {"qos", 0x09, 0}, {"nojobs", 0x60, 0},
 	{"nosteps", 0x40, 0}, {"all", 0xff9f, 0x60},
+	{"none", 0, 0},         /* scontrol writes it */
 };
 TABLE(enforce, .in_order = true);
 

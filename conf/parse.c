@@ -430,7 +430,7 @@ static char *words_known(struct parse *p, const struct conf_key *k, const char *
 
 		if (conf_names_parse(k->names, w, &bits, &bad, &len))
 			good = arena_printf(&p->c->mem, "%s%s%s", good, *good ? "," : "", w);
-		else
+		else if (strcasecmp(w, "none"))         /* as scontrol shows and writes a key without words */
 			parse_problem(p, false, "%s: unknown word '%s' is left out", k->name, w);
 	}
 	return good;
@@ -474,6 +474,8 @@ static const char *key_mend(struct parse *p, const struct conf_key *k, const cha
 	const char *as = words ? words_known(p, k, value) : key_loosely(p, k, value);
 
 	if (!as || !*as || conf_key_set(k, p->base, &p->c->mem, as, NULL)) {
+		if (k->type == CONF_RANGE16 && !strcmp(value, "0-0"))   /* scontrol writes that for no range */
+			return NULL;
 		if (k->type == CONF_RANGE16)
 			parse_problem(p, false, "%s, ignored", fault);
 		else if (!words)

@@ -382,7 +382,7 @@ static void jobs_check(struct parse *p)
 		PROBLEM(p, firstjobid, true, "FirstJobId > MaxJobId");
 	else if (c->maxjobcount > c->maxjobid - c->firstjobid + 1)
 		c->maxjobcount = c->maxjobid - c->firstjobid + 1;
-	if (GIVEN(p, maxdbdmsgs) && c->maxdbdmsgs < 10000)
+	if (c->maxdbdmsgs && c->maxdbdmsgs < 10000)
 		PROBLEM(p, maxdbdmsgs, true, "MaxDBDMsgs is below 10000");
 	if (c->minjobage < 2) {
 		PROBLEM(p, minjobage, false, "MinJobAge must be at least 2");

@@ -57,6 +57,17 @@ def dynamic():
     C.write_conf()
 
 
+def written():
+    """What scontrol has written is a slurm.conf."""
+    if not OURS:
+        return skip("a written slurm.conf", "stock refuses its own MaxDBDMsgs=0")
+    ok(starts(), "slurmctld starts as it was")
+    path = run(f"scontrol write config {C.path('shared', 'written')}", c=C).out.split()[-1]
+    status, said = C.ctld_command("-t", "-f", path)
+    same(status, 0, "slurmctld takes the file", said)
+    ok("PrivateData" not in said and "SrunPortRange" not in said, "and knows how scontrol writes what is not set", said)
+
+
 def checked():
     """slurmctld -t says what a start would say."""
     if STOCK:
@@ -91,4 +102,4 @@ def begin():
     C = new_cluster()
 
 
-main(begin, plugins, loose, gres, dynamic, checked)
+main(begin, plugins, loose, gres, written, dynamic, checked)
