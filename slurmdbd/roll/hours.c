@@ -89,7 +89,8 @@ struct adding {
 static void add_one(uint32_t tres, uint64_t count, void *arg)
 {
 	const struct adding *a = arg;
-	struct tally *t = tally_of(a->to, tres, a->make);
+	/* jobs share nodes, so the time of those is no measure of a cluster */
+	struct tally *t = tally_of(a->to, tres, a->make && (a->what != TOTAL || tres != TRES_NODE));
 	int64_t secs = tres == TRES_CPU ? later(0, a->secs - a->stopped) : a->secs;
 	int64_t n = tres == TRES_ENERGY ? (int64_t)count : (int64_t)count * secs;
 

@@ -8,6 +8,7 @@
 
 #define TRES_CPU 1u
 #define TRES_ENERGY 3u
+#define TRES_NODE 4u
 
 /* One TRES of a cluster in one hour: seconds times count. */
 struct tally {

@@ -222,11 +222,11 @@ static void rolled(void)
 {
 	static const char *const rows =
 		"INSERT INTO cluster (id, name) VALUES (1, 'c');INSERT INTO event (cl,"
-		" node_name, period_start, tres_str) VALUES (1, '', 7200, '1=4');INSERT INTO"
+		" node_name, period_start, tres_str) VALUES (1, '', 7200, '1=4,4=2');INSERT INTO"
 		" event (cl, node_name, period_start, period_end, state, tres_str) VALUES (1,"
 		" 'n', 10800, 14400, 1, '1=1');INSERT INTO job (db_index, cl, jobid, associd,"
 		" uid, gid, jobname, state, submit, eligible, start, end, tres_alloc_str) VALUES"
-		" (1, 1, 1, 7, 1, 1, 'j', 3, 7200, 7200, 7200, 12600, '1=2');";
+		" (1, 1, 1, 7, 1, 1, 'j', 3, 7200, 7200, 7200, 12600, '1=2,4=1');";
 	struct err_text why = { "" };
 	struct db *db = db_open(path_of("r"), true, &why);
 	struct slurmdb_archive_cond old;
@@ -243,6 +243,8 @@ static void rolled(void)
 			    "start=10800"), 3600, "the node's hour");
 	is_int(value_of(db, "SELECT sum(alloc_secs+down_secs+pdown_secs+idle_secs+plan_secs) FROM "
 			    "cluster_usage WHERE period=0 AND tres=1"), 4 * 7200, "nothing is lost");
+	is_int(value_of(db, "SELECT count(*) FROM cluster_usage WHERE tres=4"), 0, "a cluster is not measured in nodes, which jobs share");
+	is_int(value_of(db, "SELECT sum(alloc_secs) FROM usage WHERE kind=0 AND period=0 AND tres=4"), 5400, "an account is");
 	is_int(db_exec(db, "INSERT INTO event (cl, node_name, period_start, period_end, state, tres_str) VALUES (1, '', 9000, 10800, 1, '1=4')") ||
 	       roll_span(db, &set, 1, 7200, 14400), 0, "its controller was away for half an hour");
 	is_int(value_of(db, "SELECT down_secs FROM cluster_usage WHERE period=0 AND tres=1 AND start=7200"), 2 * 1800,
@@ -250,7 +252,7 @@ static void rolled(void)
 	purge_from_settings(&(struct settings){ .purge_job = 1 | PURGE_HOURS }, &old);
 	is_int(purge_run(db, &(struct purge){ .cond = &old, .now = 36000 }) || value_of(db, "SELECT count(*) FROM job"), 0, "the job is purged");
 	is_int(roll_span(db, &set, 1, 7200, 14400), E_OK, "its hours are added up again");
-	is_int(value_of(db, "SELECT sum(alloc_secs) FROM usage WHERE kind=0 AND period=0 AND id=7"), 10800, "its account keeps the usage");
+	is_int(value_of(db, "SELECT sum(alloc_secs) FROM usage WHERE kind=0 AND period=0 AND id=7 AND tres=1"), 10800, "its account keeps the usage");
 	is_int(value_of(db, "SELECT sum(alloc_secs) FROM cluster_usage WHERE period=0 AND tres=1"), 10800, "and so does the cluster");
 	settings_fini(&set);
 	db_close(db);
