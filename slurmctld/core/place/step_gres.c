@@ -368,6 +368,16 @@ static uint64_t mark_with(const struct step_req *q, uint32_t t, uint64_t least, 
 	return next;
 }
 
+/* GPUs for each node or task say nothing of how many nodes the step needs: these will do if it can have no more. */
+static bool hold_the_step(const struct step_req *q, const bool *take, uint32_t nodes)
+{
+	uint64_t cpus = 0;
+
+	for (uint32_t k = 0; k < q->n; k++)
+		cpus += take[k] ? q->usable[k] : 0;
+	return nodes == q->max_nodes && cpus >= q->cpus;
+}
+
 void step_gres_nodes(struct step_req *q)
 {
 	for (uint32_t t = 0; q->gres && q->min_nodes && !q->by_tasks && t < q->c->gres_type_count; t++) {
@@ -376,10 +386,12 @@ void step_gres_nodes(struct step_req *q)
 		bool *take = arena_zalloc(q->mem, q->n + 1);
 		uint32_t nodes = 0;
 
-		if (!g->job || g->node || g->task)
+		if (!g->job)
 			continue;
 		while (least && least != UINT64_MAX)
 			least = mark_with(q, t, least, take, &nodes, &units);
+		if ((g->node || g->task) && !hold_the_step(q, take, nodes))
+			continue;
 		for (uint32_t k = 0; least && k < q->n; k++)
 			q->avail[k] &= take[k];
 	}
