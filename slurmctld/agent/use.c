@@ -107,7 +107,7 @@ static uint64_t gpus_in(const struct core *c, const uint64_t *gres)
 
 uint64_t use_gpus(const struct core *c, const struct job *j)
 {
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+	const struct job_alloc *a = job_last_alloc(j);
 	uint64_t n = 0;
 
 	for (uint32_t i = 0; a && i < a->node_count; i++)

@@ -362,7 +362,7 @@ void image_put_job(struct core *c, struct effects *out, const struct job *j)
 	}
 	if (j->alloc || (j->run->past && alloc_is_whole(c, j->run->past))) {
 		r.has_alloc = true;
-		alloc_to_row(c, j->alloc ? j->alloc : j->run->past, &r.alloc);
+		alloc_to_row(c, job_last_alloc(j), &r.alloc);
 	}
 	for (const struct step *s = j->steps; s; s = s->next)
 		n += !s->row;

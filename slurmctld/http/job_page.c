@@ -57,7 +57,7 @@ static void job_details(void *arg, const void *msg)
 
 static struct json_object *job_record(struct ctld *c, const struct job *j, uint16_t hidden)
 {
-	const struct job_alloc *had = j->alloc ? j->alloc : j->run->past;
+	const struct job_alloc *had = job_last_alloc(j);
 	struct json_object *o = NULL;
 	struct wire_out out = { 0 };
 	struct answer *a = answer_new();

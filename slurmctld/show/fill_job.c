@@ -488,7 +488,7 @@ int64_t fill_job(const struct core *c, const struct job *j, uint16_t show_flags,
 	}
 	m->job_resrcs.nhosts = NO_VAL;
 	if (show_flags & SHOW_DETAIL && (j->alloc || (j->run->past && alloc_is_whole(c, j->run->past)))) {
-		const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+		const struct job_alloc *a = job_last_alloc(j);
 
 		show_resources(c, j, &m->job_resrcs, mem);
 		if (a->share && a->share[0].gres)

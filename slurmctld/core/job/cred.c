@@ -12,7 +12,7 @@
 
 uint32_t cpu_groups(struct effects *out, const struct job *j, uint16_t **value, uint32_t **reps)
 {
-	const struct job_alloc *a = j->alloc;
+	const struct job_alloc *a = job_last_alloc(j);
 	uint32_t n = 0;
 
 	if (!a || !a->node_count)
@@ -168,7 +168,7 @@ static bool job_bits_fill(struct core *c, struct effects *out, const struct job_
 void job_gres_fill(struct core *c, struct effects *out, const struct job *j,
 		   struct gres_job_rec **list, uint32_t *count)
 {
-	const struct job_alloc *a = j->alloc;
+	const struct job_alloc *a = job_last_alloc(j);
 	uint32_t n = gres_types_used(c, a);
 
 	if (!n)
@@ -250,7 +250,7 @@ void step_gres_fill(struct core *c, struct effects *out, const struct job *j,
 void gres_prep_fill(struct core *c, struct effects *out, const struct job *j,
 		    struct gres_prep **list, uint32_t *count)
 {
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+	const struct job_alloc *a = job_last_alloc(j);
 
 	*count = 0;
 	if (!a || !gres_types_used(c, a))
@@ -282,7 +282,7 @@ static const char *text(struct effects *out, const struct job *j, enum job_strin
 static void cred_resources(struct core *c, struct effects *out, const struct job *j,
 			   struct cred *cr)
 {
-	const struct job_alloc *a = j->alloc;
+	const struct job_alloc *a = job_last_alloc(j);
 	uint64_t *mb = arena_alloc(&out->mem, a->node_count * sizeof(*mb) + 1);
 
 	cr->tot_core_cnt = a->cores->bits;
@@ -293,7 +293,8 @@ static void cred_resources(struct core *c, struct effects *out, const struct job
 	cr->cpu_array_n = cr->cpu_array_reps_count = cr->cpu_array_count;
 	cr->job_nhosts = a->node_count;
 	cr->job_hostlist = effects_job_nodes(c, out, j);
-	remote_cred_fill(c, out, j, cr);
+	if (j->alloc)
+		remote_cred_fill(c, out, j, cr);
 	for (uint32_t i = 0; i < a->node_count; i++)
 		mb[i] = a->mem_to_mb && a->mem_to_mb < a->share[i].mem_mb ? a->mem_to_mb : a->share[i].mem_mb;
 	memory_groups(out, mb, a->node_count, &cr->job_mem_alloc_size, &cr->job_mem_alloc,
@@ -330,7 +331,7 @@ void cred_fill_job(struct core *c, struct effects *out, const struct job *j, str
 	cr->job_licenses = text(out, j, JS_LICENSES);
 	cr->job_selinux_context = text(out, j, JS_SELINUX_CONTEXT);
 	cr->switch_step = imex_bytes(job_channel(j), WIRE_VERSION_NEWEST, &out->mem);
-	if (j->alloc)
+	if (j->alloc || (job_is_finished(j) && j->run->past && alloc_is_whole(c, j->run->past)))
 		cred_resources(c, out, j, cr);
 	cr->step_hostlist = cr->job_hostlist;
 }

@@ -38,12 +38,11 @@ int64_t job_limit_end(const struct core *c, const struct job *j)
 
 /* ---- telling nodes and clients ----------------------------------------- */
 
-static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struct bitset *nodes,
-		       struct effects *out)
+/* The order to end the job, for no node yet. */
+static struct effect *end_order(struct core *c, struct job *j, uint16_t type, struct effects *out)
 {
 	struct kill_job_msg *m = effects_body(out, type);
 	struct effect *e;
-	bool any = false;
 
 	m->has_cred = 1;
 	cred_fill_job(c, out, j, &m->cred.cred);
@@ -68,14 +67,23 @@ static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struc
 	}
 	m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));
 	e = effect_nodes(c, out, type, m);
+	e->sign_cred = true;
+	e->job_id = j->id;
+	return e;
+}
+
+static void tell_nodes(struct core *c, struct job *j, uint16_t type, const struct bitset *nodes,
+		       struct effects *out)
+{
+	struct effect *e = end_order(c, j, type, out);
+	bool any = false;
+
 	bitset_foreach(i, nodes) {
 		if (!node_hears(c->node[i]))
 			continue;
 		effect_node_add(e, c->node[i]);
 		any = true;
 	}
-	e->sign_cred = true;
-	e->job_id = j->id;
 	if (!any)
 		out->count--;
 }
@@ -95,10 +103,9 @@ static uint16_t order_for_end(uint32_t base)
 void job_terminate_again(struct core *c, struct job *j, const struct node *n, bool runs, struct effects *out)
 {
 	uint32_t base = job_is_pending(j) ? record_state_back(j) : job_base(j);
-	struct bitset *one = effects_bitset(out, c->node_count);
 
-	bitset_set(one, n->index);
-	tell_nodes(c, j, runs ? order_for_end(base) : REQUEST_TERMINATE_JOB, one, out);
+	/* It has just spoken, though its state may still say that it is silent. */
+	effect_node_add(end_order(c, j, runs ? order_for_end(base) : REQUEST_TERMINATE_JOB, out), n);
 }
 
 void job_abort_nodes(struct core *c, struct job *j, const struct bitset *nodes,

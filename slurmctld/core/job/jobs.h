@@ -246,7 +246,7 @@ bool job_exit_is_listed(const struct core *c, uint32_t code);
 void job_requeue_imported(struct core *c, struct job *j);
 /* Latest moment the job may run, by all its limits; NEVER. */
 int64_t job_limit_end(const struct core *c, const struct job *j);
-/* For a node that may have missed the end of a completing job: the whole order, with all that its Epilog is told.
+/* For a node that may have missed the end of a job: the whole order, with all that its Epilog is told.
  * runs: the node still has steps of the job. */
 void job_terminate_again(struct core *c, struct job *j, const struct node *n, bool runs, struct effects *out);
 /* Tell nodes to end the job and its steps, by message type. */

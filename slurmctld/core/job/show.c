@@ -195,7 +195,7 @@ static uint32_t cpus_needed(const struct core *c, const struct job *j, const str
 void show_resources(const struct core *c, const struct job *j, struct job_resources *r,
 		    struct arena *mem)
 {
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+	const struct job_alloc *a = job_last_alloc(j);
 	uint32_t n = a->node_count, k = 0;
 
 	r->nhosts = n;

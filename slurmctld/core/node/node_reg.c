@@ -199,27 +199,9 @@ static bool node_reg_reported(const registration *m, uint32_t job_id, uint32_t s
 /* A node that the job had lost before (--no-kill) was not told of its end. */
 static bool ended_on(const struct job *j, const struct node *n)
 {
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+	const struct job_alloc *a = job_last_alloc(j);
 
 	return a && alloc_find(a, n->index) < a->node_count;
-}
-
-/* The node was away when the job ended, and its Epilog is still to run.  It finds its devices by its place among the nodes. */
-static void epilog_facts_fill(struct core *c, const struct job *j, struct kill_job_msg *m, struct effects *out)
-{
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
-	char *nodes;
-
-	m->het_job_id = j->rare->het_job_id;
-	m->exit_code = j->run->exit_code;
-	m->derived_ec = j->run->derived_ec;
-	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
-	if (!alloc_is_whole(c, a))
-		return;
-	nodes = node_shares_text(c, a->share, a->node_count, false);
-	m->nodes = arena_strdup(&out->mem, nodes);
-	free(nodes);
-	gres_prep_fill(c, out, j, &m->job_gres_prep, &m->job_gres_prep_count);
 }
 
 static void abort_there(struct core *c, struct node *n, const struct job *j, uint32_t job_id,
@@ -242,11 +224,19 @@ static void abort_there(struct core *c, struct node *n, const struct job *j, uin
 		m->start_time = j->start_time;
 		m->work_dir = arena_strdup(&out->mem, job_str(j, JS_WORK_DIR));
 	}
-	if (j && job_is_finished(j) && ended_on(j, n))
-		epilog_facts_fill(c, j, m, out);
 	e = effect_nodes(c, out, type, m);
 	effect_node_add(e, n);
 	e->job_id = job_id;
+}
+
+/* The node was away when the job ended, and its Epilog is still to run.  On a node that the job had lost, or after an edit
+ * of the job's nodes, there are no resources to tell of. */
+static void end_late(struct core *c, struct node *n, struct job *j, struct effects *out)
+{
+	if (ended_on(j, n) && alloc_is_whole(c, job_last_alloc(j)))
+		job_terminate_again(c, j, n, false, out);
+	else
+		abort_there(c, n, j, j->id, REQUEST_TERMINATE_JOB, out);
 }
 
 static void check_reported(struct core *c, struct node *n, const registration *m,
@@ -268,7 +258,7 @@ static void check_reported(struct core *c, struct node *n, const registration *m
 		} else if (job_is_completing(j) && here) {
 			job_terminate_again(c, j, n, true, out);
 		} else if (job_is_finished(j) && (c->now - j->run->end_time > c->conf->messagetimeout || !ended_on(j, n))) {
-			abort_there(c, n, j, id, REQUEST_TERMINATE_JOB, out);
+			end_late(c, n, j, out);
 		} else if (job_is_finished(j)) {        /* the report may be older than the job's end there */
 			node_ask_later(c, n, j->run->end_time + c->conf->messagetimeout + 1);
 		} else if (here && j->batch && job_batch_node(c, j) == n->index &&

@@ -458,7 +458,7 @@ static uint32_t threads_of_job(const struct core *c, const struct job *j, const 
 
 static uint32_t cores_held(const struct job *j, const struct job_share *s)
 {
-	return bitset_count_range((j->alloc ? j->alloc : j->run->past)->cores, s->core_off, s->cores);
+	return bitset_count_range(job_last_alloc(j)->cores, s->core_off, s->cores);
 }
 
 uint16_t share_cpus_held(const struct core *c, const struct job *j, const struct job_share *s)

@@ -147,7 +147,9 @@ char *effects_hostlist(struct core *c, struct effects *out, const struct bitset 
 
 char *effects_job_nodes(const struct core *c, struct effects *out, const struct job *j)
 {
-	return text_moved(out, node_shares_text(c, j->alloc->share, j->alloc->node_count, false));
+	const struct job_alloc *a = job_last_alloc(j);
+
+	return text_moved(out, node_shares_text(c, a->share, a->node_count, false));
 }
 
 struct effect *effect_run(struct effects *out, enum run_kind kind, const char *const *argv)

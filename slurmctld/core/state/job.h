@@ -307,6 +307,8 @@ static inline bool job_is_pending(const struct job *j) { return job_base(j) == J
 static inline bool job_is_running(const struct job *j) { return job_base(j) == JOB_RUNNING; }
 static inline bool job_is_completing(const struct job *j) { return j->state & JOB_COMPLETING; }
 static inline bool job_is_finished(const struct job *j) { return job_base(j) > JOB_SUSPENDED; }
+/* What it holds, or has held last; NULL: nothing yet. */
+static inline const struct job_alloc *job_last_alloc(const struct job *j) { return j->alloc ? j->alloc : j->run->past; }
 /* How many jobs the record stands for. */
 static inline uint32_t job_tasks(const struct job *j) { return j->array ? j->array->left : 1; }
 /* The state that clients are told: they would print CONFIGURING for a job that is suspended while its nodes get ready. */

@@ -292,7 +292,7 @@ enum { OVER_NO, OVER_YES, OVER_OK };
 /* One that began where cores were shared, or whole nodes given, stays so, whatever its partition says today. */
 uint16_t job_shared(const struct job *j)
 {
-	const struct job_alloc *a = j->alloc ? j->alloc : j->run->past;
+	const struct job_alloc *a = job_last_alloc(j);
 
 	if (a && a->shares && !job_is_pending(j))
 		return JOB_SHARED_OK;

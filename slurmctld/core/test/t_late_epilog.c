@@ -32,6 +32,7 @@ int main(void)
 		register_with(&w, w.c->node[i]->name, &(struct record){ "gpu", NULL, 2, NULL, CONF_GRES_FILE }, 1);
 	d = desc(&w, true);
 	d->min_nodes = d->max_nodes = d->min_cpus = d->num_tasks = 2;
+	d->comment = "noted";
 	d->req_nodes = "c[1-2]";
 	d->tres_per_node = "gres/gpu:1";
 	d->spank_job_env = (const char *[]){ "SPANK_A=1" };
@@ -42,11 +43,14 @@ int main(void)
 	clean(&w, id);
 	tick_through(&w, 30);
 	for (int restarts = 0; restarts < 2; restarts++) {
+		node_move(w.c, node_find(w.c, "c2"), NODE_STATE_DOWN | NODE_STATE_NO_RESPOND);
 		m = order_for("c2", id);
 		ok(m && streq(m->nodes, "c[1-2]"), "the nodes of the job");
 		ok(m && m->job_gres_prep_count == 1 && m->job_gres_prep->node_cnt == 2 && m->job_gres_prep->has_bit_alloc &&
 		   bitset_count(m->job_gres_prep->gres_bit_alloc[1]) == 1, "its devices on each");
 		ok(m && m->exit_code == 3 << 8 && m->spank_job_env_count == 1, "its exit code, and the variables of plugins");
+		ok(m && m->has_cred && streq(m->cred.cred.job_partition, "p") && streq(m->cred.cred.job_comment, "noted") &&
+		   m->cred.cred.job_nhosts == 2 && streq(m->cred.cred.job_hostlist, "c[1-2]"), "and the credential, with its partition and comment");
 		m = order_for("c3", id);
 		ok(m && streq(m->nodes, "c3") && !m->job_gres_prep_count, "a node that was not the job's hears of itself alone");
 		world_restart(&w);
