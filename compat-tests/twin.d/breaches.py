@@ -8,6 +8,8 @@ import re
 from sight import Seen, node_names, numbers
 from site_of_both import NAMES
 
+AMOUNT = r"-[nNcG][\d-]+|-[pqAt] \S+|--(gres|gpus(-per-(node|task))?|mem(-per-[cg]pu)?|cpus-per-gpu|ntasks-per-node)=\S+"
+
 
 def number(pattern: str, text: str) -> int:
     """The number that the pattern finds, or 0."""
@@ -75,6 +77,23 @@ def overdraws(seen: Seen, job: str) -> bool:
 def of_stock_alone(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
     """Does a job differ in what it has, and is stock wrong about it in a way that ours is not?"""
     return bool(re.fullmatch(r"JobState|NodeList|AllocTRES|on \w+ CPUs", key[1])) and of_job(stock, key[0]) > of_job(ours, key[0])
+
+
+def has_room(typed: list[str], stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
+    """A job that names nothing but amounts waits for Resources on stock, and runs here with GPUs of several nodes.  By stock's own
+    figures all that it has is free: its search for GPUs, which goes node by node, has missed that."""
+    job, nodes = key[0], node_names(ours.get((key[0], "NodeList"), ""))
+    if key[1] != "JobState" or (stock.get((job, "Reason")), ours.get(key)) != ("Resources", "RUNNING") or len(nodes) < 2 or \
+            not any(re.fullmatch(rf"\S+ sbatch -J {job[4:]}( ({AMOUNT}))+ job\.sh", line) for line in typed) or \
+            any(re.search(rf"^(conf|set) (?!Preempt)|reservation|partitionname=|--exclusive=|jobid=\{{{job[4:]}\}}", line) for line in typed):
+        return False
+
+    def left(node: str, whole: str, used: str) -> int:
+        return int(stock[f"node {node}", whole]) - int(stock[f"node {node}", used])
+    taken = {device for name, field in stock if field == "JOB_GRES" for device in devices(stock, name)}
+    return bool(devices(ours, job)) and not devices(ours, job) & taken and not of_job(ours, job) and all(
+        stock[f"node {node}", "State"] in ("IDLE", "MIXED") and int(ours[job, f"on {node} CPUs"]) <= left(node, "CPUTot", "CPUAlloc") and
+        int(ours[job, f"on {node} Mem"]) <= left(node, "RealMemory", "AllocMem") for node in nodes)
 
 
 def gpus_of_node(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:

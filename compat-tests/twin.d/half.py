@@ -190,9 +190,12 @@ class Half(slcluster.Cluster):
             if "./call " in command and not os.path.exists(self.path("shared", "call")) and not slcall.build(self.clients, self.path("shared", "call")):
                 raise slcluster.ClusterError(f"{self.clients} has no libslurm-dev: run setup-stock")
             self.others |= bool(re.match(r"sacctmgr -i (add|delete)|sacctmgr .*AdminLevel", command))
+            name = re.search(r"-J (\w+)", command)
+            if name and name[1] in self.refused:    # the name is free again on both sides
+                self.refused.remove(name[1])
+                self.sight.old |= {i for i, base in self.sight.bases.items() if base == name[1]}
             said = self.run(self.clients, ["sh", "-c", self.put(command)], timeout=30,
                             user=None if who == "root#" else who.rstrip("$"))
-            name = re.search(r"-J (\w+)", command)
             if said.returncode and name:            # of some of those stock keeps a record
                 self.refused.add(name[1])
             return Said(said.returncode, said.stdout, said.stderr)

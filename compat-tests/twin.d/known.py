@@ -436,6 +436,8 @@ TABLE: tuple[Known, ...] = (
           "stock refuses this to a user after it has counted the job anew", "PENDING"),
     Known(ANY, r"sbatch.* -a ", r"^job \S+ AllocTRES$", r"cpu=[^n]+", r"\(null\)", "after a reconfigure stock shows CPUs of tasks that never ran", "CANCELLED"),
     Known(ANY, " -L ", r"^job \S+ Reason$", f"Priority|{KEPT}", "Licenses", TWO),
+    Known(ANY, r"jobid=\S+ (Gres|TresPerNode)=", r"^job \S+ Reason$", "Reservation", "Licenses",
+          "it lacks licenses, and its partition has no GPUs: stock blames any reservation for the latter"),
     Known(ANY, " -L ", r"^job \S+ Reason$", "Licenses", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "it waits for licenses and names a node that is down: stock's two schedulers tell one each", site="bf_licenses"),
     Known(ANY, "--kill-on-invalid-dep", r"^job \S+ StartTime$", "Unknown", TIME, "ours ends it like any job that waits", "CANCELLED"),
@@ -984,7 +986,8 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
     Idle("^command out$", r"(?<=_GROUP_\d=)(main|short|shared|gpu)(,\w+)*", "stock names all partitions that were asked for, not the one where it runs", r" -p \w+,.* : "),
     Idle("^command out$", r"C = linux A = \w+ U = (alice|carol)\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
-    Idle("^command err$", r"error: Not enough gres to bind 2 per task\n?", "stock's node binds by the job's number, not by the step's", "srun .*(--gpus-per-task=|--tres-per-task=gres/gpu:)1"),
+    Idle("^command err$", r"error: Not enough gres to bind 2 per task\n?", "stock's node binds by the job's number, not by the step's",
+         "srun .*(--gpus-per-task=|--tres-per-task=gres/gpu:|--gres=gpu:)1"),
     Idle(r"^job \S+ output$", r"error: \*\*\* JOB \S+ ON \w+ CANCELLED AT [^\n]*|\n", "stock kills a suspended job at once, ours lets it end itself",
          "scontrol suspend|SUSPEND,GANG"),
     Idle(r"^job \S+ output$", r"error: (_handle_signal_container|.*DUE TO TIME LIMIT).*|\n",
@@ -1350,6 +1353,9 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|MinCPUsNode|NumNodes|TresPerTask)="),
     Apart(ANY, r"(?=.* -N[2-9])(?=.* -c\d)(?!.* -n\d)", "NumCPUs", r"\d\d", r"\d+", STALE, r"jobid=\S+ NumNodes="),
     Apart(ANY, r"(?=.* -n\d).* (-G|--gpus|--gres)", "NumCPUs|ReqTRES", r"(cpu=)?4\b.*", r"(cpu=)?[1-3]\b.*", STALE, r"jobid=\S+ MinCPUsNode=4"),
+    Apart(ANY, r"(?=.* -c16)(?=.*--mem-per-cpu=[35])", "NumCPUs", "16", "2", STALE, r"jobid=\S+ CPUsPerTask=2"),
+    Apart(ANY, r"sbatch(?=.* -O ).* (-G|--gpus|--gres)", "NumCPUs", r"\d+", r"\d+", "-O means one CPU a node: beside GPUs stock may give one for each task",
+          more="stock"),
     Apart(ANY, "--ntasks-per-node=", "MinCPUsNode", r"\d+", r"\d+", STALE, r"jobid=\S+ (CPUsPerTask|TasksPerNode)="),
     Apart(ANY, r"(?=.* -c[2-9])(?!.* -n\d)", "NumCPUs", r"\d+", r"\d+", STALE, r"^root# .*jobid=\S+ TasksPerNode=[2-9]",
           waited=r"JobHeld\w+|PartitionTimeLimit", updated="TasksPerNode=", more="ours"),
@@ -1893,6 +1899,18 @@ def closed_in_vain(stock: Seen, found: Differences, key: tuple[str, str]) -> boo
     return any(here - there and here - there <= up and len(up) < int(stock.get((name, "NumNodes?"), "0").split("-")[0]) for name, up in refused)
 
 
+def closed_for_a_reservation(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job runs on both sides, here on nodes of a reservation that has not begun and is out of its way.  A job ahead of it
+    waits for that reservation, and stock's main scheduler sets the nodes aside for the rest of its pass."""
+    if key[1] != "NodeList" or not all(found[key]) or stock.get((key[0], SCHEDULER)) != "Main":
+        return False
+    there, here = map(node_names, found[key])
+    awaited = {resv for (name, field), why in stock.items() if (field, why) == ("Reason", "Reservation") and behind(stock, key[0], name)
+               for resv in stock.get((name, "Reservation"), "").split(",")}
+    return bool(here - there) and here - there <= {node for resv in awaited if stock.get((f"reservation {resv}", "State")) == "INACTIVE"
+                                                   for node in node_names(stock[f"reservation {resv}", "Nodes"])}
+
+
 def blames_others(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """The nodes that are in service have too few CPUs for a job, and ours names the others.  Stock says Resources as long as
     some job has one of them to itself."""
@@ -1984,9 +2002,11 @@ def just_left(before: Seen, seen: Seen) -> set[str]:
 
 def cleaned(before: Seen, seen: Seen, stock: str, ours: str) -> bool:
     """Several jobs that have just ended become clean one after the other: ours starts the next job on the nodes of the first
-    of them, or on others, stock looks at all some moments later.  Or stock starts it elsewhere while the last is cleaned."""
+    of them, or on others, stock looks at all some moments later.  Or stock starts it elsewhere while the last is cleaned,
+    which may also be a single job's last node."""
     there, here, left = node_names(stock), node_names(ours), just_left(before, seen)
-    return len(just_ended(before, seen)) > 1 and (there - here <= left or bool(here - there) and here - there <= left)
+    return len(just_ended(before, seen)) > 1 and there - here <= left or \
+        (len(just_ended(before, seen)) > 1 or len(left) > 1) and bool(here - there) and here - there <= left
 
 
 def follows_allocation(before: Seen, seen: Seen, job: str, stock: str, ours: str) -> bool:
@@ -2066,7 +2086,7 @@ def left_over(release: str, line: str, stock: str) -> str:
 
 def first_of_parts(typed: list[str], stock: str, ours: str) -> bool:
     """Of an update of a heterogeneous job stock tells only how its last component took it; ours that one refused."""
-    job = re.search(r"scontrol update jobid=\{(j\d+)\} ", typed[-1])
+    job = re.search(r"scontrol (?:update jobid=|u?hold |release )\{(j\d+)\}(?: |$)", typed[-1])
     return bool(job and not stock and ours and any(f" -J {job[1]} " in line and " : " in line for line in typed))
 
 
@@ -2099,7 +2119,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if not key[0].startswith("job "):
         return False
     if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key) or closed_in_vain(seen, found, key) or \
-            blames_others(seen, found, key):
+            closed_for_a_reservation(seen, found, key) or blames_others(seen, found, key):
         return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]
@@ -2110,7 +2130,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [re.sub("^set ", "conf ", line) for line in typed if f" -J {job} " in line or line.startswith(("conf ", "set "))]
-    ends = re.match(r"end |pass |.*(scancel|requeue)", typed[-1])
+    ends = re.match(r"end |pass |.*(scancel|requeue|nodename=\S+ state=down)", typed[-1])
     if key[1] == "NodeList" and stock and ours and typed[-1].startswith("pass ") and just_left(before, seen):
         return True         # ends and starts are due in one moment
     if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or ends and cleaned(before, seen, stock, ours)):

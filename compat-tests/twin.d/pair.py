@@ -197,7 +197,8 @@ class Pair:
         if triggers:                    # stock looks at triggers every 15 seconds
             self.settle(0, SOON)
             self.both(lambda half: half.jump(16))
-        seen, found = self.settle(quiet, max(least, SURE if triggers or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
+        awaited = "scancel" in line and "Dependency" in self.seen.values()     # ours keeps a cancelled job's nodes for its successors
+        seen, found = self.settle(quiet, max(least, SURE if triggers or awaited or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
         if line.startswith("pass ") and known.still_spared(either(seen, self.ours)):
             seen, found = self.after_pings(quiet)
             if not known.still_spared(either(seen, self.ours)):         # its jobs are a round apart now
@@ -279,7 +280,8 @@ class Pair:
                  known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
                  known.opened_by_backfill(seen, self.ours, found, k) or known.behind_a_leader(seen, self.ours, found, k) or
                  known.passes_an_array(self.told(), seen, self.ours, found, k) or
-                 breaches.of_stock_alone(seen, self.ours, k) or known.shares(seen, self.ours, found, k) or
+                 breaches.of_stock_alone(seen, self.ours, k) or breaches.has_room(self.told(), seen, self.ours, k) or
+                 known.shares(seen, self.ours, found, k) or
                  known.plans_otherwise(seen, self.ours, found, k) or known.spreads(seen, self.ours, k) or
                  known.takes_memory_of_component(self.told(), seen, self.ours, k) or
                  known.spreads_further(seen, self.ours, k) or known.ranked_anew(self.typed, seen, self.ours, found, k) or

@@ -22,12 +22,19 @@ def as_trial(line: str) -> str:
     return f"{plain[1]} sbatch --test-only {plain[2]} job.sh" if plain else ""
 
 
+def components(line: str) -> list[str]:
+    """Each component of a submission as a submission of its own."""
+    het = re.fullmatch(r"(\S+ sbatch -J j\d+)(.* :.*) job\.sh", line)
+    return [f"{het[1]}{part.rstrip()} job.sh" for part in het[2].split(" :")] if het else [line]
+
+
 def never_starts(stock: Half, line: str) -> bool:
-    """Stock has queued the job of this submission to wait for its turn, though it foresees no start for it."""
-    trial = as_trial(line)
-    why = stock.look().get(("job " + trial.split()[4], "Reason"), "") if trial else ""
+    """Stock has queued the job of this submission to wait for its turn, though it foresees no start for it, or for a component."""
+    trials = list(map(as_trial, components(line)))
+    job = trials[0].split()[4] + "+0" * (len(trials) > 1) if all(trials) else ""
+    why = stock.look().get((f"job {job}", "Reason"), "") if job else ""
     return bool(re.fullmatch(r"Resources|Priority|None|\w+topology\w+", why)) and \
-        bool(re.search(f"{NO_NODES}|topology|nodes are busy", stock.type(trial).err))
+        any(re.search(f"{NO_NODES}|topology|nodes are busy", stock.type(trial).err) for trial in trials)
 
 
 def fails_when_idle(halves: list[Half], line: str) -> bool:
