@@ -66,14 +66,18 @@ bool answers_wait(const struct commit *o)
 	return o->req && !is_question(o->req->frame.header.type) && answer_of(o);
 }
 
+bool answers_grant(const struct commit *o)
+{
+	const struct effect *e = answer_of(o);
+
+	return e && !is_refusal(e);
+}
+
 const struct effect *answers_kept(const struct commit *o)
 {
-	const struct effect *e;
-
 	if (!o->req || !o->req->asked.id || may_be_done_twice(o->req->frame.header.type))
 		return NULL;
-	e = answer_of(o);
-	return e && !is_refusal(e) ? e : NULL;
+	return answers_grant(o) ? answer_of(o) : NULL;
 }
 
 /* ---- of one entry ----------------------------------------------------------- */

@@ -12,6 +12,8 @@
 /* With several controllers a refusal, too, is good only while this one leads: it may not know the job that
  * another one has started since.  So its answer waits for an entry, also when there is nothing to write. */
 bool answers_wait(const struct commit *o);
+/* Is o's request answered with something else than a refusal? */
+bool answers_grant(const struct commit *o);
 /* The effect with the answer that has to be kept; NULL: there is none, or doing it again does no harm. */
 const struct effect *answers_kept(const struct commit *o);
 

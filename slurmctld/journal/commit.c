@@ -13,6 +13,7 @@
 
 #include "slurmctld/journal/answers.h"
 #include "slurmctld/journal/journal.h"
+#include "slurmctld/journal/lull.h"
 #include "slurmctld/journal/scripts.h"
 #include "slurmctld/stats/stats.h"
 
@@ -55,6 +56,7 @@ struct commit_queue {
 	bool slice_left;
 	bool sched_armed;
 	int64_t sched_free_at;          /* monotonic: no pass before */
+	struct lull lull;
 };
 
 static void list_init(struct commit_list *l)
@@ -259,6 +261,8 @@ void commit_run(struct ctld *c, struct core_event *ev, struct request *req)
 	local_time(ev);
 	o->req = req;
 	core_step(c->core, ev, &o->eff);
+	if (req && lull_is_order(req->frame.header.type, req->body) && answers_grant(o))
+		lull_put_off(&s->lull, clock_mono_usec());
 	if (!o->eff.count && !req)
 		commit_drop(o);
 	else
@@ -307,7 +311,7 @@ static void sched_when_free(struct commit_queue *s)
 
 		if (s->ctld->ending || (!fresh && !s->slice_left))
 			return;
-		wait = s->sched_free_at - clock_mono_usec();
+		wait = (s->sched_free_at > s->lull.until ? s->sched_free_at : s->lull.until) - clock_mono_usec();
 		if (wait > 0 || round == 3) {
 			if (!s->sched_armed)
 				watch_wait(&s->sched, 0, wait > 0 ? wait : 1);
