@@ -80,18 +80,18 @@ def of_stock_alone(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
 
 
 def has_room(typed: list[str], stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
-    """A job that names nothing but amounts waits for Resources on stock, and runs here with GPUs of several nodes.  By stock's own
-    figures all that it has is free: its search for GPUs, which goes node by node, has missed that."""
+    """A job that names nothing but amounts waits for Resources on stock, and runs here on several nodes.  By stock's own
+    figures all that it has is free: its search, which goes node by node, has missed that."""
     job, nodes = key[0], node_names(ours.get((key[0], "NodeList"), ""))
     if key[1] != "JobState" or (stock.get((job, "Reason")), ours.get(key)) != ("Resources", "RUNNING") or len(nodes) < 2 or \
             not any(re.fullmatch(rf"\S+ sbatch -J {job[4:]}( ({AMOUNT}))+ job\.sh", line) for line in typed) or \
-            any(re.search(rf"^(conf|set) (?!Preempt)|reservation|partitionname=|--exclusive=|jobid=\{{{job[4:]}\}}", line) for line in typed):
+            any(re.search(rf"^(conf|set) (?!Preempt)|reservation|partitionname=|--exclusive=|jobid=\{{{job[4:]}\}} (?!Partition=)", line) for line in typed):
         return False
 
     def left(node: str, whole: str, used: str) -> int:
         return int(stock[f"node {node}", whole]) - int(stock[f"node {node}", used])
     taken = {device for name, field in stock if field == "JOB_GRES" for device in devices(stock, name)}
-    return bool(devices(ours, job)) and not devices(ours, job) & taken and not of_job(ours, job) and all(
+    return not devices(ours, job) & taken and not of_job(ours, job) and all(
         stock[f"node {node}", "State"] in ("IDLE", "MIXED") and int(ours[job, f"on {node} CPUs"]) <= left(node, "CPUTot", "CPUAlloc") and
         int(ours[job, f"on {node} Mem"]) <= left(node, "RealMemory", "AllocMem") for node in nodes)
 

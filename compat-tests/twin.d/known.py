@@ -772,7 +772,14 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?(\d\d|6|9)\b.*", r"(cpu=)?3\b.*",
           "stock asks for a CPU a task then, as ours, but reckons again with -c where the job has GPUs", "PENDING|CANCELLED"),
     Known(ANY, "NumTasks=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}billing=\d\d,[^|]*gres.*", r"(\S+\|){5}billing=\d,[^|]*gres.*", "the same in the accounts"),
-    Known(ANY, "ReqNodeList=| -w .*-H ", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says which constraint"),
+    Known(ANY, r"jobid=\S+ Licenses=", r"^job \S+ AllocTRES$", r"[^/]+(,gres/\S+)?", r"\S+,license/lic=\d+",
+          "an update has given a running job a license: ours counts it from its next start on, stock never"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", r"^job \S+ StartTime$", TIME, "Unknown", "a program has named no port for its allocation: ours takes it for "
+          "one that was withdrawn", "CANCELLED UNPLACED"),
+    Known(ANY, "(?i)allow(groups|accounts)=", r"^job \S+ Reason$", r"uid_\S+", r"JobHeld\w+", TWO),
+    Known(ANY, r"srun .*-C ?\w", "^command err$", ".*More processors requested than permitted.*", ".*node configuration is not available.*",
+          "too few nodes of the job have that feature: stock blames their CPUs"),
+    Known(ANY, r"jobid=\S+ (Req)?NodeList=| -w .*-H ", r"^job \S+ Reason$", "BadConstraints", "Requested_nodes_not_in_this_partition", "ours says which constraint"),
     Known(ANY, r"--reservation=\w+,", r"^job \S+ Reason$", "Reservation", "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
     Known(ANY, r"jobid=\{j\d+_\d+\} TimeLimit=\+", "^command (err|status)$", "0?", ".*Access/permission denied|1", "stock lets the owner of a task add to its time"),
     Known(ANY, "u?hold ", r"^job \S+ Ages$", "from the first|later", "no", "no held job ages on ours; on stock some do", "PENDING"),
@@ -1063,7 +1070,7 @@ BETTER: tuple[Better, ...] = (
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -G1 )(?=.* -n\d).*enforce-binding", "Requested node configuration is not available", r"\1",
            "both give a GPU on each node that a job's CPUs need; stock not where it has asked for a single bound one"),
-    Better(ANY, r"sbatch -J (\w+)", "Immediate execution impossible, insufficient priority", r"\1",
+    Better(ANY, r"sbatch -J (\w+)", "Immediate execution impossible, insufficient priority|Job can not start immediately", r"\1",
            "stock lets nobody start at once behind a job that waits, though that one has no use for the nodes"),
     Better("26.05", r"sbatch -J (\w+) .* : ", "accounting/QOS policy", r"\1",
            "26.05 holds against MinTRESPerJob what a component asks for, not what it will get"),
@@ -1121,6 +1128,10 @@ BETTER: tuple[Better, ...] = (
            "with EnforcePartLimits=ALL stock wants the reservation's nodes in each of the job's partitions"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun(?!.* -n\d).* -c\d.* --(gpus|tres)-per-task", "More processors requested", r"\1",
            "without -n stock counts tasks by CPUs and then lacks their GPUs; ours starts as many as have both"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun -N\d .*--(gres=gpu:|gpus-per-node=)\d", "More processors requested", r"\1",
+           "the step names GPUs for each of its nodes: stock wants the CPUs of all the job's GPUs there", r"(?=.* (-G|--gpus=)).*--cpus-per-gpu"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun \./task", "More processors requested", r"\1",
+           "the job has more tasks than CPUs come with its GPUs, and CPUs for them: stock refuses it its own tasks", r"(?=.*--ntasks-per-node).*--cpus-per-gpu=1"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun -c1 --exact", "More processors requested", r"\1", "stock counts the tasks of a core twice in a job with --ntasks-per-core"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task=a100:1)(?=.*--cpus-per-gpu=1).* -n(9|1\d)", "Requested node configuration is not available", r"\1",
            "stock does not go on to the node that has GPUs of two types"),
@@ -1353,6 +1364,12 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|MinCPUsNode|NumNodes|TresPerTask)="),
     Apart(ANY, r"(?=.* -N[2-9])(?=.* -c\d)(?!.* -n\d)", "NumCPUs", r"\d\d", r"\d+", STALE, r"jobid=\S+ NumNodes="),
     Apart(ANY, r"(?=.* -n\d).* (-G|--gpus|--gres)", "NumCPUs|ReqTRES", r"(cpu=)?4\b.*", r"(cpu=)?[1-3]\b.*", STALE, r"jobid=\S+ MinCPUsNode=4"),
+    Apart(ANY, " -c16", "Reason", "Resources|JobArrayTaskLimit", "BadConstraints", "too few nodes have the CPUs of such a task: stock lets "
+          "the job wait for ever", updated="NumTasks=3"),
+    Apart(ANY, r"--reservation=\w+,", "NodeList", r"\S+", r"\S+", "several of its reservations have room: ours takes the oldest, and for stock one "
+          "is new after an update", earlier="update reservationname="),
+    Apart(ANY, r"--mem(-per-cpu)?=", "Reason", "BadConstraints", LIMIT, "a limit kept both from looking for nodes, of which none will do: stock "
+          "finds that out when the limit has room for a moment, ours names the next limit", waited=LIMIT),
     Apart(ANY, r"(?=.* -c16)(?=.*--mem-per-cpu=[35])", "NumCPUs", "16", "2", STALE, r"jobid=\S+ CPUsPerTask=2"),
     Apart(ANY, r"sbatch(?=.* -O ).* (-G|--gpus|--gres)", "NumCPUs", r"\d+", r"\d+", "-O means one CPU a node: beside GPUs stock may give one for each task",
           more="stock"),
@@ -1598,13 +1615,14 @@ def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str,
 
 
 def other_victims(before: Seen, stock: Seen, ours: Seen, typed: list[str]) -> bool:
-    """Both have preempted, and ours others: no more of them, and of no QOS and tier that stock has spared altogether.
+    """Both have preempted, and ours others: no more of them, and each of a QOS of which stock has taken one of no lower tier.
     Stock takes jobs in their order until there is room; ours looks for the fewest.  Or ours has started the same jobs
     without any victim."""
     running = {name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING")}
     there, here = ({job for job in running if seen.get((job, "JobState")) in ("PENDING", "PREEMPTED", "SUSPENDED")} for seen in (stock, ours))
     kinds = [{(before[job, "QOS"], rank(before, job)[0]) for job in jobs} for jobs in (there, here)]
-    return any(line.startswith("conf PreemptType") for line in typed) and here != there and len(here) <= len(there) and kinds[1] <= kinds[0] and \
+    return any(line.startswith("conf PreemptType") for line in typed) and here != there and len(here) <= len(there) and \
+        all(any(qos == its and tier <= most for its, most in kinds[0]) for qos, tier in kinds[1]) and \
         (bool(here) or all(ours.get(k) == "RUNNING" for k, state in stock.items() if (k[1], state) == ("JobState", "RUNNING")) and
          any((k[1], state) == ("JobState", "RUNNING") and k[0] not in running for k, state in stock.items()))
 
@@ -1646,15 +1664,16 @@ def beside_whole_shards(typed: list[str], stock: Seen, ours: Seen, job: str) -> 
 
 def passes_an_array(typed: list[str], stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """As passes(), where the job that is passed is an array: stock keeps nodes for each of its tasks, and shows only those of
-    the last.  The array is not the first of its partition, so ours promises it nothing; nobody else begins later here."""
+    the last.  Ours promises something to one task at most, of the first array of a partition; nobody else begins later here."""
     job = key[0].split("_")[0]
+    planned_task = stock.get((job, "Reason")) in ("JobArrayTaskLimit", "None") and bool(stock.get((job, PLANNED)))     # such a reason stays
     if key[1] != "JobState" or found[key] not in (("PENDING", "RUNNING"), ("", "RUNNING")) or ours.get((key[0], SCHEDULER)) != "Backfill" or \
-            "Priority" not in (stock.get((key[0], "Reason")), stock.get((job, "Reason"))):
+            not ("Priority" in (stock.get((key[0], "Reason")), stock.get((job, "Reason"))) or planned_task):
         return False
     arrays = {f"job {name}" for line in typed if " -a " in line for name in re.findall(r" -J (j\d+)", line)}
-    passed = {name for name in arrays if stock.get((name, "Reason")) == ours.get((name, "Reason")) == "Priority" and
+    passed = {name: why for name in arrays for why in ("Priority", "Resources") if stock.get((name, "Reason")) == ours.get((name, "Reason")) == why and
               stock.get((name, PLANNED)) and behind(stock, job, name)}
-    return bool(passed) and delays_nobody({k: v for k, v in stock.items() if k[0] not in passed}, ours, job)
+    return bool(passed) and delays_nobody({k: v for k, v in stock.items() if passed.get(k[0]) != "Priority"}, ours, job)
 
 
 def opened_by_backfill(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -1909,6 +1928,15 @@ def closed_for_a_reservation(stock: Seen, found: Differences, key: tuple[str, st
                for resv in stock.get((name, "Reservation"), "").split(",")}
     return bool(here - there) and here - there <= {node for resv in awaited if stock.get((f"reservation {resv}", "State")) == "INACTIVE"
                                                    for node in node_names(stock[f"reservation {resv}", "Nodes"])}
+
+
+def kept_in_vain(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job runs here alone, on nodes that stock keeps for a component whose fellow its partition does not admit."""
+    if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING"):
+        return False
+    refused = {name.split("+")[0] for (name, field), why in stock.items() if field == "Reason" and "+" in name and re.fullmatch(REFUSED, why)}
+    return any(field == PLANNED and name.split("+")[0] in refused and node_names(nodes) & node_names(ours[key[0], "NodeList"])
+               for (name, field), nodes in stock.items())
 
 
 def blames_others(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:

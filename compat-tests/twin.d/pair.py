@@ -21,7 +21,7 @@ from known import Differences
 T = TypeVar("T")
 MOST, QUIET = 16.0, 3.0                 # seconds to look: at most, and without a change
 SOON, SURE = .35, 2.5                   # at least, until both have begun to act, and until backfill has
-LATER = re.compile(r"end |scancel|call (kill|signal|complete|terminate)|requeue|suspend|resume|scontrol update (node|part)|reservation|^set |^edit |^restart |^kill |^boot ")
+LATER = re.compile(r"end |scancel|call (kill|signal|complete|terminate|update)|requeue|suspend|resume|scontrol (update|create|delete|u?hold|release)|reservation|^set |^edit |^restart |^kill |^boot ")
 STEADY = 1.2                            # a difference that is younger is none yet
 # Stock marks nodes of reservations every 5 seconds, and its backfill may need as long on a busy machine
 MARK, MARKED = re.compile(r"\+(RESERVED|MAINTENANCE)"), 7.0
@@ -170,7 +170,7 @@ class Pair:
             self.clean(True)
             return self.settle()
         alone = all(answer.status for answer in (said[0], *said[2:])) and not said[1].status
-        back = known.taken_back(self.release, self.told(), said[0].err) if alone else ""
+        back = known.taken_back(self.release, self.told(), said[0].err) or referee.waits_alone(self.seen, line, said[0].err) if alone else ""
         if alone and not back and "-J " in line and referee.takes_job(*self.halves[:2], line, said[0].err):
             back = re.search(r"-J (\w+)", line)[1]
         if referee.NO_NODES in said[1].err and not said[0].status and "-J " in line:
@@ -285,7 +285,7 @@ class Pair:
                  known.plans_otherwise(seen, self.ours, found, k) or known.spreads(seen, self.ours, k) or
                  known.takes_memory_of_component(self.told(), seen, self.ours, k) or
                  known.spreads_further(seen, self.ours, k) or known.ranked_anew(self.typed, seen, self.ours, found, k) or
-                 known.short_of_cpus(self.typed, seen, self.ours, found, k) or
+                 known.short_of_cpus(self.typed, seen, self.ours, found, k) or known.kept_in_vain(seen, self.ours, found, k) or
                  known.passed_for_its_time(seen, self.ours, found, k)}
         apart = {k: v for k, v in apart.items() if not known.delays_a_first(seen, self.ours, found, k)}
         apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or

@@ -82,6 +82,13 @@ def two_faults(halves: list[Half], line: str, said: list[Said]) -> bool:
     return all(any(other[1] in half.type(less).err for less in fewer) for half, other in zip(halves, reversed(why)))
 
 
+def waits_alone(before: Seen, line: str, stock: str) -> str:
+    """Stock has let a step wait until srun was ended, though its job has no other that could make room: the job's name."""
+    job = re.match(r"in \{(j\d+)\S*\}: srun (?!.*(srun|:) )", line)
+    alone = job and not any(re.match(rf"step {job[1]}\D", name) for name, _ in before)
+    return job[1] if alone and "Cancelled pending job step" in stock else ""
+
+
 def takes_job(stock: Half, ours: Half, line: str, refusal: str) -> bool:
     """Stock has refused this submission for lack of nodes: would it take the job on those that ours gives it?"""
     if NO_NODES not in refusal or not re.search(r" sbatch (?!.* (:|-w) ).* job\.sh$", line):
