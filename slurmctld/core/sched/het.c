@@ -11,7 +11,7 @@
 /* Who would come first in the queue chooses its nodes first. */
 static bool component_precedes(const struct core *c, const struct job *a, const struct job *b)
 {
-	struct sched_key x = sched_job_key(c, a), y = sched_job_key(c, b);
+	struct sched_key x = sched_component_key(c, a), y = sched_component_key(c, b);
 
 	x.priority = a->priority;
 	y.priority = b->priority;

@@ -82,15 +82,12 @@ static uint32_t spread_by(const struct spread *s, const char *how)
 }
 
 /* SchedulerParameters=bf_hetjob_prio: a heterogeneous job has the least, the most or the mean of its components' tiers
- * and priorities, and the reservation of any.  Without that word it counts as its leader. */
-static void rank_of_components(const struct core *c, const struct job *leader, struct sched_key *key)
+ * and priorities, and the reservation of any. */
+static void rank_of_components(const struct core *c, const struct job *leader, const char *how, struct sched_key *key)
 {
-	const char *how = conf_sub_text(c->conf, CONF_SUB(schedulerparameters, bf_hetjob_prio));
 	struct spread tier = { 0 }, priority = { 0 };
 	bool reserved = false;
 
-	if (!how)
-		return;
 	for (const struct job *k = leader; k; k = k->ties->het_next) {
 		struct part *part[JOB_PARTS_MAX];
 
@@ -103,19 +100,35 @@ static void rank_of_components(const struct core *c, const struct job *leader, s
 	key->priority = spread_by(&priority, how);
 }
 
+static struct sched_key own_rank(const struct core *c, const struct job *j)
+{
+	struct sched_key k = {.tier = j->part ? j->part->priority_tier : 0, .priority = j->priority};
+
+	rank_in_list(c, j, &k);
+	return k;
+}
+
+/* Without that word Slurm lets each component wait for its own turn, so the job stands where its last one does.  Else a
+ * small leader in an urgent partition would take any request past the queue. */
+static void rank_of_last(const struct core *c, const struct job *leader, struct sched_key *key)
+{
+	for (const struct job *k = leader->ties->het_next; k; k = k->ties->het_next) {
+		struct sched_key its = own_rank(c, k);
+
+		if (!job_str(k, JS_RESERVATION) && sched_key_compare(&its, key) > 0)
+			*key = its;
+	}
+}
+
 /* Jobs that come after the clock was set back do not pass those that came before. */
 static uint32_t time_in_order(const struct core *c, const struct job *j, uint32_t id)
 {
 	return (uint32_t)(c && id >= c->clock_back_id && j->submit_time < c->clock_back_from ? c->clock_back_from : j->submit_time);
 }
 
-struct sched_key sched_job_key(const struct core *c, const struct job *j)
+/* k has the job's tier and priority. */
+static struct sched_key key_completed(const struct core *c, const struct job *j, struct sched_key k)
 {
-	struct sched_key k = {.tier = j->part ? j->part->priority_tier : 0, .priority = j->priority};
-
-	rank_in_list(c, j, &k);
-	if (sched_is_het(j))
-		rank_of_components(c, j, &k);
 	if (job_str(j, JS_RESERVATION))
 		k.tier |= TIER_RESERVED;
 	if (j->state & JOB_EXPEDITING)
@@ -125,6 +138,23 @@ struct sched_key sched_job_key(const struct core *c, const struct job *j)
 	k.submitted = time_in_order(c, j, k.first);
 	k.second = j->array_job_id ? j->array_task_id : 0;
 	return k;
+}
+
+struct sched_key sched_component_key(const struct core *c, const struct job *j)
+{
+	return key_completed(c, j, own_rank(c, j));
+}
+
+struct sched_key sched_job_key(const struct core *c, const struct job *j)
+{
+	const char *how = sched_is_het(j) ? conf_sub_text(c->conf, CONF_SUB(schedulerparameters, bf_hetjob_prio)) : NULL;
+	struct sched_key k = own_rank(c, j);
+
+	if (how)
+		rank_of_components(c, j, how, &k);
+	else if (sched_is_het(j))
+		rank_of_last(c, j, &k);
+	return key_completed(c, j, k);
 }
 
 int sched_compare(const struct job *a, const struct job *b)

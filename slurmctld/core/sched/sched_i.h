@@ -54,6 +54,8 @@ static inline int sched_key_compare(const struct sched_key *a, const struct sche
 	return 0;
 }
 struct sched_key sched_job_key(const struct core *c, const struct job *j);
+/* Where a component of a heterogeneous job would stand by itself. */
+struct sched_key sched_component_key(const struct core *c, const struct job *j);
 
 /* Node of a treap ordered by key. */
 struct tree_node {

@@ -381,6 +381,40 @@ static void whole(const char *word)
 	world_end(&w);
 }
 
+/* The leader is for a partition of a higher tier, or more important in its own. */
+static void no_way_past_the_queue(const char *leaders_partition)
+{
+	char *text = mem_printf("%sPriorityType=priority/multifactor\nPriorityWeightPartition=1000\nPartitionName=urgent Nodes=c[1-4] %s\n",
+				conf_text, leaders_partition);
+	const struct job_desc_list_msg *m;
+	struct job_desc_msg *d;
+	uint32_t first, next, id;
+
+	world_begin(&w, text);
+	register_all(&w);
+	d = desc(&w, true);
+	d->partition = "quantum";
+	d->min_cpus = d->num_tasks = 2;
+	d->pn_min_memory = 100;
+	first = submit(&w, d);
+	next = submit(&w, d);
+	m = request(true);
+	part[0].partition = "urgent";
+	rpc_as(&w, w.uid, REQUEST_SUBMIT_BATCH_HET_JOB, m);
+	id = next + 1;
+	sched(&w);
+	batch_complete(&w, first, 0);
+	clean(&w, first);
+	sched(&w);
+	ok(bases(next) == JOB_RUNNING && both(id, JOB_PENDING), "%s of the leader does not take a component past an earlier job", leaders_partition);
+	batch_complete(&w, next, 0);
+	clean(&w, next);
+	sched(&w);
+	ok(both(id, JOB_RUNNING), "it starts in that component's turn");
+	world_end(&w);
+	free(text);
+}
+
 int main(void)
 {
 	life();
@@ -394,5 +428,7 @@ int main(void)
 	steps();
 	whole("whole_hetjob");
 	whole("whole_pack");
+	no_way_past_the_queue("PriorityTier=10");
+	no_way_past_the_queue("PriorityJobFactor=10");
 	return tap_done();
 }
