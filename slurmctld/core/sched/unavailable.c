@@ -214,9 +214,14 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 		return 0;
 	if (r->must)
 		return not_available(c, down, desc);
-	if (up >= r->min_nodes)         /* nodes that would not help are not blamed */
-		return fit_up_possible(c, r, down) || !fit_alone(c, r) ? 0 : not_available(c, down, desc);
-	return first ? too_few_nodes(c, r, desc) : not_available(c, down, desc);
+	if (up < r->min_nodes)
+		return first ? too_few_nodes(c, r, desc) : not_available(c, down, desc);
+	/* Nodes that would not help are not blamed, nor are those outside the job's reservation. */
+	if (fit_up_possible(c, r, down) || !fit_alone(c, r))
+		return 0;
+	if (r->closed && job_str(r->job, JS_RESERVATION))
+		bitset_and_not(down, r->closed);
+	return bitset_next(down, 0) == UINT32_MAX ? 0 : not_available(c, down, desc);
 }
 
 bool sched_lacks_nodes(struct core *c, const struct job *j)
