@@ -118,6 +118,8 @@ def resized_in_a_pause():
     told(j, ["J|RESIZING", "J|CANCELLED by 0"], options="-D -X", why="a suspended job that gave nodes back has two records")
     pauses = run(f"sacct -nPDX -j {j} -o suspended", c=c).out.split()
     ok(len(pauses) == 2 and all("00:00:02" <= p < "00:01:00" for p in pauses), "and each has its part of the pause", pauses)
+    whole = run(f"sacct -nPD -j {j}.batch -o suspended", c=c).out.split()[-1:]
+    ok(whole >= ["00:00:04"], "its script has all of it", whole)
 
 
 def held_after_a_requeue():

@@ -415,7 +415,14 @@ enum err job_pauses(struct request *r)
 	query_begin(&q, r->db, "UPDATE step SET time_suspended=");
 	query_int(&q, "", m->suspend_time);
 	query_int(&q, "-time_suspended, state=", m->job_state & JOB_STATE_BASE);
-	query_int(&q, " WHERE end=0 AND db_index=", inx);
+	query_int(&q, " WHERE end=0 AND db_index IN (SELECT db_index FROM job WHERE cl=", cl);
+	query_int(&q, " AND jobid=", m->job_id);
+	/* steps that began before the job became smaller stay in the record of that size, and pause with it all the same */
+	query_int(&q, " AND state=", JOB_RESIZING);
+	query_int(&q, " UNION SELECT ", inx);
+	query_int(&q, ") AND (db_index=", inx);
+	query_int(&q, stops ? " OR state<>" : " OR state=", JOB_SUSPENDED);
+	query_add(&q, ")");
 	query_run(&q);
 	if (stops) {
 		query_begin(&q, r->db,
