@@ -80,10 +80,11 @@ def of_stock_alone(stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
 
 
 def has_room(typed: list[str], stock: Seen, ours: Seen, key: tuple[str, str]) -> bool:
-    """A job that names nothing but amounts waits for Resources on stock, and runs here on several nodes.  By stock's own
-    figures all that it has is free: its search, which goes node by node, has missed that."""
+    """A job that names nothing but amounts waits for Resources on stock, and runs here on several nodes, or with GPUs of
+    several types.  By stock's own figures all that it has is free: its search, which takes those one by one, has missed that."""
     job, nodes = key[0], node_names(ours.get((key[0], "NodeList"), ""))
-    if key[1] != "JobState" or (stock.get((job, "Reason")), ours.get(key)) != ("Resources", "RUNNING") or len(nodes) < 2 or \
+    if key[1] != "JobState" or (stock.get((job, "Reason")), ours.get(key)) != ("Resources", "RUNNING") or \
+            len(nodes) < 2 and "," not in ours.get((job, "TresPerJob"), "") or \
             not any(re.fullmatch(rf"\S+ sbatch -J {job[4:]}( ({AMOUNT}))+ job\.sh", line) for line in typed) or \
             any(re.search(rf"^(conf|set) (?!Preempt)|reservation|partitionname=|--exclusive=|jobid=\{{{job[4:]}\}} (?!Partition=)", line) for line in typed):
         return False

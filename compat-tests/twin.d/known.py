@@ -772,6 +772,19 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?(\d\d|6|9)\b.*", r"(cpu=)?3\b.*",
           "stock asks for a CPU a task then, as ours, but reckons again with -c where the job has GPUs", "PENDING|CANCELLED"),
     Known(ANY, "NumTasks=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}billing=\d\d,[^|]*gres.*", r"(\S+\|){5}billing=\d,[^|]*gres.*", "the same in the accounts"),
+    Known(ANY, r"NumNodes=|NodeList=\w|state=down", r"^sacct \S+ \S+\.\w+$", r".*\|RUNNING\|0:0\|.*", r".*\|SUSPENDED\|0:0\|.*",
+          "once a job has become smaller, stock's accounts do not suspend its steps with it"),
+    Known(ANY, r"NumNodes=|NodeList=\w|state=down", r"^sacct \S+ \S+\.\w+$", r".*\|SUSPENDED\|0:0\|.*", r".*\|RUNNING\|0:0\|.*", "nor resume them"),
+    Known(ANY, " -k ", r"^job \S+ output$", "", r"(error: hello\n?)+", "the script lives on a node that its job has lost: ours still gives it messages"),
+    Known(ANY, "^conf JobSubmitPlugins=all_partitions", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
+          "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last", "PENDING"),
+    Known(ANY, "^(set|conf) .*MaxMemPerCPU=", r"^sacct \S+ \S+ ReqCPUS$", r"\d", r"\d+", "under that limit stock tells the accounts the CPUs of one node, "
+          "and all in ReqTRES"),
+    Known(ANY, r"srun .*--gres=none \./env", "^command out$", r".*SLURM_STEP_GPUS=.*", r"((?!SLURM_STEP_GPUS=).)*",
+          "where the job has tasks or memory by GPUs stock gives GPUs to a step that wants none"),
+    Known(ANY, PARTS, r"^job \S+ Reason$", "None", r"uid_\S+", "of a job in several partitions stock takes that reason back", "PENDING"),
+    Known(ANY, r"create reservationname=.*tres=gres/gpu=\d nodes=.*weekly", r"^reservation \S+ (CoreCnt|CoreIDs|TRES)$", r"\S+", r"\S+",
+          "stock gives it the cores that a later reservation has on that node, ours leaves them out"),
     Known(ANY, r"jobid=\S+ Licenses=", r"^job \S+ AllocTRES$", r"[^/]+(,gres/\S+)?", r"\S+,license/lic=\d+",
           "an update has given a running job a license: ours counts it from its next start on, stock never"),
     Known(ANY, r"sbatch (?!.*job\.sh)", r"^job \S+ StartTime$", TIME, "Unknown", "a program has named no port for its allocation: ours takes it for "
@@ -1364,6 +1377,10 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "Reason", "BadConstraints", f"None|{WAITS}", STALE, updated="(CPUsPerTask|TasksPerNode|MinCPUsNode|NumNodes|TresPerTask)="),
     Apart(ANY, r"(?=.* -N[2-9])(?=.* -c\d)(?!.* -n\d)", "NumCPUs", r"\d\d", r"\d+", STALE, r"jobid=\S+ NumNodes="),
     Apart(ANY, r"(?=.* -n\d).* (-G|--gpus|--gres)", "NumCPUs|ReqTRES", r"(cpu=)?4\b.*", r"(cpu=)?[1-3]\b.*", STALE, r"jobid=\S+ MinCPUsNode=4"),
+    Apart(ANY, "sbatch", "JobState", "TIMEOUT", "COMPLETED", "its script has succeeded while slurmctld was away, and its limit is over: stock looks at that first",
+          r" away \{"),
+    Apart(ANY, "prolog_slurmd", "JobState", "CANCELLED", "PENDING", "the Prolog of a run that was requeued fails: stock holds that against the next run",
+          r"\.fail", updated="Requeue=0"),
     Apart(ANY, " -c16", "Reason", "Resources|JobArrayTaskLimit", "BadConstraints", "too few nodes have the CPUs of such a task: stock lets "
           "the job wait for ever", updated="NumTasks=3"),
     Apart(ANY, r"--reservation=\w+,", "NodeList", r"\S+", r"\S+", "several of its reservations have room: ours takes the oldest, and for stock one "
@@ -1611,6 +1628,7 @@ def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str,
     else:
         explained = field == "TimeLimit" and stock.get((job, "TimeMin"), "N/A") < found[key][0] < found[key][1] and \
             stock.get((job, SCHEDULER)) == "Backfill" and any(f == PLANNED for _, f in stock)
+        stock = {k: v for k, v in stock.items() if stock.get((k[0], "Reason")) != "Priority"}       # ours promises those nothing
     return explained and delays_nobody(stock, ours, re.split("[_+]", job)[0])
 
 
@@ -1715,16 +1733,13 @@ def planned_elsewhere(stock: Seen, ours: Seen, found: Differences, key: tuple[st
                0 < int(ours[name, START]) <= int(stock[name, START]) + 120 for (name, field), nodes in ours.items())
 
 
-def behind_a_leader(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
-    """Stock ranks each component of a job by itself, ours ranks them all as their leader.  Stock has started a job between
-    the two ranks, on a node that ours keeps for the lesser component."""
-    if key[1] != "JobState" or found[key] != ("RUNNING", "PENDING"):
-        return False
-    job = key[0]
-    taken = {node for (name, field), nodes in stock.items() if field == "NodeList" and name.split("+")[0] == job.split("+")[0]
-             for node in node_names(nodes)}
-    return any(field == PLANNED and "+" in name and taken & node_names(nodes) and behind(ours, name, job) and
-               behind(ours, job, name.split("+")[0] + "+0") for (name, field), nodes in ours.items())
+def jumps_the_queue(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A heterogeneous job runs here in place of one that stock has started, and that is ahead of a component in its partition.
+    No row excuses that."""
+    parts = [name for (name, field), states in found.items()
+             if name.startswith(key[0].split("+")[0] + "+") and (field, states) == ("JobState", ("PENDING", "RUNNING"))]
+    return any((field, states) == ("JobState", ("RUNNING", "PENDING")) and stock[name, "Partition"] == stock[part, "Partition"] and behind(stock, part, name)
+               for (name, field), states in found.items() for part in parts)
 
 
 def passed_for_its_time(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
@@ -1903,7 +1918,7 @@ def short_of_cpus(typed: list[str], stock: Seen, ours: Seen, found: Differences,
 def out_of_service(seen: Seen, part: str) -> tuple[set[str], set[str]]:
     """The nodes of a partition that take no jobs, and its others."""
     nodes = node_names(seen.get((f"partition {part}", "Nodes"), ""))
-    out = {node for node in nodes if re.search("DOWN|DRAIN|FAIL", seen[f"node {node}", "State"])}
+    out = {node for node in nodes if re.search("DOWN|DRAIN|FAIL", seen.get((f"node {node}", "State"), "DOWN"))}     # a FUTURE one is not shown
     return out, nodes - out
 
 
@@ -2053,12 +2068,12 @@ def other_devices(before: Seen, seen: Seen, found: Differences, job: str) -> boo
 
 
 def other_types(typed: list[str], found: Differences, key: tuple[str, str]) -> bool:
-    """Under RestrictedCoresPerGPU a job for several nodes has as many GPUs on each, but of other types, and has named none.  GPUs
-    follow the restricted cores.  Ours keeps those of the last socket; stock, with a number for the whole job, some of both."""
+    """Where GPUs have cores a job for several nodes has as many GPUs on each, but of other types, and has named none.  GPUs
+    follow the cores.  Ours keeps those of the last socket; stock, with a number for the whole job, some of both."""
     lines = [line for line in typed if f" -J {key[0][4:]} " in line]
     counts = [{sum(map(int, re.findall(r"gpu:\w+:(\d+)", text))) for text in texts}
               for (name, field), texts in found.items() if name == key[0] and re.fullmatch(r"on \w+ GRES", field)]
-    return key[1] == "JOB_GRES" and site_has(typed, "RestrictedCoresPerGPU=") and not {(key[0], "AllocTRES"), (key[0], "NodeList")} & set(found) and \
+    return key[1] == "JOB_GRES" and site_has(typed, "(RestrictedCoresPerGPU=|gres.conf=near)") and not {(key[0], "AllocTRES"), (key[0], "NodeList")} & set(found) and \
         any(re.search(r"(?=.* -N[2-9]).* (-G ?|--gpus=)\d+ ", line) for line in lines) and bool(counts) and all(len(both) == 1 for both in counts)
 
 

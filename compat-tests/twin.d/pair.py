@@ -278,7 +278,7 @@ class Pair:
         apart = {k: found[k] for k in found if known.apart(self.release, self.told(), self.before, seen, found, k) or
                  known.overtakes(self.told(), seen, self.ours, found, k) or known.protects(seen, self.ours, found, k) or
                  known.planned_elsewhere(seen, self.ours, found, k) or known.stuck(seen, found, k) or
-                 known.opened_by_backfill(seen, self.ours, found, k) or known.behind_a_leader(seen, self.ours, found, k) or
+                 known.opened_by_backfill(seen, self.ours, found, k) or
                  known.passes_an_array(self.told(), seen, self.ours, found, k) or
                  breaches.of_stock_alone(seen, self.ours, k) or breaches.has_room(self.told(), seen, self.ours, k) or
                  known.shares(seen, self.ours, found, k) or
@@ -287,7 +287,7 @@ class Pair:
                  known.spreads_further(seen, self.ours, k) or known.ranked_anew(self.typed, seen, self.ours, found, k) or
                  known.short_of_cpus(self.typed, seen, self.ours, found, k) or known.kept_in_vain(seen, self.ours, found, k) or
                  known.passed_for_its_time(seen, self.ours, found, k)}
-        apart = {k: v for k, v in apart.items() if not known.delays_a_first(seen, self.ours, found, k)}
+        apart = {k: v for k, v in apart.items() if not known.delays_a_first(seen, self.ours, found, k) and not known.jumps_the_queue(seen, found, k)}
         apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or
                           referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart = {k: v for k, v in apart.items() if not breaches.overdraws(self.ours, k[0]) or breaches.overdraws(seen, k[0])}
