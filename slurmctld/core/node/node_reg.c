@@ -204,8 +204,8 @@ static bool ended_on(const struct job *j, const struct node *n)
 	return a && alloc_find(a, n->index) < a->node_count;
 }
 
-static void abort_there(struct core *c, struct node *n, const struct job *j, uint32_t job_id,
-			uint16_t type, struct effects *out)
+static struct kill_job_msg *abort_there(struct core *c, struct node *n, const struct job *j, uint32_t job_id,
+					uint16_t type, struct effects *out)
 {
 	struct kill_job_msg *m = effects_body(out, type);
 	struct effect *e;
@@ -227,16 +227,24 @@ static void abort_there(struct core *c, struct node *n, const struct job *j, uin
 	e = effect_nodes(c, out, type, m);
 	effect_node_add(e, n);
 	e->job_id = job_id;
+	return m;
 }
 
 /* The node was away when the job ended, and its Epilog is still to run.  On a node that the job had lost, or after an edit
  * of the job's nodes, there are no resources to tell of. */
 static void end_late(struct core *c, struct node *n, struct job *j, struct effects *out)
 {
-	if (ended_on(j, n) && alloc_is_whole(c, job_last_alloc(j)))
+	struct kill_job_msg *m;
+
+	if (ended_on(j, n) && alloc_is_whole(c, job_last_alloc(j))) {
 		job_terminate_again(c, j, n, false, out);
-	else
-		abort_there(c, n, j, j->id, REQUEST_TERMINATE_JOB, out);
+		return;
+	}
+	m = abort_there(c, n, j, j->id, REQUEST_TERMINATE_JOB, out);
+	m->het_job_id = j->rare->het_job_id;
+	m->exit_code = j->run->exit_code;
+	m->derived_ec = j->run->derived_ec;
+	job_list_split(&out->mem, j, JS_SPANK_ENV, &m->spank_job_env, &m->spank_job_env_count);
 }
 
 static void check_reported(struct core *c, struct node *n, const registration *m,

@@ -5,10 +5,10 @@
 #include "slurmctld/core/test/devices.h"
 #include "wire/proto/alloc.h"
 
-static const char conf_text[] =
-	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n"
-	"SelectTypeParameters=CR_Core\nGresTypes=gpu\nReturnToService=2\n"
-	"NodeName=c[1-3] CPUs=4 Gres=gpu:2\nPartitionName=p Nodes=ALL Default=YES\n";
+#define CONF(nodes) \
+	"ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\n" \
+	"SelectTypeParameters=CR_Core\nGresTypes=gpu\nReturnToService=2\n" \
+	"NodeName=" nodes " CPUs=4 Gres=gpu:2\nPartitionName=p Nodes=ALL Default=YES\n"
 
 static struct world w;
 
@@ -27,7 +27,7 @@ int main(void)
 	struct job_desc_msg *d;
 	uint32_t id;
 
-	world_begin(&w, conf_text);
+	world_begin(&w, CONF("c[1-3]"));
 	for (uint32_t i = 0; i < w.c->node_count; i++)
 		register_with(&w, w.c->node[i]->name, &(struct record){ "gpu", NULL, 2, NULL, CONF_GRES_FILE }, 1);
 	d = desc(&w, true);
@@ -55,6 +55,9 @@ int main(void)
 		ok(m && streq(m->nodes, "c3") && !m->job_gres_prep_count, "a node that was not the job's hears of itself alone");
 		world_restart(&w);
 	}
+	world_edit(&w, strdup(CONF("c[2-3]")), false);
+	m = order_for("c2", id);
+	ok(m && m->exit_code == 3 << 8 && m->spank_job_env_count == 1, "when another node of the job was removed, the exit code is still told");
 	world_end(&w);
 	return tap_done();
 }
