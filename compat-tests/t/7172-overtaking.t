@@ -91,6 +91,7 @@ def requeued_while_away():
 def cancelled_while_away():
     for flags in (None, "Alloc"):
         c = with_programs(PrologFlags=flags)
+        wait_nodes({"q2": "unknown*"}, c=c)      # a slurmctld that has just started calls all nodes, and would miss c1
         c.kill("c1")
         j = sbatch("-p normal -w c1 -o out", wrap="echo", c=c)
         same(wait_state(j, "RUNNING", c=c), "RUNNING", "a job starts on a node that is not missed yet", slurp(c.path("log", "slurmctld.log"))[-2000:])
