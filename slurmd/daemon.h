@@ -78,6 +78,7 @@ struct daemon {
 	struct listener listener;
 	struct event *sig_ev[8];
 	time_t started, boot_time, last_ctld_msg, foreign_seen;
+	unsigned mode_changes;          /* how often helpers have switched features without a reboot */
 	int extra_verbose;              /* set by REQUEST_SET_DEBUG_LEVEL, or -1 */
 	struct pidfile pid;
 	uint32_t preps;                 /* prologs, epilogs and orders to reboot or switch off that run */

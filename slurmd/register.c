@@ -36,6 +36,7 @@ struct registration {
 	bool refusal_told;              /* since we were taken last */
 	uint32_t status;
 	unsigned failures;              /* in a row */
+	unsigned mode_changes;          /* the daemon's, when the helpers were asked */
 };
 
 static void os_fill(struct arena *mem, struct node_registration_status_msg *m)
@@ -223,6 +224,11 @@ static void register_with(void *arg, const struct helpers_result *modes)
 	struct ctld_call *c;
 	struct node_registration_status_msg *m;
 
+	/* With the new time of boot, old features would say that the change has failed. */
+	if (r->mode_changes != r->d->mode_changes) {
+		register_start(r);
+		return;
+	}
 	c = ctld_call_new(r->d, MESSAGE_NODE_REGISTRATION_STATUS);
 	m = arena_alloc(&c->mem, sizeof *m);
 	message_fill(r, &c->mem, m);
@@ -245,6 +251,7 @@ static void register_start(struct registration *r)
 {
 	event_del(r->retry);
 	r->under_way = true;
+	r->mode_changes = r->d->mode_changes;
 	helpers_run(r->d, NULL, register_with, r);
 }
 

@@ -21,7 +21,13 @@ NETWORK = """\
       - {switch: s1, nodes: 'c[1-2]'}
       - {switch: s2, nodes: c3}
 """
-HELPER = '#!/bin/sh\nf=$0.$(/bin/hostname)\n[ "$1" ] && echo $1 >$f\n/bin/cat $f 2>/dev/null || echo mig=off\n'
+HELPER = """#!/bin/sh
+f=$0.$(/bin/hostname)
+[ "$1" ] && echo $1 >$f
+/bin/cat $f 2>/dev/null || echo mig=off
+[ ! "$1" ] && /bin/rm $0.slow 2>/dev/null && /bin/sleep 3
+exit 0
+"""
 
 
 def site(files: dict[str, str], **conf: str) -> slcluster.Cluster:
@@ -88,6 +94,13 @@ def without_reboot() -> None:
     order = slframe.frame(c, slframe.NUMBER["26.05"], slframe.types()["REQUEST_REBOOT_NODES"][0], body)
     slframe.ask(c, order, host=NODES["c1"][0], port=NODES["c1"][1])
     ok(wait_for(lambda: slurp(shared("mig.c1", c)) == "mig=off\n"), "so it does for the order of Slurm's controller")
+    wait_for(lambda: "ActiveFeatures=mig=off" in run("scontrol show node c1", c=c).out)
+    open(shared("mig.slow", c), "w").close()
+    question = slframe.frame(c, slframe.NUMBER["26.05"], slframe.types()["REQUEST_NODE_REGISTRATION_STATUS"][0], b"")
+    slframe.ask(c, question, host=NODES["c1"][0], port=NODES["c1"][1])
+    ok(wait_for(lambda: not os.path.exists(shared("mig.slow", c))), "a Helper is slow to tell the features")
+    j = sbatch("-C mig=on -w c1 -o /dev/null", wrap="true", c=c)
+    ok(wait_for(lambda: state(j, c) == "COMPLETED", 20), "its answer does not count as the outcome of a change meanwhile", run("sinfo -R", c=c).out)
 
 
 main(made_and_moved, without_reboot)

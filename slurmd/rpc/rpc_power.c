@@ -100,6 +100,7 @@ static void reboot_in_modes(void *arg, const struct helpers_result *modes)
 		log_error("no reboot: the features could not be set");
 	} else if (modes->rebootless) {
 		p->d->boot_time = time(NULL);
+		p->d->mode_changes++;
 		p->d->above->show_up(p->d, 0, true);
 	} else if (!p->argv || !p->argv[0]) {
 		log_error("RebootProgram isn't defined in config");
