@@ -82,6 +82,8 @@ def lines():
     def outcome(row):
         r = run(["timeout", "10", "bash", "-c", f"{env}; cd {d}; " + row.replace("{dir}", d)], user="alice")
         m = re.search(r"Submitted batch job (\d+)", r.out)
+        if " release " in row:      # later rows are about that job as it has ended
+            settle({helpers["H"]})
         if not m:
             return said(r)
         if " -H" not in row:
