@@ -36,7 +36,7 @@ struct registration {
 	bool refusal_told;              /* since we were taken last */
 	uint32_t status;
 	unsigned failures;              /* in a row */
-	unsigned mode_changes;          /* the daemon's, when the helpers were asked */
+	unsigned mode_changes;          /* daemon.mode_changes when the helpers were asked for the features */
 };
 
 static void os_fill(struct arena *mem, struct node_registration_status_msg *m)
@@ -224,7 +224,7 @@ static void register_with(void *arg, const struct helpers_result *modes)
 	struct ctld_call *c;
 	struct node_registration_status_msg *m;
 
-	/* With the new time of boot, old features would say that the change has failed. */
+	/* Features were switched while the helpers answered.  The controller would take the old ones for a failed switch. */
 	if (r->mode_changes != r->d->mode_changes) {
 		register_start(r);
 		return;

@@ -420,6 +420,7 @@ enum err job_pauses(struct request *r)
 	/* steps that began before the job became smaller stay in the record of that size, and pause with it all the same */
 	query_int(&q, " AND state=", JOB_RESIZING);
 	query_int(&q, " UNION SELECT ", inx);
+	/* the formula toggles, so a step of an earlier record that already has the new state is left alone */
 	query_int(&q, ") AND (db_index=", inx);
 	query_int(&q, stops ? " OR state<>" : " OR state=", JOB_SUSPENDED);
 	query_add(&q, ")");

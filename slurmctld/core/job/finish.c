@@ -104,7 +104,7 @@ void job_terminate_again(struct core *c, struct job *j, const struct node *n, bo
 {
 	uint32_t base = job_is_pending(j) ? record_state_back(j) : job_base(j);
 
-	/* It has just spoken, though its state may still say that it is silent. */
+	/* The order goes out even if the node is still marked as not responding: the node has just registered. */
 	effect_node_add(end_order(c, j, runs ? order_for_end(base) : REQUEST_TERMINATE_JOB, out), n);
 }
 

@@ -108,8 +108,9 @@ static struct sched_key own_rank(const struct core *c, const struct job *j)
 	return k;
 }
 
-/* Without that word Slurm lets each component wait for its own turn, so the job stands where its last one does.  Else a
- * small leader in an urgent partition would take any request past the queue. */
+/* Without bf_hetjob_prio a heterogeneous job stands where its last component does, for Slurm lets each wait for its own turn.
+ * Else a small leader in an urgent partition would take any request past the queue.  A component with a reservation is ahead
+ * of that queue anyway. */
 static void rank_of_last(const struct core *c, const struct job *leader, struct sched_key *key)
 {
 	for (const struct job *k = leader->ties->het_next; k; k = k->ties->het_next) {
