@@ -58,17 +58,22 @@ def scripts_left():
 
 def controller_scripts_left():
     """slurmctld is killed while its own program of the site hangs.  The next one runs that again."""
+    script = "echo $$ >>began; test $(wc -l <began) = 1 || { sleep 30 & echo $! >left; exit 0; }; sleep 301 & echo $! >command; wait"
     for key in ("PrologSlurmctld", "EpilogSlurmctld"):
         c = new_cluster(start=False)
-        c.write_conf(**{key: site_program("program", "echo $$ >>began; test $(wc -l <began) = 1 || exit 0; sleep 301; echo >late", c)})
+        c.write_conf(**{key: site_program("program", script, c)})
         c.start(nodes=["c1"])
         j = submit(c, "true")
-        first = slurp(shared("began", c), 20).split()[0]
+        first, command = (slurp(shared(name, c), 20).split()[0] for name in ("began", "command"))
         c.kill("slurmctld", signal.SIGKILL, wait=1)
         c.start_ctld()
         same((wait_end(j, 30, c), wait_nodes({"c1": "idle"}, c=c)), ("COMPLETED", True), f"{key}: the job ends")
         ok(wait_for(lambda: len(slurp(shared("began", c)).split()) == 2), "the program has run again")
         ok(not slurp(f"/proc/{first}/cmdline", 0), "and not beside its first run")
+        ok(not slurp(f"/proc/{command}/cmdline", 0), "nor beside a command of that")
+        left = int(slurp(shared("left", c), 20))
+        ok(slurp(f"/proc/{left}/cmdline", 0), "what a run leaves behind at its own end stays")
+        os.kill(left, signal.SIGKILL)
         c.stop()
 
 

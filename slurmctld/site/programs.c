@@ -23,6 +23,7 @@
 #include "daemon/pool.h"
 #include "daemon/process.h"
 #include "daemon/program.h"
+#include "daemon/tether.h"
 #include "daemon/thread_ids.h"
 #include "slurmctld/engine/replicate.h"
 #include "slurmctld/journal/commit.h"
@@ -57,6 +58,7 @@ struct program {
 	struct watch timer;
 	int file_fd;                    /* -1 none */
 	pid_t pid;                      /* 0: did not start */
+	struct tether tether;           /* of its process group, where ends_with_us() */
 	bool running;                   /* its thread has answered with that pid */
 	bool timed_out;
 	atomic_bool killed;             /* the thread does not start it then */
@@ -123,7 +125,7 @@ static void programs_child(struct program *k, const struct who *id, pid_t parent
 		       syscall(THREAD_SETRESGID, id->gid, id->gid, id->gid) ||
 		       syscall(THREAD_SETRESUID, k->uid, k->uid, k->uid)))
 		_exit(126);
-	/* For a slurmctld that is killed.  The parent that counts is the thread, which stays until programs_stop(). */
+	/* For a slurmctld that is killed before the tether is tied.  The parent that counts is the thread, which stays until programs_stop(). */
 	if (ends_with_us(k) && (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != parent))
 		_exit(127);
 	descriptors_close(3, NULL, 0);
@@ -226,6 +228,8 @@ static void programs_run(struct work *w)
 	if (k->pid < 0) {
 		log_error("%s: vfork: %s", k->argv[0], strerror(errno));
 		k->pid = 0;
+	} else if (ends_with_us(k) && !tether_tie(&k->tether, k->pid)) {
+		log_debug("%s: its commands would outlive a crash of slurmctld job_id=%u", k->argv[0], k->job_id);
 	}
 	free(id.groups);
 }
@@ -249,6 +253,7 @@ static void program_free(struct program *k)
 
 	if (k->file_fd >= 0)
 		close(k->file_fd);
+	tether_release(&k->tether);
 	arena_fini(&mem);
 	free(k);
 }
