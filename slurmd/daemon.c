@@ -412,7 +412,7 @@ static int daemon_serve(struct daemon *d)
 		process_work_dir(s->log_path, s->spool_dir);
 	d->started = time(NULL);
 	if (d->opt.boot)
-		d->boot_time = d->started;
+		d->boot_usec = clock_wall_usec();
 	stepd_hold(d);
 	if (parts_start(d)) {
 		pidfile_drop(&d->pid);

@@ -77,7 +77,8 @@ struct daemon {
 	uint32_t conn_count;
 	struct listener listener;
 	struct event *sig_ev[8];
-	time_t started, boot_time, last_ctld_msg, foreign_seen;
+	time_t started, last_ctld_msg, foreign_seen;
+	int64_t boot_usec;              /* wall time of -b, or of a change of features without a reboot; 0: the machine's boot counts */
 	unsigned mode_changes;          /* how often helpers have switched features without a reboot */
 	int extra_verbose;              /* set by REQUEST_SET_DEBUG_LEVEL, or -1 */
 	struct pidfile pid;

@@ -12,6 +12,7 @@
 #include <sys/utsname.h>
 
 #include "conf/names.h"
+#include "daemon/clock.h"
 #include "slurmd/job/energy.h"
 #include "slurmd/job/helpers.h"
 #include "slurmd/net/ctld.h"
@@ -69,9 +70,14 @@ static void steps_fill(struct daemon *d, struct arena *mem,
 	}
 }
 
+/* Never more than the truth: the controller takes it from its own clock, and a boot before its order does not count. */
 static uint32_t up_time(const struct daemon *d)
 {
-	return d->boot_time ? (uint32_t)(time(NULL) - d->boot_time) : hw_up_time_sec();
+	int64_t usec = clock_wall_usec() - d->boot_usec;
+
+	if (!d->boot_usec)
+		return hw_up_time_sec();
+	return usec > 0 ? (uint32_t)(usec / 1000000) : 0;
 }
 
 static void processors_fill(const struct site *s, struct node_registration_status_msg *m)

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "conf/suboptions.h"
+#include "daemon/clock.h"
 #include "slurmd/job/children.h"
 #include "slurmd/job/helpers.h"
 #include "slurmd/rpc/rpc.h"
@@ -99,7 +100,7 @@ static void reboot_in_modes(void *arg, const struct helpers_result *modes)
 	if (modes->failed) {
 		log_error("no reboot: the features could not be set");
 	} else if (modes->rebootless) {
-		p->d->boot_time = time(NULL);
+		p->d->boot_usec = clock_wall_usec();
 		p->d->mode_changes++;
 		p->d->above->show_up(p->d, 0, true);
 	} else if (!p->argv || !p->argv[0]) {
