@@ -81,7 +81,7 @@ struct promise *plan_promise(struct core *c, struct plan *p, const struct job *j
 void plan_add(struct core *c, struct plan *p, struct promise *m);
 /* As if it had never been made, from the next plan_renew() on. */
 void plan_remove(struct plan *p, const struct promise *m);
-/* Are promises that might lie elsewhere all that keeps the job from starting now, on at most so many nodes?  Cheap. */
+/* Are promises that might lie elsewhere all that keeps the job from starting now, on at most so many nodes or with their CPUs?  Cheap. */
 bool plan_could_move(struct core *c, struct plan *p, const struct sched_entry *e, uint32_t most_nodes);
 /* How many idle nodes that are promised to nobody lie in the partitions of promised jobs. */
 uint32_t plan_spare_nodes(struct core *c, const struct plan *p);

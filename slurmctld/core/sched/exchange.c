@@ -3,7 +3,7 @@
  * Promises that move.
  *
  * A promise takes nodes that are in use before idle ones, which leaves the most to the jobs behind it in its own partition.
- * Another job may need just those nodes, for its partition, features or devices.  It starts if the promises can be kept on others. */
+ * Another job may need just those nodes, for its partition, features, devices or size.  It starts if the promises can be kept on others. */
 #include "slurmctld/core/sched/earliest.h"
 
 #define PROMISES_MOST 4         /* with more, a trial would cost as much as a round */
@@ -28,6 +28,16 @@ static bool can_move(struct core *c, const struct promise *m)
 	       promised_part(c, j, m) && !job_str(j, JS_QOS_LIST);
 }
 
+/* Has the place at most so many nodes, or no more CPUs than that many of the partition's largest? */
+static bool is_within(const struct placement *pl, uint32_t nodes)
+{
+	uint64_t cpus = 0;
+
+	for (uint32_t i = 0; i < pl->node_count; i++)
+		cpus += pl->share[i].cpus;
+	return pl->node_count <= nodes || cpus <= (uint64_t)nodes * pl->part->node_cpus;
+}
+
 static bool fits_without_promises(struct core *c, struct arena *mem, const struct sched_entry *e, uint32_t most_nodes)
 {
 	const struct part_queue *q = e->group->queue;
@@ -39,7 +49,7 @@ static bool fits_without_promises(struct core *c, struct arena *mem, const struc
 
 		arena_reset(&c->placer->mem);
 		if (!job_may_start(c, e->job, q->part[i]) && request_build(c, e->job, q->part[i], &r, NULL) == E_OK &&
-		    gate_place(c, &r, &t) == E_OK && pl.node_count <= most_nodes)
+		    gate_place(c, &r, &t) == E_OK && is_within(&pl, most_nodes))
 			return true;
 	}
 	return false;
@@ -92,52 +102,84 @@ static bool promise_again(struct core *c, const struct plan *from, struct plan *
 	return true;
 }
 
+static bool starts_now(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
+{
+	const struct part_queue *q = e->group->queue;
+
+	return plan_job(c, p, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now;
+}
+
 /* A promise may keep more than the numbers by which it was placed, as for --exclusive=user.  So the job gives up the place
  * that it has held meanwhile, and has to fit beside the new promises like any other. */
 static bool starts_beside(struct core *c, struct plan *p, const struct promise *held, const struct sched_entry *e, struct plan_answer *out)
 {
-	const struct part_queue *q = e->group->queue;
-
 	plan_remove(p, held);
 	plan_renew(c, p);
-	return plan_job(c, p, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now;
+	return starts_now(c, p, e, out);
 }
 
 /* KEPT_WHOLE: all fit by their numbers, but a promise keeps more of one of the job's nodes. */
 enum move { MOVED, NO_ROOM, KEPT_WHOLE };
 
-/* apart: the promises stay off the job's nodes altogether. */
-static enum move move_try(struct core *c, struct plan *p, const struct sched_entry *e, bool apart, struct plan_answer *out)
+/* A plan like p, without promises. */
+static void trial_begin(struct core *c, const struct plan *p, struct plan *trial)
 {
-	const struct part_queue *q = e->group->queue;
-	struct plan other = { .window_sec = p->window_sec, .resolution_sec = p->resolution_sec, .busy_first = p->busy_first,
-			      .preempts = p->preempts };
-	enum move result = NO_ROOM;
+	*trial = (struct plan){ .window_sec = p->window_sec, .resolution_sec = p->resolution_sec, .busy_first = p->busy_first,
+				.preempts = p->preempts };
+	plan_clear(trial);
+	plan_renew(c, trial);
+}
 
-	plan_clear(&other);
-	plan_renew(c, &other);
-	if (plan_job(c, &other, e->job, q->part, q->part_count, false, false, out) == E_OK && out->start == c->now) {
-		struct promise *own = promise_new(c, &other.mem, e->job, &e->tree.key, &out->place, c->now, c->now + out->limit_sec);
+/* The trial takes the place of p, or is forgotten. */
+static void trial_end(struct core *c, struct plan *p, struct plan *trial, bool good)
+{
+	plan_fini(good ? p : trial);
+	if (!good)
+		return;
+	*p = *trial;
+	plan_renew(c, p);
+}
+
+/* The job chooses, and the promises take what is left.  apart: they stay off the job's nodes altogether. */
+static enum move job_chooses(struct core *c, struct plan *p, const struct sched_entry *e, bool apart, struct plan_answer *out)
+{
+	enum move result = NO_ROOM;
+	struct plan trial;
+
+	trial_begin(c, p, &trial);
+	if (starts_now(c, &trial, e, out)) {
+		struct promise *own = promise_new(c, &trial.mem, e->job, &e->tree.key, &out->place, c->now, c->now + out->limit_sec);
 
 		for (uint32_t i = 0; apart && i < out->place.node_count; i++)
 			own->node[i].cpus = c->node[own->node[i].node]->cpus;
-		plan_add(c, &other, own);
-		if (promise_again(c, p, &other))
-			result = starts_beside(c, &other, own, e, out) ? MOVED : KEPT_WHOLE;
+		plan_add(c, &trial, own);
+		if (promise_again(c, p, &trial))
+			result = starts_beside(c, &trial, own, e, out) ? MOVED : KEPT_WHOLE;
 	}
-	if (result != MOVED) {
-		plan_fini(&other);
-		return result;
-	}
-	plan_fini(p);
-	*p = other;
-	plan_renew(c, p);
-	return MOVED;
+	trial_end(c, p, &trial, result == MOVED);
+	return result;
+}
+
+/* The promises choose as jobs do, whether a node is in use or not, and the job takes what is left.  That helps a job which by
+ * its own choice spreads over small nodes, and fits on fewer large ones. */
+static bool promises_choose(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
+{
+	struct plan trial;
+	bool good;
+
+	trial_begin(c, p, &trial);
+	trial.busy_first = false;
+	good = promise_again(c, p, &trial) && starts_now(c, &trial, e, out);
+	trial.busy_first = p->busy_first;
+	trial_end(c, p, &trial, good);
+	return good;
 }
 
 bool plan_move(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
 {
-	enum move result = move_try(c, p, e, false, out);
+	enum move result = job_chooses(c, p, e, false, out);
 
-	return (result == KEPT_WHOLE ? move_try(c, p, e, true, out) : result) == MOVED;
+	if (result == KEPT_WHOLE)
+		result = job_chooses(c, p, e, true, out);
+	return result == MOVED || promises_choose(c, p, e, out);
 }
