@@ -174,11 +174,24 @@ static bool has_cores_outside(const struct job_alloc *a, const struct job_share 
 	return false;
 }
 
+/* Of a node of r, may the job have something that r reserves?  Any gres may be one of its gres. */
+static bool meets_on_node(const struct job_alloc *a, const struct job_share *s, const struct resv *r)
+{
+	const struct bitset *cores = resv_cores_of(r, s->node);
+
+	if (!r->core_text || (s->gres && resv_gres_of(r, s->node)))
+		return true;
+	for (uint32_t k = 0; cores && k < s->cores; k++)
+		if (bitset_test(a->cores, s->core_off + k) && bitset_test(cores, k))
+			return true;
+	return false;
+}
+
 /* Is a job of own in the way of r on one of its nodes? */
 static bool is_in_the_way(const struct job_alloc *a, const struct resv *own, const struct resv *r)
 {
 	for (const struct job_share *s = a->share; s < a->share + a->node_count; s++)
-		if (bitset_test(r->nodes, s->node) &&
+		if (bitset_test(r->nodes, s->node) && meets_on_node(a, s, r) &&
 		    (!resv_goes_over(own, r, s->node) || has_cores_outside(a, s, resv_cores_of(own, s->node))))
 			return true;
 	return false;

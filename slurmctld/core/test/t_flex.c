@@ -105,6 +105,22 @@ static void later(void)
 	world_end(&W);
 }
 
+static void later_cores(void)
+{
+	struct job_desc_msg *d;
+
+	begin();
+	reserve("other", "c1", "cpu=2", 0, 1200);
+	d = on_node("c1", 2);
+	d->reservation = NULL;
+	d->time_limit = 30;
+	d->time_min = 10;
+	ok(starts(d) == 30, "--time-min: all of its time beside cores that will be reserved");
+	d->min_cpus = d->num_tasks = 3;
+	ok(starts(d) == 20, "with one of those until then");
+	world_end(&W);
+}
+
 static void without_nodes(void)
 {
 	begin();
@@ -120,6 +136,7 @@ int main(void)
 	cores();
 	gres();
 	later();
+	later_cores();
 	without_nodes();
 	return tap_done();
 }
