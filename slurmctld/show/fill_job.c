@@ -102,7 +102,7 @@ static int64_t fill_times(const struct core *c, const struct job *j, struct job_
 		m->bitflags |= BACKFILL_SCHED;
 		expires = c->now + LOOKED_AT_SEC;
 	}
-	if (j->reason == WAIT_RESERVATION && job_is_pending(j) && waits_for_resv(c, j))
+	if (j->reason == WAIT_RESERVATION && resv_makes_eligible(j) && job_is_pending(j) && waits_for_resv(c, j))
 		m->eligible_time = m->accrue_time = 0;
 	if (c->conf->priorityflags & ACCRUE_ALWAYS)
 		m->accrue_time = j->submit_time;

@@ -268,7 +268,7 @@ static void end_with(struct core *c, struct job *j, uint32_t state, uint16_t mes
 		run_clean(c, j, message, unheard, out);
 	} else {
 		j->start_time = job_run(j)->end_time = c->now;
-		if (j->reason == WAIT_RESERVATION && resv_is_to_come(c, j))
+		if (j->reason == WAIT_RESERVATION && resv_makes_eligible(j) && resv_is_to_come(c, j))
 			j->eligible_time = j->accrue_time = 0;
 		job_str_set(j, JS_SCHED_NODES, NULL);
 		job_move(c, j, state | (j->state & JOB_COMPLETING));

@@ -450,7 +450,7 @@ void job_launch(struct core *c, struct job *j, struct effects *out)
 /* Was the job waiting for the reservation that it names, and has this reservation now begun? */
 static bool reservation_has_come(const struct core *c, const struct job *j)
 {
-	const char *name = j->reason == WAIT_RESERVATION ? job_str(j, JS_RESERVATION) : NULL;
+	const char *name = j->reason == WAIT_RESERVATION && resv_makes_eligible(j) ? job_str(j, JS_RESERVATION) : NULL;
 	const struct resv *v = name ? resv_find(c, name) : NULL;
 
 	return v && j->eligible_time < resv_start(c, v) && resv_start(c, v) <= c->now;

@@ -277,7 +277,7 @@ static void start_fill(struct core *c, const struct job *j, struct dbd_job_start
 	m->sluid = j->sluid;
 	m->eligible_time = j->run->resize_time ? j->run->resize_time : eligible_told(c, j);
 	/* these do not wait for room */
-	if (j->reason == WAIT_ARRAY_TASK_LIMIT || (job_is_pending(j) && resv_is_to_come(c, j)))
+	if (j->reason == WAIT_ARRAY_TASK_LIMIT || (job_is_pending(j) && resv_is_to_come(c, j) && resv_makes_eligible(j)))
 		m->eligible_time = INFINITE;
 	/* Only the first record of a new size has the time of submission: Slurm's service takes a later one with it for the old size's. */
 	m->submit_time = j->state & JOB_RESIZING ? j->submit_time : record_submit(j);

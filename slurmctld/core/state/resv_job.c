@@ -159,6 +159,11 @@ struct resv *resv_of_job(const struct core *c, const struct job *j)
 	return resv_of_job_in(c, j, NULL);
 }
 
+bool resv_makes_eligible(const struct job *j)
+{
+	return j->rare->begin_time <= j->submit_time;
+}
+
 bool resv_is_to_come(const struct core *c, const struct job *j)
 {
 	const struct resv *r = resv_of_job(c, j);
