@@ -378,7 +378,7 @@ static enum err check_nodes(struct core *c, struct draft *t)
 	if (rc == E_OK && t->d->num_tasks && t->d->num_tasks < t->min_nodes && t->num_tasks < t->min_nodes &&
 	    (t->d->tres_per_job || (t->d->min_nodes == t->min_nodes && wire_version_in(t->ev->caller.version, SINCE(26_05)))))
 		rc = E_BAD_TASK_COUNT;
-	return rc == E_OK && !places_are_tasks(t) ? E_BAD_TASK_COUNT : rc;
+	return rc == E_OK && (t->few_tasks || !places_are_tasks(t)) ? E_BAD_TASK_COUNT : rc;
 }
 
 static enum err check_all(struct core *c, struct draft *t)

@@ -26,6 +26,7 @@ struct draft {
 	char *licenses;                 /* of the job and of its tasks; NULL none */
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t part_count;
+	bool few_tasks;                 /* fewer than MinNodes of its partitions */
 	struct bitset *req;
 	struct job_array *array;
 	char *array_text;               /* of --array=failed:JOBID; NULL: as asked */

@@ -258,9 +258,10 @@ enum err submit_parts(struct core *c, struct draft *t)
 	if (t->max_nodes != NO_VAL && c->conf->enforcepartlimits && t->max_nodes < least)
 		return E_INVALID_NODE_COUNT;
 	/* with --ntasks-per-gpu, check_gres() counts the tasks again for MinNodes nodes */
-	if (t->num_tasks && t->num_tasks < least && t->min_nodes >= least &&
-	    (t->d->ntasks_per_tres == NO_VAL16 || c->conf->enforcepartlimits) &&
-	    wire_version_in(t->ev->caller.version, SINCE(26_05)))
+	t->few_tasks = t->num_tasks && t->num_tasks < least && t->min_nodes >= least &&
+		(t->d->ntasks_per_tres == NO_VAL16 || c->conf->enforcepartlimits) &&
+		wire_version_in(t->ev->caller.version, SINCE(26_05));
+	if (t->few_tasks && c->conf->enforcepartlimits)         /* else check_nodes() refuses it, after the limits of accounts */
 		return E_BAD_TASK_COUNT;
 	if (t->min_nodes == 0 && needs_nodes)
 		return E_INVALID_NODE_COUNT;
