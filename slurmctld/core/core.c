@@ -166,6 +166,7 @@ static void parts_settle(struct core *c)
 static void job_settle(struct core *c, struct job *j)
 {
 	struct job *head;
+	bool edited;
 
 	if (j->state & JOB_REQUEUE_DUE && job_is_pending(j))
 		job_requeue_imported(c, j);
@@ -184,7 +185,9 @@ static void job_settle(struct core *c, struct job *j)
 		if (!job_is_finished(j))
 			job_past(j, NULL);
 	}
-	if ((int)job_memory_follow(c, j) | job_tres_complete(c, j)) {   /* slurm.conf was edited */
+	edited = job_memory_follow(c, j);       /* an edit of slurm.conf changes the job */
+	edited |= job_tres_complete(c, j);
+	if (job_memory_raise(c, j, false) || edited) {
 		j->updated = true;
 		job_dirty(c, j);
 	}

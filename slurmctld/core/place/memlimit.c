@@ -213,6 +213,13 @@ void mem_limit_request(const struct core *c, struct requirements *r)
 	r->min_cpus = memlimit_max32(r->min_cpus, a.min_cpus);
 }
 
+bool mem_limit_raises(const struct core *c, const struct part *p, const struct job *j)
+{
+	struct ask a;
+
+	return ask_raised(c, p, j, &a) && !memory_goes_by_gpus(c, j);
+}
+
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j)
 {
 	uint32_t cpt = value_or16(j->cpus_per_task, 0);

@@ -424,6 +424,8 @@ uint64_t mem_default(const struct core *c, const struct part *p);
 uint64_t mem_usual(const struct core *c, const struct job *j, bool single);
 /* What a job would get in one of its partitions, as pn_min_memory tells it. */
 uint64_t mem_asked(const struct core *c, const struct part *p, const struct job *j);
+/* Would mem_limit_apply() give the job more CPUs? */
+bool mem_limit_raises(const struct core *c, const struct part *p, const struct job *j);
 /* A job that wants more per CPU gets more CPUs. */
 void mem_limit_apply(const struct core *c, const struct part *p, struct job *j);
 /* Restores the job's request as it was before mem_limit_apply().  False: the request was never raised. */

@@ -762,7 +762,7 @@ enum err submit_build(struct core *c, const struct core_event *ev, const struct 
 		j->bitflags |= JOB_DEPENDENT;
 	job_note_tres(c, j);            /* of what was asked for */
 	if (t.part_count == 1)
-		mem_limit_apply(c, j->part, j);
+		job_memory_first(c, j);
 	j->array = t.array;
 	t.array = NULL;
 	if (j->priority == NO_VAL || j->priority == INFINITE)

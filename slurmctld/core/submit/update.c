@@ -702,6 +702,7 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		update_note_tres(c, j, k.d);
 	if (raised && j->part && !strchr(job_str(j, JS_PARTITION), ','))
 		mem_limit_apply(c, j->part, j);
+	job_memory_raise(c, j, true);
 	update_weigh(c, j);
 	j->updated = true;
 	job_dirty(c, j);
