@@ -8,7 +8,7 @@ import re
 from sight import Seen, node_names, numbers
 from site_of_both import NAMES
 
-AMOUNT = r"-[nNcG][\d-]+|-[pqAt] \S+|--(gres|gpus(-per-(node|task))?|mem(-per-[cg]pu)?|cpus-per-gpu|ntasks-per-node)=\S+"
+AMOUNT = r"-[nNcG][\d-]+|-[pqAt] \S+|--(gres|gpus(-per-(node|task))?|mem(-per-[cg]pu)?|cpus-per-gpu|ntasks-per-node|comment|wckey)=\S+"
 
 
 def number(pattern: str, text: str) -> int:
@@ -86,7 +86,7 @@ def has_room(typed: list[str], stock: Seen, ours: Seen, key: tuple[str, str]) ->
     if key[1] != "JobState" or (stock.get((job, "Reason")), ours.get(key)) != ("Resources", "RUNNING") or \
             len(nodes) < 2 and "," not in ours.get((job, "TresPerJob"), "") or \
             not any(re.fullmatch(rf"\S+ sbatch -J {job[4:]}( ({AMOUNT}))+ job\.sh", line) for line in typed) or \
-            any(re.search(rf"^(conf|set) (?!Preempt)|reservation|partitionname=|--exclusive=|jobid=\{{{job[4:]}\}} (?!Partition=)", line) for line in typed):
+            any(re.search(rf"^(conf|set) (?!Preempt)|reservation|partitionname={ours[job, 'Partition']} |--exclusive=|jobid=\{{{job[4:]}\}} (?!Partition=)", line) for line in typed):
         return False
 
     def left(node: str, whole: str, used: str) -> int:

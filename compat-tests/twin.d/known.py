@@ -494,7 +494,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"scontrol u?hold |StartTime=now", r"^sacct ", r"\S+\|\S+\|PENDING\|.*", "",
           "stock does not always tell the accounts that a job is no longer eligible"),
     Known(ANY, r"--reservation", r"^job \S+ Reason$", "Reservation", "PartitionTimeLimit", TWO),
-    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=|allocnodes=|DisableRootJobs=", r"^job \S+ (NumTasks|ReqTRES)$|^sacct ", r"\S*4294967295\S*", r"\S+",
+    Known(ANY, r"(?i)maxcpuspernode=|rootonly=|allowgroups=|allocnodes=|DisableRootJobs=|ReqResv=", r"^job \S+ (NumTasks|ReqTRES)$|^sacct ", r"\S*4294967295\S*", r"\S+",
           "where the first of several partitions is closed to the user, stock shows a number that means none"),
     Known(ANY, r"scancel", r"^job \S+ NumTasks$", "0", "N/A", "of a job that never ran, after a restart", "CANCELLED"),
     Known(ANY, r"-C ", r"^job \S+ Features$", r"\(null\)", r"\S+", "stock forgets what a job asked for that ends without a start", "CANCELLED|FAILED"),
@@ -942,6 +942,18 @@ TABLE: tuple[Known, ...] = (
           "it has started at its submission, in its second partition: stock shows its priority in the first", "RUNNING"),
     Known(ANY, r"(?=.* -p \w+,short )(?=.* (-G|--gpus|--gres)).* --mem", r"^job \S+ (MemPerTres|MinMemoryTRES)$", r"(gpu:)?1200M?", "",
           "stock shows the DefMemPerGPU of a partition, though the job has named its memory"),
+    Known(ANY, r"jobid=\S+ Licenses=", r"^sacct \S+ \S+$", r"(?!.*license).*", r".*,license/lic=\d+,.*",
+          "an update has given a running job a license: after a start ours tells the accounts, stock never"),
+    Known(ANY, r"-a \S+%", r"^job \S+ MinMemoryCPU$", "[1-5]G|3000M", r"\d+M", "MaxMemPerCPU is new: stock shows that when the array's throttle opens", "PENDING"),
+    Known(ANY, r"--reservation=res,res2", r"^job \S+ Reason$", "Reservation", "Resources", "its last reservation does not admit it, and it waits "
+          "for a node of the first: stock tells the last", "PENDING", "SchedulerType=sched/builtin"),
+    Known(ANY, r"^alice\$ scontrol update \S+ QOS=\w+ TimeLimit=", "^command err$", "Access/permission denied.*", "Job violates accounting/QOS policy.*",
+          "it is refused for two reasons: either is told"),
+    Known(ANY, "^boot ", r"^sacct \S+ \S+$", r".*\|billing=2,cpu=3,.*", r".*\|billing=3,cpu=3,.*",
+          "the job was given nodes that had to boot: stock bills the CPUs that it asked for, ours those that it has"),
+    Known(ANY, r"sbatch (?!.*job\.sh).*-p learn .*--mincpus=", "^command err$", ".*Requested nodes are busy", ".*node configuration is not available",
+          "its GPUs bring fewer CPUs than --mincpus: both refuse it, and stock blames the load"),
+    Known(ANY, " -a ", r"^job \S+_\d+ Reason$", "Reservation", "None", "stock leaves a running task the reason that its array had", "RUNNING"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -949,7 +961,7 @@ IDLE: tuple[Idle, ...] = (
          ONE_THREAD + "|--ntasks-per-core=1", site="CR_CPU"),
     Idle("^command err$", r"error: _get_single_usable_gres .*|\n", "more tasks than --gpu-bind=single has room for get the same GPUs; stock calls that an error",
          "single:"),
-    Idle(r"^job \S+ output$", r"\nerror: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass "),
+    Idle(r"^job \S+ output$", r"(^|\n)error: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass "),
     Idle(r"^node \S+ Reason$", "(ResumeTimeout reached : )+(?=ResumeTimeout)", "stock adds these words each time"),
     Idle(r"^sacct ", r"(?<=\|)(365-00:00:00|UNLIMITED)(?=\|)", "stock's backfill gives a year to a job without a limit", "DefaultTime=NONE"),
     Idle(r"^job \S+ TresPerTask$", r"^cpu=\d+(?=,|$)", "ours also shows there the CPUs that come with memory", "MaxMemPerCPU="),
@@ -1011,7 +1023,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ output$", r"error: \*\*\* JOB \S+ ON \w+ CANCELLED AT [^\n]*|\n", "stock kills a suspended job at once, ours lets it end itself",
          "scontrol suspend|SUSPEND,GANG"),
     Idle(r"^job \S+ output$", r"error: (_handle_signal_container|.*DUE TO TIME LIMIT).*|\n",
-         "when the clock jumps the signal and the limit are due together: either ends the script", "--signal=B:USR1"),
+         "when the clock jumps the signal and the limit are due together: either ends the script", "--signal=B:(USR1|CONT)"),
     Idle("^command err$", r"\nsbatch: error: (CPU count per node|Memory specification|Temporary disk specification) can not be satisfied", "ours says why",
          "--tmp=|--reservation|CR_ONE_TASK_PER_CORE"),
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
@@ -1066,7 +1078,7 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"sbatch -J (\w+) ", "Requested GRES option unsupported by configured SelectType", r"\1", "ours serves --gpus under select/linear, too"),
     Better(ANY, r"sbatch -J (\w+) -p short (?=.*-G[3-9])(?=.* -n1\d)", "Requested node configuration is not available", r"\1",
            "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
-    Better(ANY, r"sbatch -J (\w+) .*-n\d+ (?:--ntasks-per-core=1 )?-C '\w+\*\d'", "Requested nodes are busy", r"\1",
+    Better(ANY, r"sbatch -J (\w+) .*-n\d+ (?:--ntasks-per-core=1 )?-C '\[?\w+\*\d", "Requested nodes are busy", r"\1",
            "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*(--ntasks-per-node=3 -n4|-n[1-4] .*--ntasks-per-node=5|-n3 .*--ntasks-per-node=4|-n6 .*--ntasks-per-node=[45])",
            "Requested node configuration is not available", r"\1",
@@ -1178,6 +1190,16 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun .*-n2 (--tres-per-task=gres/gpu:1|--gpus-per-node=1)",
            r"(?s)(?=.*2 processes on 3 nodes).*(Unspecified error|Memory required by task)", r"\1",
            "each node of the job has a GPU and room for a task: stock refuses a step on fewer of them"),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*-p main,shared", "Partition in DOWN state", r"\1",
+           "its first partition is down: stock does not try the second for a job that may not wait", earlier="partitionname=main state=down"),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh)-p shared -s ", "Requested nodes are busy", r"\1",
+           "stock keeps jobs that share off nodes with jobs that do not, also one that may not wait", earlier=r"-p (main,)?shared (?!.*-s )"),
+    Better(ANY, r"sbatch -J (\w+) .*-N2 -G4 -w g1,g3 -n4", "Requested node configuration is not available", r"\1",
+           "stock refuses the job, though each of its nodes has the GPUs"),
+    Better(ANY, r"\$ timeout \d+ srun --jobid=\{(j\d+)\} --overlap (?!.*(--gres|--gpus|-G))", "Insufficient GRES available in allocation", r"\1",
+           "stock cannot give a step that overlaps the job's GPUs where its nodes have unequal numbers"),
+    Better(ANY, r"sbatch -J (\w+)(?!.* -t ).* -p main,shared", "Requested partition configuration not available now", r"\1",
+           "it has named no time: stock gives it a MaxWall above one partition's MaxTime, and refuses it", r"EnforcePartLimits=ALL.*DefaultTime=NONE MaxTime=40"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1366,7 +1388,9 @@ APART: tuple[Apart, ...] = (
           "stock lays tasks by DefCpuPerGPU and CPUs by the option, so the job's srun finds too few GPUs on a node"),
     Apart(ANY, r"(?=.*(-p learn|--cpus-per-gpu)).*--mincpus=", "JobState", "PENDING", "RUNNING", "stock offers no more CPUs than come with the GPUs, and waits for ever"),
     Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "stock moves a reservation that repeats before it has ended its jobs", " away"),
-    Apart(ANY, "--time-min", "TimeLimit", "0[23]:00:00", "01:42:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
+    Apart(ANY, "--reservation=res", "JobState", "RUNNING", "TIMEOUT", "the same, where the clock jumps and no limit ends them", "^pass ",
+          site="OverTimeLimit=", earlier="flags=hourly"),
+    Apart(ANY, "--time-min", "TimeLimit", "0[23]:00:00", "01:42:00|00:51:00", "ours holds the CPUs that a job gets against MaxTRESMins, stock those that it asked for, and ends it early"),
     Apart(ANY, "prolog_slurmd", "JobState", "RUNNING", "FAILED", "a signal for a script that has not begun: ours sends it then, stock never", lately=r"rm .*on\.wait"),
     Apart(ANY, " -k", "JobState", "RUNNING", "STOPPED", "the node of its script is down: stock does not note the signal", "-s STOP"),
     Apart(ANY, r"-d afternotok:\S+ \./job\.sh", "JobState", "RUNNING", "", "it waits for a job that was refused, of which stock alone keeps a record"),
@@ -1420,7 +1444,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p learn (?!.*job\.sh)", "NodeList", r"g\d", r"g\d",
           "for a job that may not wait stock wants all memory of a node, not that of DefMemPerGPU, and passes over nodes that are in use"),
     Apart(ANY, r"-p learn (?!.*job\.sh)", "NodeList", r"g\[(2-3|1,3)\]", r"g\[(1-2|1,3)\]", "the same"),
-    Apart(ANY, r"-p learn (?!.*(job\.sh|--mem))(?=.* -n\d).* -c\d", "NodeList", "g[23]", r"g\[1-2\]",
+    Apart(ANY, r"-p learn (?!.*(job\.sh|--mem))((?=.* -n\d).* -c\d|-G4 )", "NodeList", "g[23]", r"g\[1-2\]",
           "the same: ours begins with the node that is in use, as both do for a batch job"),
     Apart(ANY, "sbatch", "JobState", "COMPLETED|FAILED", "COMPLETED|FAILED", "salloc gets SIGHUP, and may or may not see its command die of it first", "kill -HUP"),
     Apart(ANY, "--signal=(TERM|B:USR1)@400", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds", "TimeLimit=5$"),
@@ -1436,8 +1460,9 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "JobState|NodeList", r"PENDING|[abg]\S+", r"RUNNING|[abg]\S+",
           "a partition has begun to share under running jobs: stock keeps other jobs from their nodes, ours only from their cores",
           lately="oversubscribe=force:2"),
-    Apart(ANY, r"-p gpu.*--gpus-per-task", "JobState", "RUNNING", "PENDING", "stock gives its GPUs CPUs beyond MaxCPUsPerSocket",
+    Apart(ANY, r"-p gpu.*(--gpus-per-task| -G)", "JobState", "RUNNING", "PENDING", "stock gives its GPUs CPUs beyond MaxCPUsPerSocket",
           site="MaxCPUsPerSocket", waits="Resources"),
+    Apart(ANY, r"-p gpu.*--gres=gpu", "NodeList", "g[12]", "g[23]", "the same: here it takes the next node", site="DefCpuPerGPU=3 MaxCPUsPerSocket"),
     Apart(ANY, r"sbatch(?!.*(-G|--gpus|--gres)).* -n[12] .*--ntasks-per-gpu=3", "JobState", "PENDING|RUNNING", "",
           "its tasks are too few for one GPU: stock says that it cannot add any, and takes the job without"),
     Apart(ANY, r"--core-spec=.* -c\d.*--mem-per-cpu=", "JobState", "PENDING|RUNNING", "|FAILED",
@@ -1448,11 +1473,36 @@ APART: tuple[Apart, ...] = (
           "owner may release the job", "^(?!.*(hold|(?i:priority=0)))", "JobHeldUser", lately=r"sacctmgr -i modify .* set (Max|Grp)"),
     Apart(ANY, " --mem=40G", "Reason", "BadConstraints", r"(Assoc|QOS)MaxMem\w+", "no node has that memory, and a limit forbids it: stock looks for "
           "nodes first and holds the job, ours does so when the limit is gone", waited=LIMIT),
+    Apart(ANY, "--time-min", "TimeLimit", "00:2[45]:00", "0[123]:00:00", "cores of its node will be reserved, and it has others: stock's backfill cuts "
+          "its time all the same", earlier=r"create reservation.* starttime=now\+25minutes .*corecnt="),
+    Apart(ANY, "sbatch", "TimeLimit", "00:35:00", "00:20:00", "it had its time of MaxWall: in another partition or QOS stock gives it that again, "
+          "whatever an administrator has set since", "Partition=|QOS=", updated="TimeLimit=20"),
+    Apart(ANY, " -a ", "TimeLimit", "04:10:00", "00:30:00", "a task that runs cannot have another QOS: stock gives it the rest of the array's update, ours none of it",
+          "QOS=\\w+ TimeLimit=250"),
+    Apart(ANY, r"--gpus=a100:\d,v100:\d", "JobState", "PENDING", "RUNNING", "stock wants the CPUs of the GPUs of both types, offers those of one, "
+          "and waits for ever", site="DefCpuPerGPU="),
+    Apart(ANY, r"(?=.* -N[2-9]).* --mem-per-cpu=1G", "JobState", "PENDING", "RUNNING", "a node lacks the memory for both its sockets: "
+          "stock waits, though one socket of it would do", site="CR_Socket_Memory"),
+    Apart(ANY, r"(?=.*-p learn).*--mincpus=", "JobState", "PENDING", "", "its GPUs bring fewer CPUs than --mincpus: stock takes the job, and lets it wait for ever"),
+    Apart(ANY, "--contiguous", "JobState", "PENDING", "RUNNING", "neighbours have unlike weights, and a later reservation has a node: stock finds no run of nodes",
+          site="NodeName=a1 Weight=8", earlier="create reservation"),
+    Apart("26.05", r"-p short -G[5-9] ", "JobState", "PENDING", "RUNNING", "one block has the GPUs free, beside a job: stock waits for its end", site="topology/block"),
+    Apart(ANY, f"(?=.*--exclusive).*{ONE_THREAD}", "NumNodes", "2", "1", "stock takes a second node, though the first has a core for each task",
+          site="RestrictedCoresPerGPU="),
+    Apart(ANY, r"-p short .*-x \S+ .*-w a1,b1 -n1", "JobState", "", "FAILED", "both refuse it, and the accounts of both have it: ours shows its record, too"),
+    Apart(ANY, r"salloc.* -N2", "NodeList", r"a\[1-2\]", r"a\[2-3\]", "a job ahead of it waits for that node in its second partition: "
+          "ours keeps the node, stock only in the first", earlier="-p short,main -w a1 --exclusive"),
+    Apart(ANY, "sbatch", "Reason", "Resources", "Priority", "a job ahead of it is beyond a limit in one of its partitions, and is first in the other: "
+          "stock does not count it there", earlier=r"-p main,shared --exclusive .*-q small"),
+    Apart(ANY, " -L lic", "JobState", "RUNNING", "PENDING", "an update of a reservation was refused: stock forgets to keep its licenses from then on",
+          waits="Licenses", earlier=r"create reservation.* groups=.* licenses=", lately=r"update reservationname=\w+ users="),
+    Apart(ANY, r"-q high,normal -p main,shared", "Partition", "main", "shared", "its first partition denies its best QOS: stock gives it the weight of "
+          "that there all the same; ours starts it where it has that QOS", site="PartitionName=main .*DenyQos=high"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
-    Known(ANY, r"^restart [a-z]\d", r"^job \S+ JobState$", "COMPLETING", "PENDING", "a job was sent to a dead node: when that is back, stock repeats "
+    Known(ANY, r"^restart [a-z]\d", r"^job \S+ JobState$", "COMPLETING", "PENDING|RUNNING", "a job was sent to a dead node: when that is back, stock repeats "
           "the job's end only with its next round", site=r"^kill [a-z]\d"),
     Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED)(\+COMPLETING)?(\+DRAIN)?(\+NOT_RESPONDING)?", r"DOWN(\+DRAIN)?\+NOT_RESPONDING",
           "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
@@ -1661,8 +1711,8 @@ def overtakes(typed: list[str], stock: Seen, ours: Seen, found: Differences, key
     if key[1] != "JobState" or not key[0].startswith("job ") or "conf SchedulerType=sched/builtin" in typed:
         return False
     whole = key[0].split("_")[0]
-    if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING")):
-        untold = "|None" * ("," in stock.get((key[0], "Partition"), ""))      # of several partitions stock takes its reason back
+    if found[key] in (("PENDING", "RUNNING"), ("", "RUNNING"), ("PENDING", "CONFIGURING")):
+        untold = "|None" * any("," in stock.get((name, "Partition"), "") for name in (key[0], whole))    # of several partitions stock takes its reason back
         return any(re.fullmatch(f"Priority|{KEPT}{untold}", stock.get((name, "Reason"), "")) or blames_working_nodes(stock, name)
                    for name in (key[0], whole)) and \
             ours.get((key[0], SCHEDULER)) == "Backfill" and (delays_nobody(stock, ours, whole) or beside_whole_shards(typed, stock, ours, key[0]))
@@ -1771,11 +1821,16 @@ def takes_memory_of_component(typed: list[str], stock: Seen, ours: Seen, key: tu
                                  for node in node_names(one[key[0], "NodeList"]) - node_names(other.get((key[0], "NodeList"), "")))
 
 
+def waits_for_room(stock: Seen, job: str) -> bool:
+    """Has stock looked for nodes, and found none?  In a job's second partition it blames the first, or takes its reason back."""
+    return bool(re.fullmatch("Resources" + f"|None|{KEPT}" * ("," in stock.get((job, "Partition"), "")), stock.get((job, "Reason"), "")))
+
+
 def stuck(stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Stock has taken a job that it does not start though nothing runs, and nothing is drained or reserved: it never
     will.  Ours starts it, or has refused it."""
     return key[1] == "JobState" and found[key] in (("PENDING", "RUNNING"), ("PENDING", ""), ("PENDING", "FAILED")) and \
-        stock.get((key[0], "Reason")) == "Resources" and not any(name.startswith("reservation") for name, _ in stock) and \
+        waits_for_room(stock, key[0]) and not any(name.startswith("reservation") for name, _ in stock) and \
         all(state == "IDLE" for (name, field), state in stock.items() if name.startswith("node") and field == "State")
 
 
@@ -1878,6 +1933,22 @@ def ranked_anew(typed: list[str], stock: Seen, ours: Seen, found: Differences, k
         return any(field == "Reason" and why == "Resources" and rank(stock, name)[1] < rank(ours, key[0])[1] <= rank(ours, name)[1]
                    for (name, field), why in ours.items())
     return found[key] == ("PENDING", "RUNNING") and rank(stock, key[0])[1] < rank(ours, key[0])[1]
+
+
+def ranked_in_last_qos(typed: list[str], stock: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """A job has its turn before those that it may preempt.  While one for several QOS waits, stock asks that of the QOS that it
+    has tried last, ours of the one whose turn it is: a job that is first there is behind here."""
+    several = [f"job {name}" for line in typed for name in re.findall(r" -J (j\d+) .*-q \w+,", line)]
+    return key[1] == "Reason" and found[key] in (("Resources", "Priority"), ("None", "Priority")) and "conf PreemptType=preempt/qos" in typed and \
+        any(name != key[0] and stock.get((name, "JobState")) == "PENDING" and stock[name, "Partition"] == stock[key[0], "Partition"] for name in several)
+
+
+def over_reserved_cores(stock: Seen, found: Differences) -> bool:
+    """Stock has chosen whole nodes for a reservation of which another has cores; ours takes such nodes last."""
+    partly = {node for (name, field), nodes in stock.items() if field == "Nodes" and (name, "CoreIDs") in stock for node in node_names(nodes)}
+    return any(name.startswith("reservation ") and field == "Nodes" and (name, "CoreIDs") not in stock and
+               len(node_names(there)) == len(node_names(here)) and set() < node_names(there) - node_names(here) <= partly
+               for (name, field), (there, here) in found.items())
 
 
 def shares_socket(typed: list[str], stock: Seen, key: tuple[str, str]) -> bool:
@@ -2035,7 +2106,8 @@ def fits_no_size(typed: list[str], seen: Seen, key: tuple[str, str], values: tup
 
 def just_ended(before: Seen, seen: Seen) -> list[str]:
     """The jobs that have just ended."""
-    return [name for (name, field), state in before.items() if (field, state) == ("JobState", "RUNNING") and seen.get((name, field)) != "RUNNING"]
+    return [name for (name, field), state in before.items() if field == "JobState" and state in ("RUNNING", "STOPPED") and
+            seen.get((name, field)) not in (state, "RUNNING")]
 
 
 def just_left(before: Seen, seen: Seen) -> set[str]:
@@ -2162,7 +2234,7 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
     if not key[0].startswith("job "):
         return False
     if counted_late(typed, found, key) or second_factor(typed, found, key) or shares_socket(typed, seen, key) or closed_in_vain(seen, found, key) or \
-            closed_for_a_reservation(seen, found, key) or blames_others(seen, found, key):
+            closed_for_a_reservation(seen, found, key) or blames_others(seen, found, key) or ranked_in_last_qos(typed, seen, found, key):
         return True
     stock, ours = found[key]
     waits = stock == "PENDING" or not stock and "_" in key[0]
@@ -2173,14 +2245,15 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
         return True
     job = re.split(r"[_+x]", key[0][4:])[0]
     lines = [re.sub("^set ", "conf ", line) for line in typed if f" -J {job} " in line or line.startswith(("conf ", "set "))]
-    ends = re.match(r"end |pass |.*(scancel|requeue|nodename=\S+ state=down)", typed[-1])
+    ends = re.match(r"end |pass |.*(scancel|requeue|nodename=\S+ state=down|# kill -)", typed[-1])
     if key[1] == "NodeList" and stock and ours and typed[-1].startswith("pass ") and just_left(before, seen):
         return True         # ends and starts are due in one moment
     if key[1] == "NodeList" and stock and ours and (sidesteps(seen, key[0], lines) or ends and cleaned(before, seen, stock, ours)):
         return True
     if key[1] == "NodeList" and stock and ours and ends and follows_allocation(before, seen, key[0], stock, ours):
         return True
-    if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and cleaned(before, seen, key[1].split()[1], ""):
+    if re.fullmatch(r"on \w+ CPUs", key[1]) and stock and ours and ends and \
+            (cleaned(before, seen, key[1].split()[1], "") or int(ours) < int(stock) and cleaned(before, seen, "", key[1].split()[1])):
         return True
     if re.fullmatch(r"on \w+ GRES|JOB_GRES", key[1]) and ends and other_devices(before, seen, found, key[0]):
         return True

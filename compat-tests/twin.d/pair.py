@@ -199,7 +199,7 @@ class Pair:
             self.both(lambda half: half.jump(16))
         awaited = "scancel" in line and "Dependency" in self.seen.values()     # ours keeps a cancelled job's nodes for its successors
         seen, found = self.settle(quiet, max(least, SURE if triggers or awaited or line.startswith(("pass ", "boot ")) else SOON if LATER.search(line) else 0))
-        if line.startswith("pass ") and known.still_spared(either(seen, self.ours)):
+        if any(typed.startswith("pass ") for typed in self.typed[-3:]) and known.still_spared(either(seen, self.ours)):
             seen, found = self.after_pings(quiet)
             if not known.still_spared(either(seen, self.ours)):         # its jobs are a round apart now
                 self.clean(True)
@@ -210,6 +210,7 @@ class Pair:
             self.both(lambda half: half.jump(16))
             seen, found = self.settle(quiet, SURE)
         if known.parted(self.told(), found) or found and (known.other_victims(self.before, seen, self.ours, self.told()) or
+                                                          known.over_reserved_cores(seen, found) or
                                                           known.sent_to_the_silent(self.told(), seen, found) or
                                                           known.learnt_by_a_launch(self.told(), self.before, self.ours, found) or
                                                           known.powered_otherwise(self.typed, self.before, seen, self.ours)):
@@ -307,8 +308,8 @@ class Pair:
         answers = {k: v for k, v in found.items() if k in (("command", "status"), ("command", "err")) and taken and " sbatch " in self.typed[-1]}
         rest = self.drop(apart)         # who gets their nodes may go its own way, too
         rest = self.part(self.seen, rest)[1] if rest else {}
-        if any(field in (*PLACE, "SuspendTime", "PreemptTime") for _, field in rest):
-            self.clean()                # others were placed beside those jobs, or have given way to them
+        if any(field in (*PLACE, "SuspendTime", "PreemptTime") or field == "Nodes" and "REPLACE" in seen.get((name, "Flags"), "") for name, field in rest):
+            self.clean()                # others were placed beside those jobs, or have given way to them, or their nodes were replaced
             return self.settle()[0], answers
         return seen, rest | answers     # that a job starts otherwise explains no other answer to sbatch
 

@@ -8,7 +8,7 @@ import time
 
 import breaches
 from half import Half, Said
-from known import Differences
+from known import Differences, waits_for_room
 from sight import Seen
 
 PATIENCE = 5.0          # seconds for stock's schedulers
@@ -103,7 +103,7 @@ def starts_job(stock: Half, seen: Seen, ours: Seen, found: Differences, key: tup
     names none again."""
     job = key[0]
     if key[1] != "JobState" or found[key] != ("PENDING", "RUNNING") or not re.fullmatch(r"job j\d+", job) or \
-            (seen[job, "Reason"], seen.get((job, "ReqNodeList"))) != ("Resources", "(null)"):
+            not waits_for_room(seen, job) or seen.get((job, "ReqNodeList")) != "(null)":
         return False
     update, limit = f"root# scontrol update jobid={{{job[4:]}}} ReqNodeList=", time.monotonic() + PATIENCE
     stock.type(f"{update}'{ours[job, 'NodeList']}'")
