@@ -598,6 +598,12 @@ static enum err update_refusal(const struct core *c, const struct core_event *ev
 	return may_update(c, ev, j, account) ? E_OK : E_USER_ID_MISSING;
 }
 
+/* QOS= names the one QOS that the job has, and may have: that is no change, and its partition is not asked. */
+static bool keeps_its_qos(const struct core *c, const struct job *j, const struct job_desc_msg *d)
+{
+	return !d->account && !d->partition && !job_str(j, JS_QOS_LIST) && j->reason != FAIL_QOS && assoc_is_own_qos(c, j, d->qos);
+}
+
 /* Each part either changes the job or leaves it; the first failure ends it,
  * as in stock. */
 static enum err update_one(struct core *c, const struct core_event *ev, struct job *j,
@@ -637,6 +643,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		effect_log(out, 2, "JobId=%u keeps its QOS: the update names one that does not exist", j->id);
 		d.qos = NULL;
 	}
+	if (c->records && d.qos && keeps_its_qos(c, j, &d))
+		d.qos = NULL;
 	raised = job_is_pending(j) && mem_limit_undo(j);
 	update_note_before(j, &k);
 	if (job_is_pending(j))
