@@ -191,7 +191,7 @@ class Half(slcluster.Cluster):
                 raise slcluster.ClusterError(f"{self.clients} has no libslurm-dev: run setup-stock")
             self.others |= bool(re.match(r"sacctmgr -i (add|delete)|sacctmgr .*AdminLevel", command))
             name = re.search(r"-J (\w+)", command)
-            if name and name[1] in self.refused:    # the name is free again on both sides
+            if name and name[1] in self.refused and "--test-only" not in command:       # the name is free again on both sides
                 self.refused.remove(name[1])
                 self.sight.old |= {i for i, base in self.sight.bases.items() if base == name[1]}
             said = self.run(self.clients, ["sh", "-c", self.put(command)], timeout=30,

@@ -949,11 +949,16 @@ TABLE: tuple[Known, ...] = (
           "for a node of the first: stock tells the last", "PENDING", "SchedulerType=sched/builtin"),
     Known(ANY, r"^alice\$ scontrol update \S+ QOS=\w+ TimeLimit=", "^command err$", "Access/permission denied.*", "Job violates accounting/QOS policy.*",
           "it is refused for two reasons: either is told"),
-    Known(ANY, "^boot ", r"^sacct \S+ \S+$", r".*\|billing=2,cpu=3,.*", r".*\|billing=3,cpu=3,.*",
-          "the job was given nodes that had to boot: stock bills the CPUs that it asked for, ours those that it has"),
     Known(ANY, r"sbatch (?!.*job\.sh).*-p learn .*--mincpus=", "^command err$", ".*Requested nodes are busy", ".*node configuration is not available",
           "its GPUs bring fewer CPUs than --mincpus: both refuse it, and stock blames the load"),
     Known(ANY, " -a ", r"^job \S+_\d+ Reason$", "Reservation", "None", "stock leaves a running task the reason that its array had", "RUNNING"),
+    Known(ANY, r" -n\d\d .*--mem=", "^command err$", r".*is not available\nsbatch: error: CPU count per node can not be satisfied", ".*is not available",
+          "too few nodes have the CPUs that MaxMemPerCPU adds: stock blames the CPUs, too", site="MaxMemPerCPU="),
+    Known(ANY, r"-p main,shared --mem=", "^command err$", ".*Invalid qos specification", ".*Memory required by task is not available",
+          "it is refused for two reasons: either is told", site="AllowQos=.*MaxMemPerNode="),
+    Known(ANY, r"-p shared,main --mem=", r"^job \S+ Reason$", "MaxMemPerLimit", "PartitionNodeLimit", TWO, "PENDING", "MaxMemPerNode="),
+    Known(ANY, r"flags-=flex", r"^job \S+ (Ages|EligibleTime)$", f"from the first|{TIME}", "no|Unknown",
+          "it could start before its reservation, and no longer can: stock keeps its age, ours counts it from the reservation's start", "PENDING"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -961,7 +966,7 @@ IDLE: tuple[Idle, ...] = (
          ONE_THREAD + "|--ntasks-per-core=1", site="CR_CPU"),
     Idle("^command err$", r"error: _get_single_usable_gres .*|\n", "more tasks than --gpu-bind=single has room for get the same GPUs; stock calls that an error",
          "single:"),
-    Idle(r"^job \S+ output$", r"(^|\n)error: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass "),
+    Idle(r"^job \S+ output$", r"(^|\n)error: Unable to unlink domain socket .*", "stock's slurmstepd finds its socket removed already", "^pass |^end "),
     Idle(r"^node \S+ Reason$", "(ResumeTimeout reached : )+(?=ResumeTimeout)", "stock adds these words each time"),
     Idle(r"^sacct ", r"(?<=\|)(365-00:00:00|UNLIMITED)(?=\|)", "stock's backfill gives a year to a job without a limit", "DefaultTime=NONE"),
     Idle(r"^job \S+ TresPerTask$", r"^cpu=\d+(?=,|$)", "ours also shows there the CPUs that come with memory", "MaxMemPerCPU="),
@@ -1200,6 +1205,8 @@ BETTER: tuple[Better, ...] = (
            "stock cannot give a step that overlaps the job's GPUs where its nodes have unequal numbers"),
     Better(ANY, r"sbatch -J (\w+)(?!.* -t ).* -p main,shared", "Requested partition configuration not available now", r"\1",
            "it has named no time: stock gives it a MaxWall above one partition's MaxTime, and refuses it", r"EnforcePartLimits=ALL.*DefaultTime=NONE MaxTime=40"),
+    Better(ANY, r"sbatch -J (\w+) -p short .*gres/disk=\d+ -n\d --mincpus=12", "Requested node configuration is not available", r"\1",
+           "beside -n, --mincpus only says which nodes will do: with gres stock holds it against MaxCPUsPerNode"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1266,7 +1273,7 @@ APART: tuple[Apart, ...] = (
           "earlier releases and ours do not", limit=True),
     Apart("22.05|24.11", " : ", "JobState", "PENDING", "", TOGETHER + ": 26.05 and ours refuse them, earlier releases let them wait", limit=True),
     Apart(ANY, " -k", "JobState", "RUNNING|SUSPENDED", "FAILED", "its script was on a node that it has lost, and is killed when that comes back: "
-          "stock keeps the job without a script", "state=resume|^boot "),
+          "stock keeps the job without a script", "state=resume|^boot |^pass "),
     Apart(ANY, "--gres=shard:5|--gres=mps:101", "JobState", "PENDING", "", "no GPU has so many parts: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"(?=.*-t (0:30|5 )).* --signal=B:USR1@(60|400)", "JobState", "RUNNING", "FAILED", "the signal is due at once: stock looks every 30 seconds"),
     Apart(ANY, "-G|--gpus|--gres|--tres-per|--ntasks-per-gpu", r"on \w+ GRES", r"\S+", r"\S+", "stock before 26.11 takes the GPUs with the fewest links first",
@@ -1475,8 +1482,8 @@ APART: tuple[Apart, ...] = (
           "nodes first and holds the job, ours does so when the limit is gone", waited=LIMIT),
     Apart(ANY, "--time-min", "TimeLimit", "00:2[45]:00", "0[123]:00:00", "cores of its node will be reserved, and it has others: stock's backfill cuts "
           "its time all the same", earlier=r"create reservation.* starttime=now\+25minutes .*corecnt="),
-    Apart(ANY, "sbatch", "TimeLimit", "00:35:00", "00:20:00", "it had its time of MaxWall: in another partition or QOS stock gives it that again, "
-          "whatever an administrator has set since", "Partition=|QOS=", updated="TimeLimit=20"),
+    Apart(ANY, "sbatch", "TimeLimit", "00:35:00|03:20:00", "00:20:00", "it had its time of MaxWall: when stock looks at its limits again it "
+          "gives it that, whatever an administrator has set since", "Partition=|QOS=|sacctmgr -i modify ", updated="TimeLimit=20"),
     Apart(ANY, " -a ", "TimeLimit", "04:10:00", "00:30:00", "a task that runs cannot have another QOS: stock gives it the rest of the array's update, ours none of it",
           "QOS=\\w+ TimeLimit=250"),
     Apart(ANY, r"--gpus=a100:\d,v100:\d", "JobState", "PENDING", "RUNNING", "stock wants the CPUs of the GPUs of both types, offers those of one, "
@@ -1489,7 +1496,6 @@ APART: tuple[Apart, ...] = (
     Apart("26.05", r"-p short -G[5-9] ", "JobState", "PENDING", "RUNNING", "one block has the GPUs free, beside a job: stock waits for its end", site="topology/block"),
     Apart(ANY, f"(?=.*--exclusive).*{ONE_THREAD}", "NumNodes", "2", "1", "stock takes a second node, though the first has a core for each task",
           site="RestrictedCoresPerGPU="),
-    Apart(ANY, r"-p short .*-x \S+ .*-w a1,b1 -n1", "JobState", "", "FAILED", "both refuse it, and the accounts of both have it: ours shows its record, too"),
     Apart(ANY, r"salloc.* -N2", "NodeList", r"a\[1-2\]", r"a\[2-3\]", "a job ahead of it waits for that node in its second partition: "
           "ours keeps the node, stock only in the first", earlier="-p short,main -w a1 --exclusive"),
     Apart(ANY, "sbatch", "Reason", "Resources", "Priority", "a job ahead of it is beyond a limit in one of its partitions, and is first in the other: "
@@ -1498,11 +1504,13 @@ APART: tuple[Apart, ...] = (
           waits="Licenses", earlier=r"create reservation.* groups=.* licenses=", lately=r"update reservationname=\w+ users="),
     Apart(ANY, r"-q high,normal -p main,shared", "Partition", "main", "shared", "its first partition denies its best QOS: stock gives it the weight of "
           "that there all the same; ours starts it where it has that QOS", site="PartitionName=main .*DenyQos=high"),
+    Apart(ANY, "sbatch", "Reason", "Resources", "None", "Slurm's controller has taken over from ours, and gives no reason for a job whose update "
+          "it has not seen", "^restart slurmctld moved", updated="(CPUsPerTask|TimeMin)="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
 PARTED: tuple[Known, ...] = (
-    Known(ANY, r"^restart [a-z]\d", r"^job \S+ JobState$", "COMPLETING", "PENDING|RUNNING", "a job was sent to a dead node: when that is back, stock repeats "
+    Known(ANY, r"^restart [a-z]\d", r"^job \S+ JobState$", "COMPLETING", "PENDING|RUNNING|COMPLETED", "a job was on a dead node: when that is back, stock repeats "
           "the job's end only with its next round", site=r"^kill [a-z]\d"),
     Known(ANY, "^pass ", r"^node \S+ State$", r"(IDLE|MIXED|ALLOCATED)(\+COMPLETING)?(\+DRAIN)?(\+NOT_RESPONDING)?", r"DOWN(\+DRAIN)?\+NOT_RESPONDING",
           "stock gives a silent node up by the time of its last round of pings, which the clock has jumped over"),
@@ -1525,6 +1533,8 @@ PARTED: tuple[Known, ...] = (
           "when stock starts anew it forgets that a node which is powering up has not answered, and ResumeTimeout does not end the wait",
           site=ANEW),
     Known(ANY, r"duration\+=", r"^reservation \S+ Duration$", r"00:\d9:00", r"365-\S+", "stock adds to its number for infinite, which runs over"),
+    Known(ANY, " -N2 ", r"^node \S+ State$", r"IDLE\+COMPLETING", "IDLE", "a job was sent to a dead node and to this one: stock is done with this one "
+          "only with its next round", site=r"^kill [a-z]\d"),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
 SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEADLINE"))
@@ -1941,6 +1951,16 @@ def ranked_in_last_qos(typed: list[str], stock: Seen, found: Differences, key: t
     several = [f"job {name}" for line in typed for name in re.findall(r" -J (j\d+) .*-q \w+,", line)]
     return key[1] == "Reason" and found[key] in (("Resources", "Priority"), ("None", "Priority")) and "conf PreemptType=preempt/qos" in typed and \
         any(name != key[0] and stock.get((name, "JobState")) == "PENDING" and stock[name, "Partition"] == stock[key[0], "Partition"] for name in several)
+
+
+def bills_the_request(typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """A job has started as the clock jumped or its nodes booted, with more CPUs than it asked for.  Without weights its billing is
+    its CPUs; stock keeps that of its request."""
+    stock, ours = (re.sub(r"billing=\d+", "", value) for value in values)
+    asked = re.search(r"billing=\d+", seen.get((key[0].replace("sacct", "job"), "ReqTRES"), ""))
+    return stock == ours and bool(asked) and set(re.findall(r"billing=\d+", values[0])) == {asked[0]} and \
+        re.findall(r"billing=(\d+)", values[1]) == re.findall(r"cpu=(\d+)", values[1]) and \
+        any(line.startswith(("pass ", "boot ")) for line in typed) and not site_has(typed, "TRESBillingWeights")
 
 
 def over_reserved_cores(stock: Seen, found: Differences) -> bool:
@@ -2382,6 +2402,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "an account that had jobs is deleted and added again: stock gives it its old flags, ours those that are named"
     if fits_no_size(typed, seen, key, values):
         return "MinNodes is above MaxNodes: stock's reason depends on what has looked at the job last"
+    if "billing=" in values[0] and bills_the_request(typed, seen, key, values):
+        return "stock bills a job that has just started by its request"
     if weighs_a_thread(typed, seen, key, values):
         return "the priority of a waiting job counts the second thread of its last core or not, by what has looked at it last"
     for order in orders:
