@@ -232,7 +232,7 @@ static void stopped_ends(const struct core *c, struct profile *p, const struct j
 {
 	int64_t from = c->now;
 
-	if (job_base(j) != JOB_SUSPENDED || j->alloc->shares || !j->priority || job_is_completing(j))
+	if (!stopped_goes_on(c, j) || j->alloc->shares || job_is_completing(j))
 		return;
 	for (uint32_t i = 0; i < j->alloc->node_count; i++)
 		for (uint32_t k = p->head[j->alloc->share[i].node]; k; k = p->ev[k].next)
@@ -255,7 +255,7 @@ static void job_ends(struct core *c, struct profile *p, const struct job *j, int
 	for (const struct job_share *s = j->alloc->share; j->alloc->shares && s < j->alloc->share + j->alloc->node_count; s++)
 		if (!j->alloc->completing || bitset_test(j->alloc->completing, s->node))
 			p->sharers[s->node].sum += share_cpus(c, j->alloc, s);
-	if (job_base(j) == JOB_SUSPENDED && j->alloc->shares && j->priority) {
+	if (stopped_goes_on(c, j) && j->alloc->shares) {
 		end = round_up(j->run->end_time + c->now - j->run->suspend_time, c->now, step);
 	} else if (job_base(j) == JOB_SUSPENDED) {
 		end = FAR;

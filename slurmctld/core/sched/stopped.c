@@ -7,16 +7,21 @@
 
 #define STOPPED_WORK 2          /* a suspended job, or one of its nodes, costs a placement as much as 2 nodes */
 
-/* Who was suspended by an administrator has no priority meanwhile; who shares his cores
- * waits for his turn (core/job/gang.c). */
-static bool waits_to_go_on(const struct job *k)
+bool stopped_goes_on(const struct core *c, const struct job *k)
 {
-	return job_base(k) == JOB_SUSPENDED && k->priority && k->alloc && !job_is_completing(k);
+	return job_base(k) == JOB_SUSPENDED && k->priority &&
+		(!(k->bitflags & JOB_STOPPED_FOR_GOOD) || c->conf->preemptmode & PREEMPT_MODE_GANG);
 }
 
-static bool waits_for_cores(const struct job *k)
+static bool waits_to_go_on(const struct core *c, const struct job *k)
 {
-	return waits_to_go_on(k) && !k->alloc->shares;
+	return stopped_goes_on(c, k) && k->alloc && !job_is_completing(k);
+}
+
+/* A job that shares its cores waits for its turn instead (core/job/gang.c). */
+static bool waits_for_cores(const struct core *c, const struct job *k)
+{
+	return waits_to_go_on(c, k) && !k->alloc->shares;
 }
 
 static void close_cores(struct core *c, struct requirements *r, const struct job_alloc *a)
@@ -71,7 +76,7 @@ void stopped_keep_cores(struct core *c, struct requirements *r)
 
 		if ((reboots || runs_uncounted(k)) && !gone_in_trial(c->placer, k->alloc))
 			close_cores(c, r, k->alloc);
-		if (!suspends || !waits_to_go_on(k))
+		if (!suspends || !waits_to_go_on(c, k))
 			continue;
 		preempt_rank_of(c, k, NULL, &its);
 		may = preempt_allowed(c, &mine, r->job->priority, &its, k->priority);
@@ -97,7 +102,7 @@ bool stopped_spare_cores(struct core *c, const struct requirements *r, struct re
 	for (uint32_t i = 0, n = holders_stopped(c->placer); i < n && preempt_enabled(c); i++) {
 		const struct job *k = c->placer->stopped[i]->job;
 
-		if (!waits_for_cores(k))
+		if (!waits_for_cores(c, k))
 			continue;
 		if (!any) {
 			*sparing = *r;
@@ -128,10 +133,9 @@ static bool may_go_on(struct core *c, const struct job *j)
 	uint32_t waiting = 0;
 
 	for (const struct job *k = j; k; k = k->ties->het_next) {
-		if (!waits_for_cores(k))
+		if (!waits_for_cores(c, k))
 			continue;
-		/* scontrol release gives it a priority, but is no resume */
-		if (!alloc_cores_free(c, k->alloc) || (k->bitflags & JOB_STOPPED_FOR_GOOD && !(c->conf->preemptmode & PREEMPT_MODE_GANG)))
+		if (!alloc_cores_free(c, k->alloc))
 			return false;
 		if (!share_part_has_room(c, k))         /* its cores are free, but its preemptor may have used up the limit on others */
 			return false;
@@ -167,7 +171,7 @@ bool preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *
 		if (!leader || !may_go_on(c, leader) || !goes_first(c, leader, before, tier))
 			continue;
 		for (struct job *k = leader; k; k = k->ties->het_next)
-			if (waits_for_cores(k))
+			if (waits_for_cores(c, k))
 				ops->go_on(c, k, out);
 		c->placer->usable_valid = false;
 	}
