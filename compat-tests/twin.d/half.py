@@ -177,7 +177,7 @@ class Half(slcluster.Cluster):
 
         def one(match: re.Match[str]) -> str:
             name = match[1]
-            if name in self.refused:
+            if re.split(r"[_+]", name)[0] in self.refused:
                 return UNKNOWN
             of_it = [i for n, i in mine.items() if re.split(r"[_+]", n)[0] == name]
             return mine.get(name) or min(of_it, key=int, default=UNKNOWN)

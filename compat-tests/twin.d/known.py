@@ -959,6 +959,18 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"-p shared,main --mem=", r"^job \S+ Reason$", "MaxMemPerLimit", "PartitionNodeLimit", TWO, "PENDING", "MaxMemPerNode="),
     Known(ANY, r"flags-=flex", r"^job \S+ (Ages|EligibleTime)$", f"from the first|{TIME}", "no|Unknown",
           "it could start before its reservation, and no longer can: stock keeps its age, ours counts it from the reservation's start", "PENDING"),
+    Known(ANY, r"update jobid=\{j\d+\} ", "^command err$", r"j\d+_\S+: Access/permission denied", r"j\d+_\S+: Access/permission denied\nj\d+_\S+: Job has already finished",
+          "stock has forgotten which tasks were cancelled while they waited"),
+    Known(ANY, r"-a 1-3 -H |jobid=\S+ (TresPerNode|Features)=", r"^job \S+ Ages$", "no", "from the first",
+          "tasks were released, or are held because no node has that: stock sets their age when its scheduler next comes to them", "PENDING"),
+    Known(ANY, r"jobid=\S+ Dependency=", r"^sacct \S+ \S+%\d\]$", "", r".*\|PENDING\|.*",
+          "an array got a dependency at its throttle: stock leaves it ineligible in the accounts, ours lists it like any such job"),
+    Known(ANY, r"scontrol top \{j\d+\}$", "^command err$", "Job is in held state, pending scheduler release.*", "",
+          "some tasks are held: stock looks at the last alone, ours lifts those that are released"),
+    Known(ANY, r"-p short --mincpus=12 --kill-on-invalid-dep=yes ", "^command (err|out|status)$", r"|Submitted batch job \S+|0",
+          r".*node configuration is not available||1", "MaxCPUsPerNode never allows so many: stock takes a job that has a dependency"),
+    Known(ANY, r"^in \S+ srun --gpus=2 ", "^command out$", r".*tasks=8:3\(x2\),2 .* cuda= \S+ \S+ cpus=6:8\(x3\).*", r".*tasks=8:3\(x2\),2 .* cuda= \S+ \S+ cpus=4:8\(x3\).*",
+          "three tasks of the step lie on a node where it has no GPU: stock gives each a core, ours a thread"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1506,6 +1518,18 @@ APART: tuple[Apart, ...] = (
           "that there all the same; ours starts it where it has that QOS", site="PartitionName=main .*DenyQos=high"),
     Apart(ANY, "sbatch", "Reason", "Resources", "None", "Slurm's controller has taken over from ours, and gives no reason for a job whose update "
           "it has not seen", "^restart slurmctld moved", updated="(CPUsPerTask|TimeMin)="),
+    Apart(ANY, "sbatch", "Reason", r"Reservation|ReqNodeNotAvail,_May_be\S+", "BadConstraints", "after that update no node will do: while its nodes "
+          "are reserved stock does not find that out", r"jobid=\S+ (TresPerNode|Features)=", earlier="create reservation"),
+    Apart(ANY, "--time-min=", "TimeLimit", "01:40:00", "01:00:00", "stock replaces the time that the job has named with GrpWall", "sacctmgr -i modify ",
+          earlier="GrpWall=100"),
+    Apart(ANY, "--ntasks-per-socket=", "JobState", "PENDING", "RUNNING", STALE, updated="CPUsPerTask="),
+    Apart(ANY, r"-p learn .*-n9 --ntasks-per-gpu=2", "NumCPUs", "8", "10", "stock gives nine tasks eight CPUs"),
+    Apart(ANY, "-p gpu ", "JobState", "RUNNING", "PENDING", "a job of a higher tier fits its MaxTime by --time-min alone: stock's main scheduler does not "
+          "count it, and gives its nodes away", waits="Nodes_required", earlier=r"-p short .*-G\d .*-t 60 --time-min="),
+    Apart(ANY, "sbatch", "Reason", "Priority", "Resources", "a job ahead of it needs nodes that are drained: stock waits for them as for busy ones",
+          earlier=r"-C '\[amd\|intel\]' -N2"),
+    Apart(ANY, "-p shared ", "Reason", r"Nodes_required_for_job\S*", "Resources", "a job of a higher tier waits at a limit of its QOS: stock keeps "
+          "nodes for it all the same", earlier="-p short,main .*-q small"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -1630,7 +1654,7 @@ def kept(seen: Seen, job: str) -> set[str]:
     partitions the priority in one is shown."""
     several = "," in seen.get((job, "Partition"), "")       # planned in one, it is in its own way in the others
     return {node for (name, field), nodes in seen.items() if field == PLANNED and (name != job or several) and not wholly(seen, name) and
-            (rank(seen, name) >= rank(seen, job) or "," in seen.get((name, "Partition"), "")) for node in node_names(nodes)}
+            (several or rank(seen, name) >= rank(seen, job) or "," in seen.get((name, "Partition"), "")) for node in node_names(nodes)}
 
 
 def passes(seen: Seen, found: Differences, job: str) -> bool:
@@ -1772,12 +1796,12 @@ def opened_by_backfill(stock: Seen, ours: Seen, found: Differences, key: tuple[s
 
 def protects(stock: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """Stock's backfill has started a job that waits for its turn here, where ours keeps a promise to one ahead of it.
-    That one is for several partitions, and stock plans it in its first, ours where it begins first; or it wants those
-    nodes, and stock has found no plan for it at all."""
+    That one is for several partitions, and stock plans it in its first, ours where it begins first; or it is heterogeneous, and
+    stock plans each component by itself; or it wants those nodes, and stock has found no plan for it at all."""
     taken = node_names(stock.get((key[0], "NodeList"), ""))
     return key[1] == "JobState" and found[key] == ("RUNNING", "PENDING") and stock.get((key[0], SCHEDULER)) == "Backfill" and \
         any(field == START and behind(ours, key[0], name) and
-            ("," in stock[name, "Partition"] and 0 < int(ours.get((name, START), "0")) < int(at) - 120 or
+            (("," in stock[name, "Partition"] or "+" in name) and 0 < int(ours.get((name, START), "0")) < int(at) - 120 or
              (at, stock[name, "Reason"]) == ("0", "Resources") and taken & node_names(ours.get((name, PLANNED), "")))
             for (name, field), at in stock.items())
 
@@ -2170,13 +2194,13 @@ def other_types(typed: list[str], found: Differences, key: tuple[str, str]) -> b
 
 
 def trade_devices(before: Seen, seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
-    """As many GPUs of the same types on a node that a job has just left, but others, and another job starts there too.  Ours
-    starts one of them on a GPU that was free, before those of the job that has ended are clean; stock waits for the node."""
+    """As many GPUs of the same types on a node that a job has just left, but others, and another job starts there too, or is ahead.
+    Ours starts one of them on a GPU that was free, before those of the job that has ended are clean; stock waits for the node."""
     job, field = key
     counts = {tuple(re.findall(r"([\w:]+:[1-9]\d*)\(IDX:", had)) or had for had in found[key]}     # stock names types of which it has none
     starts = {name for name, other in (*seen, *found) if other == field and before.get((name, "JobState")) == "PENDING"}
-    return len(counts) == 1 and job in starts and len(starts) > 1 and field.split()[1] in just_left(before, seen) and \
-        not {(job, "AllocTRES"), (job, "NodeList")} & set(found)
+    return len(counts) == 1 and job in starts and (len(starts) > 1 or before.get((job, "Reason")) == "Priority") and \
+        field.split()[1] in just_left(before, seen) and not {(job, "AllocTRES"), (job, "NodeList")} & set(found)
 
 
 def taken_back(release: str, typed: list[str], stock: str) -> str:
