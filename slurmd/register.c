@@ -70,7 +70,8 @@ static void steps_fill(struct daemon *d, struct arena *mem,
 	}
 }
 
-/* Never more than the truth: the controller takes it from its own clock, and a boot before its order does not count. */
+/* Seconds since the boot, rounded down.  The controller subtracts them from its own clock, and ignores a boot that seems
+ * older than its order to reboot. */
 static uint32_t up_time(const struct daemon *d)
 {
 	int64_t usec = clock_wall_usec() - d->boot_usec;

@@ -420,8 +420,8 @@ int64_t gang_due(const struct core *c);
 bool job_memory_follow(struct core *c, struct job *j);
 /* A new job of one partition shows the CPUs that MaxMemPerCPU adds, unless that partition keeps it waiting. */
 void job_memory_first(struct core *c, struct job *j);
-/* A job shows them later when its partition would start it, or when the limit is new.  One that is held, or waits for another
- * job or its time, does so only when it is updated.  True: the job has changed. */
+/* Adds the CPUs of MaxMemPerCPU to a waiting job once its partition would start it, or when the limit is new.  A job that is
+ * held, or waits for another job or its begin time, gets them only when it is updated.  True: the job has changed. */
 bool job_memory_raise(struct core *c, struct job *j, bool updated);
 /* job_memory_follow() and job_memory_raise() when partitions have changed: DefMemPerGPU counts for the limits of a job with GPUs, too. */
 bool job_part_defaults_follow(struct core *c, struct job *j);

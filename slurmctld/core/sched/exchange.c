@@ -28,7 +28,7 @@ static bool can_move(struct core *c, const struct promise *m)
 	       promised_part(c, j, m) && !job_str(j, JS_QOS_LIST);
 }
 
-/* Has the place at most so many nodes, or no more CPUs than that many of the partition's largest? */
+/* Could the placement fit on so many nodes?  It has no more, or its CPUs would fit on so many of the partition's largest. */
 static bool is_within(const struct placement *pl, uint32_t nodes)
 {
 	uint64_t cpus = 0;
@@ -140,7 +140,7 @@ static void trial_end(struct core *c, struct plan *p, struct plan *trial, bool g
 	plan_renew(c, p);
 }
 
-/* The job chooses, and the promises take what is left.  apart: they stay off the job's nodes altogether. */
+/* The job chooses its nodes first, and the promises take what is left.  apart: they stay off the job's nodes altogether. */
 static enum move job_chooses(struct core *c, struct plan *p, const struct sched_entry *e, bool apart, struct plan_answer *out)
 {
 	enum move result = NO_ROOM;
@@ -160,8 +160,8 @@ static enum move job_chooses(struct core *c, struct plan *p, const struct sched_
 	return result;
 }
 
-/* The promises choose as jobs do, whether a node is in use or not, and the job takes what is left.  That helps a job which by
- * its own choice spreads over small nodes, and fits on fewer large ones. */
+/* The promises choose their nodes first, with no preference for those in use, and the job takes what is left.  That helps a job
+ * which would choose several small nodes, and also fits on fewer large ones. */
 static bool promises_choose(struct core *c, struct plan *p, const struct sched_entry *e, struct plan_answer *out)
 {
 	struct plan trial;

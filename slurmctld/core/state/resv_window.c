@@ -166,25 +166,21 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 	return a;
 }
 
-static bool has_cores_outside(const struct job_alloc *a, const struct job_share *s, const struct bitset *cores)
+enum side { OUTSIDE, INSIDE };
+
+/* Has the job, on this node, a core on that side of a reservation's cores?  False where cores is NULL. */
+static bool has_core(const struct job_alloc *a, const struct job_share *s, enum side side, const struct bitset *cores)
 {
 	for (uint32_t k = 0; cores && k < s->cores; k++)
-		if (bitset_test(a->cores, s->core_off + k) && !bitset_test(cores, k))
+		if (bitset_test(a->cores, s->core_off + k) && bitset_test(cores, k) == (side == INSIDE))
 			return true;
 	return false;
 }
 
-/* Of a node of r, may the job have something that r reserves?  Any gres may be one of its gres. */
+/* Does the job use anything that reservation r wants on this node?  Devices are not compared: where both have gres, it does. */
 static bool meets_on_node(const struct job_alloc *a, const struct job_share *s, const struct resv *r)
 {
-	const struct bitset *cores = resv_cores_of(r, s->node);
-
-	if (!r->core_text || (s->gres && resv_gres_of(r, s->node)))
-		return true;
-	for (uint32_t k = 0; cores && k < s->cores; k++)
-		if (bitset_test(a->cores, s->core_off + k) && bitset_test(cores, k))
-			return true;
-	return false;
+	return !r->core_text || (s->gres && resv_gres_of(r, s->node)) || has_core(a, s, INSIDE, resv_cores_of(r, s->node));
 }
 
 /* Is a job of own in the way of r on one of its nodes? */
@@ -192,7 +188,7 @@ static bool is_in_the_way(const struct job_alloc *a, const struct resv *own, con
 {
 	for (const struct job_share *s = a->share; s < a->share + a->node_count; s++)
 		if (bitset_test(r->nodes, s->node) && meets_on_node(a, s, r) &&
-		    (!resv_goes_over(own, r, s->node) || has_cores_outside(a, s, resv_cores_of(own, s->node))))
+		    (!resv_goes_over(own, r, s->node) || has_core(a, s, OUTSIDE, resv_cores_of(own, s->node))))
 			return true;
 	return false;
 }

@@ -598,7 +598,7 @@ static enum err update_refusal(const struct core *c, const struct core_event *ev
 	return may_update(c, ev, j, account) ? E_OK : E_USER_ID_MISSING;
 }
 
-/* QOS= names the one QOS that the job has, and may have: that is no change, and its partition is not asked. */
+/* Does the update name the QOS that the job has already?  As in Slurm that is no change, even where the partition denies it. */
 static bool keeps_its_qos(const struct core *c, const struct job *j, const struct job_desc_msg *d)
 {
 	return !d->account && !d->partition && !job_str(j, JS_QOS_LIST) && j->reason != FAIL_QOS && assoc_is_own_qos(c, j, d->qos);
