@@ -402,7 +402,7 @@ static enum err net_open(struct auth *a, const char *text, enum wire_version v,
 	memcpy(copy, payload, len);
 	free(payload);
 	in = (struct wire_in){ .p = copy, .end = copy + len, .mem = mem };
-	wire_unpack(&in, &slurm_node_alias_addrs_desc, m, v);
+	(void)wire_unpack_body(&in, &slurm_node_alias_addrs_desc, m, v);
 	return in.failed ? err_set(why, E_COMMUNICATIONS_RECEIVE_ERROR, "they cannot be decoded") :
 			   E_OK;
 }

@@ -36,7 +36,7 @@ static void version_set(struct rpc_ctld *c, enum wire_version v)
 /* The newest release not tried yet in which the message exists. */
 static bool version_next(unsigned tried, uint16_t type, enum wire_version *v)
 {
-	for (int k = WIRE_VERSION_NEWEST; k >= (int)WIRE_VERSION_OLDEST; k--)
+	for (int k = WIRE_VERSION_DAEMONS; k >= (int)WIRE_VERSION_OLDEST; k--)
 		if (!(tried & 1u << k) && wire_type_find(type, (enum wire_version)k)) {
 			*v = (enum wire_version)k;
 			return true;
@@ -66,10 +66,10 @@ static enum err refused_explain(const struct refusals *r, const char *host,
 		return err_set(why, E_PROTOCOL_VERSION_ERROR, "the controller at %s speaks "
 			       "protocol %u, we speak %u to %u", host, r->spoken >> 8,
 			       wire_version_number(WIRE_VERSION_OLDEST) >> 8,
-			       wire_version_number(WIRE_VERSION_NEWEST) >> 8);
+			       wire_version_number(WIRE_VERSION_DAEMONS) >> 8);
 	return err_set(why, E_PROTOCOL_VERSION_ERROR, "the controller at %s speaks none of the "
 		       "releases %s to %s", host, wire_version_name(WIRE_VERSION_OLDEST),
-		       wire_version_name(WIRE_VERSION_NEWEST));
+		       wire_version_name(WIRE_VERSION_DAEMONS));
 }
 
 /* One host, any release. */
@@ -77,7 +77,7 @@ static enum err host_call(struct rpc_ctld *c, const char *host, const struct wir
 			  uint16_t type, const void *body, struct rpc_reply *reply,
 			  struct err_text *why)
 {
-	enum wire_version v = WIRE_VERSION_NEWEST;
+	enum wire_version v = WIRE_VERSION_DAEMONS;
 	struct refusals seen = {0};
 	unsigned tried = 0;
 
@@ -97,7 +97,7 @@ static enum err host_call(struct rpc_ctld *c, const char *host, const struct wir
 		} else if (e == E_PROTOCOL_VERSION_ERROR) {
 			seen.other = true;
 			seen.spoken = reply->frame.version_number;
-			if (wire_version_find(seen.spoken, &v) && !(tried & 1u << v))
+			if (wire_version_of_daemon(seen.spoken, &v) && !(tried & 1u << v))
 				continue;
 			if (seen.spoken)
 				break;

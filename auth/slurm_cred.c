@@ -174,8 +174,9 @@ enum err slurm_launch_open(struct auth *a, struct cred_signed *c, enum wire_vers
 	copy = arena_alloc(mem, t.payload_len + 1);
 	memcpy(copy, t.payload, t.payload_len);
 	in = (struct wire_in){ .p = copy, .end = copy + t.payload_len, .mem = mem };
-	wire_unpack(&in, &cred_desc, &c->cred, v);
-	c->raw = (struct wire_mem){ copy, (uint32_t)t.payload_len };
+	/* the step daemon gets it in v: a draft is packed anew */
+	c->raw = wire_unpack_body(&in, &cred_desc, &c->cred, v) == v ?
+		 (struct wire_mem){ copy, (uint32_t)t.payload_len } : (struct wire_mem){ 0 };
 	if (in.failed || in.p != in.end)
 		e = err_set(why, E_D_INVALID_JOB_CREDENTIAL, "the token's payload is no credential "
 			    "of release %s", wire_version_name(v));

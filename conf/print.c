@@ -176,6 +176,7 @@ static bool in_releases(const struct fill *f, uint64_t when)
 	N(prolog_epilog_timeout, prologepilogtimeout) \
 	N(prolog_timeout, prologtimeout) N(prolog_flags, prologflags) \
 	N(propagate_prio_process, propagateprioprocess) \
+	S(relay_io_params, relayioparameters) S(relay_io_plugin, relayioplugin) \
 	N(reconfig_flags, reconfigflags) N(resume_rate, resumerate) \
 	N(resume_timeout, resumetimeout) N(resv_over_run, resvoverrun) \
 	N(ret2service, returntoservice) \
@@ -608,6 +609,7 @@ void conf_to_wire(const struct conf *c, const struct conf_runtime *r,
 	fill_gather(&f);
 	if (!out->plugindir)
 		out->plugindir = r->plugin_dir;
+	out->resume_timeout_long = WIDENED(out->resume_timeout);
 	out->slurm_conf = c->path;
 	out->version = r->version;
 	out->last_update = r->now;

@@ -83,15 +83,15 @@ static bool ctld_keeps_accounts(const struct site *s)
 	bool yes;
 
 	wire_init(&slurm_persist_init_req_msg_desc, &m);
-	m.version = wire_version_number(WIRE_VERSION_NEWEST);
+	m.version = wire_version_number(WIRE_VERSION_DAEMONS);
 	m.cluster_name = s->conf->clustername;
 	m.persist_type = PERSIST_DBD;
 	yes = fd >= 0 &&
-	      !rpc_frame_build(s->auth, &h, WIRE_VERSION_NEWEST, AUTH_ANY_UID, REQUEST_PERSIST_INIT, &m,
+	      !rpc_frame_build(s->auth, &h, WIRE_VERSION_DAEMONS, AUTH_ANY_UID, REQUEST_PERSIST_INIT, &m,
 			       &o, &why) &&
 	      !rpc_send(fd, o.base, o.len, ANSWER_MS) &&
 	      !rpc_recv(fd, &mem, &bytes, &len, ANSWER_MS) &&
-	      !wire_dbd_parse(bytes, len, WIRE_VERSION_NEWEST, &mem, &t, &body) && t->number == DBD_RC &&
+	      !wire_dbd_parse(bytes, len, WIRE_VERSION_DAEMONS, &mem, &t, &body) && t->number == DBD_RC &&
 	      !((const struct slurm_persist_rc_msg *)body)->rc;
 	if (fd >= 0)
 		close(fd);

@@ -121,7 +121,8 @@ static void message_fill(struct registration *r, struct arena *mem,
 	m->free_mem = hw_free_mem_mb();
 	m->mem_spec_limit = s->node ? s->node->mem_spec_limit_mb : 0;
 	steps_fill(d, mem, m);
-	m->flags = (uint16_t)((r->want_tres ? REG_WANT_TRES : 0) | (d->wiped ? SLURMD_REG_FLAG_WIPED : 0) |
+	m->flags = (uint16_t)(SLURMD_REG_FLAG_VERDICT |
+			      (r->want_tres ? REG_WANT_TRES : 0) | (d->wiped ? SLURMD_REG_FLAG_WIPED : 0) |
 			      (d->stopping ? SLURMD_REG_FLAG_LEAVING : 0) | (s->conf_cache ? REG_CONFIGLESS : 0));
 	gres_pack(s, &gres);
 	copy = arena_alloc(mem, gres.len);

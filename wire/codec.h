@@ -21,7 +21,7 @@
 
 enum wire_codec {
 	C_u8, C_u16, C_u32, C_u64, C_time, C_flag, C_f64, C_f32, C_ld, C_str, C_mem, C_bits,
-	C_addr, C_rest,
+	C_addr, C_rest, C_doc,
 	/* kinds of rows that hold others: */
 	C_nest, C_verbatim, C_list, C_list16, C_array, C_nlist, C_rep, C_items, C_layout, C_chain
 };
@@ -112,6 +112,10 @@ void wire_pack_head(struct wire_out *o, const struct wire_desc *d, const void *m
  * was read so far (never garbage). */
 void wire_unpack(struct wire_in *i, const struct wire_desc *d, void *msg,
 		 enum wire_version v);
+/* The same for what another program has packed, and ends where i does.  Under the number of 26.11
+ * that may be V_DRAFT, which is taken when it alone fits to the last byte.  Returns what was read. */
+enum wire_version wire_unpack_body(struct wire_in *i, const struct wire_desc *d, void *msg,
+				   enum wire_version v);
 /* Compares what version v carries. */
 bool wire_equal(const struct wire_desc *d, const void *a, const void *b,
 		enum wire_version v);

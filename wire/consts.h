@@ -15,6 +15,9 @@
 #define INFINITE   0xffffffffu
 #define INFINITE64 0xffffffffffffffffull
 
+/* A number of 16 bits in a field of 32. */
+#define WIDENED(n) ((n) == NO_VAL16 ? NO_VAL : (n) == INFINITE16 ? INFINITE : (n))
+
 #define STEP_PENDING     0xfffffffdu
 #define STEP_EXTERN      0xfffffffcu
 #define STEP_BATCH       0xfffffffbu

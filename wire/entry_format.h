@@ -15,7 +15,7 @@
 #define ENTRY_FORMAT_NEWEST VE1
 
 static_assert(NODE_LAYOUT_NEWEST < VE1, "the orders to slurmstepd end before these");
-static_assert(ENTRY_FORMAT_NEWEST < 64, "a gate has 64 bits");
+static_assert(ENTRY_FORMAT_NEWEST < V_DRAFT, "a gate has 64 bits, and the last one is taken");
 
 /* What an entry asks for, in the order of its operations.  The numbers are on disks. */
 enum entry_kind {

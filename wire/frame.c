@@ -225,7 +225,7 @@ enum err wire_body_unpack(const struct wire_frame *f, struct arena *mem,
 		return E_UNEXPECTED_MSG_ERROR;
 	if (t->body) {
 		b = arena_zalloc(mem, t->body->size);
-		wire_unpack(&i, t->body, b, f->header.version);
+		(void)wire_unpack_body(&i, t->body, b, f->header.version);
 	}
 	if (i.failed || (i.p != i.end && !f->loose))
 		return E_COMMUNICATIONS_RECEIVE_ERROR;
@@ -320,11 +320,6 @@ enum wire_version wire_version_nearest(uint16_t number)
 	return v;
 }
 
-enum wire_version wire_script_release(enum wire_version client)
-{
-	return frame_carries(client, SINCE(26_11)) ? WIRE_VERSION_NEWEST : V26_05;
-}
-
 bool wire_forwards_addrs(enum wire_version v)
 {
 	return frame_carries(v, SINCE(23_11));
@@ -386,6 +381,17 @@ bool wire_dbd_build(struct wire_out *o, uint16_t type, const void *body, enum wi
 	return !o->failed;
 }
 
+void wire_dbd_welcome(struct wire_out *o, const struct slurm_persist_rc_msg *m, enum wire_version v,
+		      bool sift)
+{
+	size_t start = frame_start(o);
+
+	(void)wire_dbd_build(o, DBD_RC, m, v, false);
+	if (sift && v == V26_11)
+		wire_put(o, 0, 1);
+	frame_end(o, start);
+}
+
 const char *wire_dbd_type_name(uint16_t number)
 {
 	/* aligned: else linkers may protect a page that is not there, and the program does not start */
@@ -426,7 +432,7 @@ static enum err persist_body(const uint8_t *bytes, size_t len, enum wire_version
 	*body = NULL;
 	if (t->body) {
 		*body = arena_zalloc(mem, t->body->size);
-		wire_unpack(&i, t->body, *body, v);
+		(void)wire_unpack_body(&i, t->body, *body, v);
 	}
 	return i.failed || i.p != i.end ? E_PROTOCOL_INCOMPLETE_PACKET : E_OK;
 }

@@ -115,11 +115,6 @@ bool wire_hides_nodes(enum wire_version v);
 /* The release to answer a header of an unknown one in: the newest that is not above its number. */
 enum wire_version wire_version_nearest(uint16_t number);
 
-/* The newest release to send a job's script to its node in, for a client of this release.  Our
- * nodes act as those of the release that they are spoken to in, and from 26.11 on each first run
- * has SLURM_RESTART_COUNT=0: scripts of earlier clients take the variable for a restart. */
-enum wire_version wire_script_release(enum wire_version client);
-
 /* Has the header room for addresses of the nodes that a message is forwarded to? */
 bool wire_forwards_addrs(enum wire_version v);
 
@@ -138,7 +133,13 @@ void wire_persist_build(struct wire_out *o, uint16_t type, const void *body, siz
  * list of messages.  False: no such message there, or it cannot be packed. */
 bool wire_dbd_build(struct wire_out *o, uint16_t type, const void *body, enum wire_version v,
 		    bool with_length);
-/* The same from bytes without their length. */
+/* The answer to the first message on such a connection.  sift: turn away who speaks the draft of
+ * 26.11, whose first message is the same as the release's.  The answer gets a byte too many, which
+ * stock programs overlook; earlier builds of ours stumble over it, and come again in 26.05. */
+struct slurm_persist_rc_msg;
+void wire_dbd_welcome(struct wire_out *o, const struct slurm_persist_rc_msg *m, enum wire_version v,
+		      bool sift);
+/* A message from bytes without their length. */
 enum err wire_dbd_parse(const uint8_t *bytes, size_t len, enum wire_version v, struct arena *mem,
 			const struct wire_type **type, void **body);
 /* "DBD_GET_JOBS_COND", or "message 1234" for unknown numbers; static or

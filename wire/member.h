@@ -25,5 +25,6 @@
 #define CTYPE_bits struct bitset *
 #define CTYPE_addr struct wire_addr
 #define CTYPE_rest struct wire_mem      /* what is left of the message, no length */
+#define CTYPE_doc  struct wire_mem      /* see document.h; empty: null */
 
 #endif

@@ -132,9 +132,12 @@ static const struct wire_type *type_find(uint16_t number)
 
 const struct wire_type *wire_type_find(uint16_t number, enum wire_version v)
 {
-	const struct wire_type *t = type_find(number);
+	const struct wire_type *t = type_find(number), *end = wire_types + wire_type_count;
 
-	return t && wire_version_in(v, t->when) ? t : NULL;
+	for (; t && t < end && t->number == number; t++)        /* a retired number may come back */
+		if (wire_version_in(v, t->when))
+			return t;
+	return NULL;
 }
 
 static const struct wire_type dbd_types[] = {

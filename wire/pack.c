@@ -7,6 +7,7 @@
 
 #include "wire/codec_i.h"
 #include "wire/consts.h"
+#include "wire/document.h"
 #include "wire/plan.h"
 
 /* ---- single values ----------------------------------------------------- */
@@ -65,9 +66,12 @@ static void put_value(struct wire_out *o, unsigned codec, const void *p, unsigne
 		wire_put_bytes(o, m->p, m->len);
 		break;
 	}
+	case C_doc:
 	case C_rest: {
 		const struct wire_mem *m = p;
 
+		if (codec == C_doc && !m->len)
+			wire_put(o, WIRE_DOCUMENT_NULL, 1);
 		wire_put_bytes(o, m->p, m->len);
 		break;
 	}

@@ -13,7 +13,7 @@ const uint8_t codec_wire_width[] = {
 	[C_u8] = 1, [C_u16] = 2, [C_u32] = 4, [C_u64] = 8, [C_time] = 8, [C_flag] = 1,
 	[C_f64] = 8, [C_f32] = 4, [C_ld] = 4, [C_str] = 4, [C_mem] = 4, [C_bits] = 4,
 	[C_addr] = 2, [C_rest] = 0, [C_list] = 4, [C_list16] = 2, [C_array] = 4, [C_nlist] = 4,
-	[C_layout] = 0, [C_chain] = 2,
+	[C_layout] = 0, [C_chain] = 2, [C_doc] = 1,
 };
 const uint8_t codec_host_width[] = {
 	[C_u8] = 1, [C_u16] = 2, [C_u32] = 4, [C_u64] = 8, [C_time] = 8,
@@ -21,7 +21,7 @@ const uint8_t codec_host_width[] = {
 	[C_ld] = sizeof(long double), [C_str] = sizeof(char *),
 	[C_mem] = sizeof(struct wire_mem), [C_bits] = sizeof(struct bitset *),
 	[C_addr] = sizeof(struct wire_addr), [C_rest] = sizeof(struct wire_mem), [C_layout] = 0,
-	[C_chain] = 0,
+	[C_chain] = 0, [C_doc] = sizeof(struct wire_mem),
 };
 
 /* First row of the layout that version v uses; *end is set past its last. */
@@ -77,6 +77,7 @@ bool codec_present(const struct wire_field *f, const void *msg, enum wire_versio
 enum wire_version codec_part_version(const struct wire_field *f, const void *msg,
 				      enum wire_version v, bool *bad)
 {
+	bool draft = v == V_DRAFT;
 	uint16_t number;
 
 	if (!f->at_off)
@@ -84,7 +85,7 @@ enum wire_version codec_part_version(const struct wire_field *f, const void *msg
 	number = (uint16_t)wire_load((const char *)msg + f->at_off - 1, 2);
 	if (number && !wire_version_find(number, &v) && bad)
 		*bad = true;
-	return v;
+	return draft && v == V26_11 ? V_DRAFT : v;
 }
 
 bool codec_hidden(const struct wire_field *f, const void *msg, uint32_t k)

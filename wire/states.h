@@ -86,6 +86,8 @@ enum job_reason {
 #define GRES_ONE_TASK_PER_SHARING BIT64(38)
 #define GRES_MULT_TASKS_PER_SHARING BIT64(39)
 #define GRES_ALLOW_TASK_SHARING BIT64(40)
+#define GRES_ENFORCE_LINKS BIT64(52)
+#define GRES_IGNORE_LINKS  BIT64(53)
 #define JOB_DEPENDENT      BIT64(29)
 #define JOB_PART_ASSIGNED  BIT64(31)       /* nobody named its partition */
 #define BACKFILL_SCHED     BIT64(32)
@@ -147,6 +149,8 @@ enum node_base_state {
 #define NODE_STATE_POWER_DRAIN      BIT(25)
 #define NODE_STATE_DYNAMIC_NORM     BIT(26)
 #define NODE_STATE_BLOCKED          BIT(27)
+#define NODE_STATE_DEGRADED         BIT(28)     /* 26.11: some of its devices, CPUs or memory are drained */
+#define NODE_RESUME_KEEP_TRES       BIT(29)
 
 /* ---- partitions -------------------------------------------------------- */
 #define PARTITION_SUBMIT   0x01
@@ -216,6 +220,7 @@ enum node_base_state {
 /* RESPONSE_NODE_REGISTRATION flags in MESSAGE_NODE_REGISTRATION_STATUS */
 #define SLURMD_REG_FLAG_CONFIGLESS 0x0001
 #define SLURMD_REG_FLAG_RESP    0x0002
+#define SLURMD_REG_FLAG_VERDICT 0x2000  /* ours: a health check may come with the verdict, as to a node of 26.11 */
 #define SLURMD_REG_FLAG_LEAVING 0x4000  /* ours: slurmd was told to end, and waits for what it has begun */
 #define SLURMD_REG_FLAG_WIPED   0x8000  /* ours: no step has outlived the slurmd before, as in a new container */
 

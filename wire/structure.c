@@ -17,6 +17,7 @@ static bool equal_value(unsigned codec, const void *p, const void *q, unsigned s
 	case C_str:
 		return streq(*(const char *const *)p, *(const char *const *)q);
 	case C_mem:
+	case C_doc:
 	case C_rest: {
 		const struct wire_mem *a = p, *b = q;
 
@@ -110,6 +111,7 @@ static void print_value(FILE *out, unsigned codec, const void *p, unsigned size)
 		break;
 	}
 	case C_mem:
+	case C_doc:
 	case C_rest: {
 		const struct wire_mem *m = p;
 
@@ -234,6 +236,13 @@ static void fill_value(unsigned codec, void *p, unsigned size, struct arena *mem
 		for (uint32_t k = 0; k < m->len; k++)
 			b[k] = (uint8_t)structure_next(seed);
 		m->p = m->len ? b : NULL;
+		break;
+	}
+	case C_doc: {
+		static const uint8_t one_key[] = { 0x05, 1, 1, 'k', 0x08, 7 };
+
+		if (structure_next(seed) & 1)
+			*(struct wire_mem *)p = (struct wire_mem){ one_key, sizeof one_key };
 		break;
 	}
 	case C_bits: {
@@ -369,7 +378,7 @@ static void copy_value(unsigned codec, void *to, const void *from, struct arena 
 	memcpy(to, from, codec_host_width[codec]);
 	if (codec == C_str && *(const char **)to != codec_no_text) {
 		*(char **)to = arena_strdup(mem, *(const char *const *)from);
-	} else if (codec == C_mem || codec == C_rest) {
+	} else if (codec == C_mem || codec == C_rest || codec == C_doc) {
 		struct wire_mem *m = to;
 
 		if (m->len)
@@ -420,7 +429,7 @@ void wire_copy(const struct wire_desc *d, void *to, const void *from, struct are
 		else if (f->codec >= C_list)
 			copy_elements(f, to, from, mem);
 		else if (f->codec == C_str || f->codec == C_mem || f->codec == C_rest ||
-			 f->codec == C_bits)
+			 f->codec == C_doc || f->codec == C_bits)
 			copy_value(f->codec, t, s, mem);
 	}
 }

@@ -44,7 +44,7 @@ const struct wire_type *wire_dbd_type_find(uint16_t number, enum wire_version v)
 struct step_id_members *wire_sluid_alone(uint16_t type, void *body, enum wire_version v);
 
 /* The newest release whose state files on disk wire/proto/saved.def describes; is v such a one? */
-#define WIRE_SAVED_NEWEST V26_05
+#define WIRE_SAVED_NEWEST V26_11
 static inline bool wire_saved_known(enum wire_version v)
 {
 	return v <= WIRE_SAVED_NEWEST;

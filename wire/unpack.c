@@ -11,6 +11,7 @@
 
 #include "wire/codec_i.h"
 #include "wire/consts.h"
+#include "wire/document.h"
 #include "wire/plan.h"
 
 /* ---- single values ----------------------------------------------------- */
@@ -101,6 +102,9 @@ static void get_value(struct wire_in *i, unsigned codec, void *p, unsigned size)
 		m->len = (uint32_t)n;
 		break;
 	}
+	case C_doc:
+		*(struct wire_mem *)p = wire_get_document(i);
+		break;
 	case C_bits:
 		*(struct bitset **)p = get_bits(i);
 		break;
@@ -389,4 +393,27 @@ void wire_unpack(struct wire_in *i, const struct wire_desc *d, void *msg,
 		i->budget = WIRE_BUDGET_BASE + WIRE_BUDGET_TIMES * codec_left(i);
 	wire_init(d, msg);
 	unpack_rows(i, d, msg, v);
+}
+
+/* All tries live on one budget.  True: it fits to the last byte. */
+static bool body_try(struct wire_in *i, const uint8_t *start, const struct wire_desc *d, void *msg,
+		     enum wire_version v)
+{
+	i->p = start;
+	i->failed = false;
+	wire_unpack(i, d, msg, v);
+	return !i->failed && !codec_left(i);
+}
+
+enum wire_version wire_unpack_body(struct wire_in *i, const struct wire_desc *d, void *msg,
+				   enum wire_version v)
+{
+	const uint8_t *start = i->p;
+
+	if (body_try(i, start, d, msg, v) || v != V26_11)
+		return v;
+	if (body_try(i, start, d, msg, V_DRAFT))
+		return V_DRAFT;
+	(void)body_try(i, start, d, msg, v);    /* some callers take bytes behind a body */
+	return v;
 }

@@ -50,11 +50,18 @@ enum wire_version {
  * the journal, for the accounting service, in tokens and between programs of one node.  It
  * moves when a record has something new, and the older builds know that release. */
 #define WIRE_VERSION_KEPT V26_05
+/* Earlier builds of ours speak a draft of 26.11 under its number, with nearly the layouts of 26.05.
+ * We read it (wire_unpack_body) and never write it. */
+#define V_DRAFT ((enum wire_version)63)
+/* The newest release that we speak to a daemon.  Nobody can tell whether it would take 26.11 for the draft. */
+#define WIRE_VERSION_DAEMONS V26_05
 
 /* Gates for message rows; combine with &. */
 #define ALL       UINT64_MAX
-#define SINCE(v)  (ALL << V##v)
-#define UNTIL(v)  (~(ALL << V##v))              /* before v */
+#define DRAFT     (UINT64_C(1) << V_DRAFT)       /* SINCE and UNTIL count it as 26.05 */
+#define SINCE(v)  FROM_BIT(V##v)
+#define UNTIL(v)  (~FROM_BIT(V##v))             /* before v */
+#define FROM_BIT(n) ((ALL << (n)) & ~((n) > V26_05 ? DRAFT : 0))
 #define ONLY(v)   (UINT64_C(1) << V##v)
 
 /* Is v among the releases of a gate: wire_version_in(v, SINCE(23_11)).  For
@@ -101,6 +108,21 @@ static inline enum wire_version wire_version_min(enum wire_version a,
 						 enum wire_version b)
 {
 	return a < b ? a : b;
+}
+
+/* What we speak to a daemon of release v. */
+static inline enum wire_version wire_version_to_daemon(enum wire_version v)
+{
+	return wire_version_min(v, WIRE_VERSION_DAEMONS);
+}
+
+/* The same by its number.  False (and *v unchanged) when no release has that. */
+static inline bool wire_version_of_daemon(uint16_t number, enum wire_version *v)
+{
+	if (!wire_version_find(number, v))
+		return false;
+	*v = wire_version_to_daemon(*v);
+	return true;
 }
 
 /* Does a stock program of one release speak another? */

@@ -190,10 +190,10 @@ static void test_releases(struct fake *s, struct auth *a)
 		enum refusal refusal;
 		int calls;
 	} kind[] = {
-		{ "22.05", V22_05, V22_05, CLOSES, 9 },
+		{ "22.05", V22_05, V22_05, CLOSES, 8 },
 		{ "24.11", V23_02, V24_11, SAYS_1007, 2 },
-		{ "26.05", V24_11, V26_05, SAYS_HTTP, 2 },
-		{ "25.05 with HTTP", V23_11, V25_05, SAYS_HTTP, 4 },
+		{ "26.05", V24_11, V26_05, SAYS_HTTP, 1 },
+		{ "25.05 with HTTP", V23_11, V25_05, SAYS_HTTP, 3 },
 		{ "26.11", V25_05, V26_11, SAYS_HTTP, 1 },
 		{ "Sluice", V22_05, WIRE_VERSION_NEWEST, SAYS_1007, 1 },
 	};
@@ -209,7 +209,7 @@ static void test_releases(struct fake *s, struct auth *a)
 		s->calls = 0;
 		e = rpc_ctld_call(&c, REQUEST_PING, NULL, &r, &why);
 		ok(e == E_OK && rpc_reply_code(&r) == E_OK && c.version_known &&
-		   c.version == kind[k].newest && s->calls == kind[k].calls,
+		   c.version == wire_version_to_daemon(kind[k].newest) && s->calls == kind[k].calls,
 		   "like %s: found with %d calls", kind[k].what, s->calls);
 		rpc_reply_fini(&r);
 		s->calls = 0;
@@ -268,9 +268,9 @@ static void test_unanswered(struct fake *s, struct auth *a)
 		enum refusal refusal;
 		int calls;
 	} step[] = {
-		{ V22_05, V22_05, CLOSES, 10 }, { V22_05, V22_05, CLOSES, 1 },
+		{ V22_05, V22_05, CLOSES, 9 }, { V22_05, V22_05, CLOSES, 1 },
 		{ V23_02, V24_11, SAYS_1007, 4 }, { V24_11, V24_11, SAYS_1007, 1 },
-		{ V22_05, V22_05, CLOSES, 11 }, { V24_11, V26_05, SAYS_HTTP, 5 },
+		{ V22_05, V22_05, CLOSES, 10 }, { V24_11, V26_05, SAYS_HTTP, 4 },
 	};
 	struct rpc_ctld c = ctld_of(s, a);
 	struct epilog_comp_msg m;

@@ -55,7 +55,7 @@ def a_sacct(b):
     b.wait(j, "RUNNING")
     told(b, j, "RUNNING")
     b.run("scancel", j, root=True)
-    told(b, j, "CANCELLED by 0")
+    told(b, j, "CANCELLED by root" if b.client >= "26.11" else "CANCELLED by 0")
 
 
 def a_array(b):

@@ -16,6 +16,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#if SLURM_VERSION_NUMBER >= SLURM_VERSION_NUM(26, 11, 0)
+#define user_id target_user.uid
+#define group_id target_user.gid
+#define exit_code job_exit_rc.exit_code
+#endif
 #if SLURM_VERSION_NUMBER >= SLURM_VERSION_NUM(25, 11, 0)
 #define JOB id
 #define JOB_BY_ADDRESS &id

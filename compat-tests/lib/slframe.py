@@ -131,7 +131,7 @@ def vectors(version):
     """Name to bodies of captured messages, the longest first."""
     out = {}
     for path in glob.glob(f"{slcluster.TOP}/compat-tests/vectors/*-v{version >> 8}.tsv"):
-        if "/dbd-" in path:
+        if re.search("/(dbd|draft|options)-", path):
             continue
         with open(path) as f:
             for line in f:

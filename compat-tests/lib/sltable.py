@@ -38,7 +38,7 @@ INTRO = """# Compatibility
 Written by `compat-tests/matrix`; do not edit.  Every cell is one or more commands that were run
 against real daemons of Debian's releases 22.05.8, 24.11.5 and 26.05.5 and ours, in mixed clusters.
 Releases with a `*` are not Debian's: they were built from Slurm's source by hand.  A run on a machine
-that has none of them leaves their rows as they were.  26.11 is its development branch of August 2026, not a release.
+that has none of them leaves their rows as they were.  26.11 is 26.11.2.
 Combinations that are not listed cannot be: a stock controller serves its own and two older releases
 (three from 24.11 on), node daemons and clients alike.
 """

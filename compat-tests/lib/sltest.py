@@ -267,6 +267,11 @@ def wait_state(jid, want, timeout=20, c=None, **kw):
 ENDED = "COMPLETED|FAILED|TIMEOUT|CANCELLED|NODE_FAIL|OUT_OF_MEMORY|BOOT_FAIL|DEADLINE|PREEMPTED"
 
 
+def cancelled_by(user):
+    """As sacct says it: the uid, from 26.11 on the name."""
+    return f"CANCELLED by {user if VER >= (26, 11) else dict(slcluster.USERS, root=0)[user]}"
+
+
 def wait_end(jid, timeout=20, c=None, **kw):
     return wait_state(jid, ENDED, timeout, c, **kw)
 

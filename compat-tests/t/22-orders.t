@@ -16,7 +16,7 @@ BAD = "Invalid job id specified"
 
 def tasks_of(jid, tasks):
     """As an answer names them."""
-    return f"{jid}_[{tasks}]" if REL == "26.05" else f"{jid}_{tasks}"
+    return f"{jid}_[{tasks}]" if VER >= (26, 5) else f"{jid}_{tasks}"
 
 
 def no_such():

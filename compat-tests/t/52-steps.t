@@ -102,7 +102,7 @@ def show():
     ok(wait_for(lambda: f"{j}.0" in run("squeue -h -s -o %i").out, 10), "a step runs")
     r = run(f"scontrol show step {j}.0")
     like(r.out, rf"^StepId={j}\.0 UserId=0 StartTime=\S+ TimeLimit=\S+$", "show step")
-    like(r.out, r"^   State=RUNNING Partition=normal NodeList=c\[\d[-,]\d\]$", "state, partition, nodes")
+    like(r.out, r"^   State=RUNNING (Reason=None )?Partition=normal NodeList=c\[\d[-,]\d\]$", "state, partition, nodes")
     like(r.out, r"^   Nodes=2 CPUs=4 Tasks=4 Name=inner Network=\(null\)$", "tasks")
     like(r.out, r"^   TRES=cpu=4,mem=2000M,node=2$", "resources")
     like(r.out, r"^   SrunHost:Pid=\S+:\d+$", "where srun is")

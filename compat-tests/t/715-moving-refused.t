@@ -108,7 +108,7 @@ rc, text = s.command("--import", c.path("user"), "-i")
 ok(rc == 0 and "21 waiting" in text, "-i leaves it behind", rc, text)
 refused("a journal that has jobs", "only an empty journal is filled", "--import", OLD)
 
-refused("an unknown release", r"no such release: 21.08 \(there are 22.05 to 26.05\)", "--export", "21.08", c.path("out1"))
+refused("an unknown release", r"no such release: 21.08 \(there are 22.05 to 26.11\)", "--export", "21.08", c.path("out1"))
 refused("a directory that has a state", "job_state is there already", "--export", REL, OLD)
 refused("no directory", "--export needs a release and a directory", "--export", REL)
 refused("--dry-run alone", "--dry-run is for --import", "--dry-run")

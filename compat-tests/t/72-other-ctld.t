@@ -58,7 +58,7 @@ def speaks(rel):
     """Our slurmd says what it has found."""
     if ALL_STOCK:
         return
-    rel = slcluster.ORDER[-1] if rel == "ours" else rel
+    rel = "26.05" if rel == "ours" else min(rel, "26.05")       # the newest that our daemons speak to a daemon
     for n in HOSTS:
         log = lambda: re.findall(r"(?:the controller speaks release|registered with the controller as \S+, protocol) ([\d.]+)",  # noqa: E731
                                  slurp(c.path("log", f"slurmd-{n}.log")))

@@ -245,7 +245,7 @@ def variables():
     if STOCK:
         return skip("a variable without a text", "what stock makes of it is its affair")
     version = slframe.NUMBER[REL]
-    home = struct.pack(">I", 11) + b"HOME=/root\0"
+    home = slframe.text(b"TERM=dumb\0" if VER >= (26, 11) else b"HOME=/root\0")
     body = next(b for b in slframe.vectors(version)["REQUEST_SUBMIT_BATCH_JOB"] if home in b)
     kind = slframe.types()["REQUEST_SUBMIT_BATCH_JOB"][0]
     got = slframe.said(*slframe.ask(cluster(), slframe.frame(cluster(), version, kind, body.replace(home, bytes(4), 1))))

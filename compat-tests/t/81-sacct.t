@@ -91,7 +91,7 @@ def orders():
     same(rows(jid, "state", "-X"), [["PENDING"]], "the last one without")
     run(f"scancel {jid}", c=c)
     got = settled(jid, "state,end", "-X")
-    like(got[0][0], r"^CANCELLED by 0$", "cancelled, and by whom")
+    same(got[0][0], cancelled_by("root"), "cancelled, and by whom")
 
 
 def arrays():

@@ -73,8 +73,8 @@ def jobs():
     same(rows(f"-X -j {a}_2 -o exitcode"), ["1:0"], "one task of it")
     h = jid["het"]
     settle(f"-X -j {h} -o jobid,state", [f"{h}+0|COMPLETED", f"{h}+1|COMPLETED"], "a heterogeneous job")
-    settle(f"-X -j {jid['cancel']} -o state", ["CANCELLED by 20002"], "a cancelled one, and who did it")
-    settle(f"-X -j {jid['never']} -o state,elapsed", ["CANCELLED by 20002|00:00:00"], "one that never ran")
+    settle(f"-X -j {jid['cancel']} -o state", [cancelled_by("bob")], "a cancelled one, and who did it")
+    settle(f"-X -j {jid['never']} -o state,elapsed", [cancelled_by("bob") + "|00:00:00"], "one that never ran")
     settle(f"-X -j {jid['pending']} -o state,start", ["PENDING|Unknown"], "one that waits")
 
 

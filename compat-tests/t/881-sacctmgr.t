@@ -45,7 +45,7 @@ def start():
     has("list user format=user,defaultaccount,adminlevel", ["root|root|Administrator"])
     has("list qos format=name", ["normal"])
     has("list tres format=type,name,id", ["cpu||1", "mem||2", "energy||3", "node||4", "billing||5",
-                                          "fs|disk|6", "vmem||7", "pages||8"])
+                                          "fs|disk|6", "vmem||7", "pages||8"] + ["pids||9"] * (VER >= (26, 11)))
 
 
 def accounts():

@@ -78,7 +78,7 @@ def resized_twice():
     wait_end(j, c=c)
     check(f"scontrol requeuehold {j}", c=c, out=None, err=None)
     check(f"scancel {j}", c=c)
-    told(j, ["J|RESIZING", "J|RESIZING", "J|COMPLETED", "J|CANCELLED by 0"], options="-D -X", why="each life keeps its record")
+    told(j, ["J|RESIZING", "J|RESIZING", "J|COMPLETED", "J|" + cancelled_by("root")], options="-D -X", why="each life keeps its record")
 
 
 def requeued(paused=False):
@@ -115,7 +115,7 @@ def resized_in_a_pause():
         time.sleep(2.1)
         check(f"scontrol {order}", c=c, out=None, err=None)
     check(f"scancel {j}", c=c)
-    told(j, ["J|RESIZING", "J|CANCELLED by 0"], options="-D -X", why="a suspended job that gave nodes back has two records")
+    told(j, ["J|RESIZING", "J|" + cancelled_by("root")], options="-D -X", why="a suspended job that gave nodes back has two records")
     pauses = run(f"sacct -nPDX -j {j} -o suspended", c=c).out.split()
     ok(len(pauses) == 2 and all("00:00:02" <= p < "00:01:00" for p in pauses), "and each has its part of the pause", pauses)
     whole = run(f"sacct -nPD -j {j}.batch -o suspended", c=c).out.split()[-1:]
@@ -139,12 +139,12 @@ def cancelled():
     j = submit("", "srun sleep 100\n")
     runs(j, 0)
     check(f"scancel {j}.0", c=c, user="alice")
-    told(j + ".0", ["J|CANCELLED by 20001"], why="who ended a step")
+    told(j + ".0", ["J|" + cancelled_by("alice")], why="who ended a step")
     wait_end(j, c=c)
     j = submit("", "srun sleep 100\nsleep 100\n")      # else the script may end with its step, before its own signal
     runs(j, 0)
     check(f"scancel {j}", c=c)
-    told(j, ["J|CANCELLED by 0", f"{j}.batch|CANCELLED", f"{j}.0|CANCELLED"], why="who ended a job")
+    told(j, ["J|" + cancelled_by("root"), f"{j}.batch|CANCELLED", f"{j}.0|CANCELLED"], why="who ended a job")
 
 
 def remembered():

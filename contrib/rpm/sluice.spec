@@ -22,7 +22,7 @@ BuildRequires:  pkgconfig(libcurl) pkgconfig(rdkafka)
 
 %description
 slurmctld, slurmd and slurmdbd for the installed clients of every Slurm release
-from 22.05 to 26.05.  Sluice is an independent project, not affiliated with SchedMD.
+from 22.05 to 26.11.  Sluice is an independent project, not affiliated with SchedMD.
 
 %package slurmctld
 Summary:        Controller daemon for Slurm clusters

@@ -696,7 +696,7 @@ static enum wire_version release_of(struct agent *a, const struct node *n, bool 
 {
 	if (n->version_known) {
 		*guessed = false;
-		return n->version;
+		return wire_version_to_daemon(n->version);
 	}
 	if (n->index >= a->guess_count) {
 		uint32_t old = a->guess_count;

@@ -907,7 +907,7 @@ struct dbd *dbd_new(struct ctld *c)
 		return NULL;
 	d = mem_zalloc(sizeof *d);
 	d->ctld = c;
-	d->version = WIRE_VERSION_NEWEST;
+	d->version = WIRE_VERSION_DAEMONS;
 	d->begun = d->refreshed = clock_mono_usec();
 	if (c->core->accounts)
 		uids_begin(&d->uids, c->core->accounts->user, c->core->accounts->user_count);

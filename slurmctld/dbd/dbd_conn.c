@@ -121,14 +121,14 @@ enum err dbd_conn_begin(struct dbd_conn *k, struct auth *auth, const struct conf
 			struct err_text *why)
 {
 	struct wire_out o = { 0 };
-	enum err e = init_build(auth, conf, WIRE_VERSION_NEWEST, &o, why);
+	enum err e = init_build(auth, conf, WIRE_VERSION_DAEMONS, &o, why);
 
 	times_set(k, conf);
 	k->fd = fd;
 	if (!e)
 		e = rpc_send(fd, o.base, o.len, k->timeout_ms);
 	if (!e)
-		e = init_answer(k, WIRE_VERSION_NEWEST, "this slurmctld", why);
+		e = init_answer(k, WIRE_VERSION_DAEMONS, "this slurmctld", why);
 	wire_out_fini(&o);
 	if (e)
 		dbd_conn_close(k);
@@ -149,7 +149,7 @@ enum err dbd_conn_open(struct dbd_conn *k, struct auth *auth, const struct conf 
 	do
 		e = try_version(k, auth, conf, &addr, v, host, why);
 	while (e == E_PROTOCOL_VERSION_ERROR && dbd_next_version(&v));
-	*known = e ? WIRE_VERSION_NEWEST : k->version;
+	*known = e ? WIRE_VERSION_DAEMONS : k->version;
 	if (e == E_PROTOCOL_VERSION_ERROR)
 		return err_set(why, E_PROTOCOL_AUTHENTICATION_ERROR, "it refuses us whatever "
 			       "release we speak: our credential is not good there (compare munge "

@@ -49,7 +49,7 @@ static bool may_register(const struct external *x)
 
 static enum err introduce(const struct external *x, struct foreign_service *s, struct err_text *why)
 {
-	enum wire_version version = WIRE_VERSION_NEWEST;
+	enum wire_version version = WIRE_VERSION_DAEMONS;
 	const struct slurm_persist_rc_msg *answer;
 	struct dbd_register_ctld m;
 	const struct wire_type *t;

@@ -34,7 +34,7 @@ static enum err service_open(struct http_call *k, struct dbd_conn *conn)
 	enum err e = E_COMMUNICATIONS_CONNECTION_ERROR;
 
 	for (size_t i = 0; i < sizeof host / sizeof *host && e; i++) {
-		enum wire_version version = WIRE_VERSION_NEWEST;
+		enum wire_version version = WIRE_VERSION_DAEMONS;
 		struct err_text why = { "" };
 
 		if (host[i])

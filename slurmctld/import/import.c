@@ -71,8 +71,11 @@ static enum err jobs_read(struct import *im, struct saved_file *f, struct err_te
 	enum err e = E_OK;
 
 	wire_unpack(&f->in, &saved_jobs_desc, &head, f->release);
-	while (saved_next(f, &job_record_desc, r, &e, why))
+	while (saved_next(f, &job_record_desc, r, &e, why)) {
+		if (r->kv.len || r->layout || r->details.max_npids < NO_VAL || r->details.relay_io)
+			printf("stays behind: --kv, --layout, --max-pids and --relay-io of job %u\n", r->step_id.job_id);
 		(void)import_job(im, r);
+	}
 	import_scripts_held(im->core);
 	if (head.next_job_id > im->core->next_job_id)
 		im->core->next_job_id = head.next_job_id;

@@ -56,6 +56,12 @@ static void node_take(struct core *c, const struct node_record *r)
 	n->power_time = n->state & NODE_STATE_POWERING_UP ? r->boot_req_time : r->power_save_req_time;
 	n->last_busy = r->last_busy;
 	n->version_known = wire_version_find(r->protocol_version, &n->version);
+	if (n->state & NODE_STATE_DEGRADED) {   /* we drain no parts: a broken device would be handed out again */
+		printf("drained as a whole: node %s, of which a part was drained\n", n->name);
+		n->state = (n->state & ~(uint32_t)NODE_STATE_DEGRADED) | NODE_STATE_DRAIN;
+		if (!n->reason)
+			node_set_str(&n->reason, "a part was drained under Slurm");
+	}
 	if (!(n->state & NODE_POWER_AWAY))
 		import_node_gres(c, r, n);
 }

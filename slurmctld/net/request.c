@@ -66,20 +66,6 @@ static void caller_is(struct request *r, uint32_t uid, uint32_t gid)
 	r->caller.operator_ = r->caller.super || roles_of(uid) >= ADMIN_OPERATOR;
 }
 
-/* The released 26.11 has the number of the development branch that we know, and other layouts: its users are told so. */
-static void request_unreadable(struct request *r, const char *peer)
-{
-	bool too_new = wire_version_in(r->version, SINCE(26_11));
-
-	refusal_say(peer, r->frame.header.type, "body", "%s from %s uid=%u cannot be decoded%s",
-		    wire_type_name(r->frame.header.type), peer, (unsigned)r->id.uid,
-		    too_new ? ": programs of the released Slurm 26.11 are not served, use those of 26.05" : "");
-	if (too_new)
-		r->rc = E_PROTOCOL_VERSION_ERROR;
-	else
-		r->close = true;
-}
-
 static void request_decide(struct request *r)
 {
 	struct err_text why = { "" }, stock = { "" };
@@ -139,8 +125,11 @@ static void request_decide(struct request *r)
 	r->rc = r->ctld->above->admit(r);
 	if (r->rc)
 		return;
-	if (wire_body_unpack(&r->frame, &r->mem, &type, &r->body))
-		request_unreadable(r, peer);
+	if (wire_body_unpack(&r->frame, &r->mem, &type, &r->body)) {
+		refusal_say(peer, r->frame.header.type, "body", "%s from %s uid=%u cannot be decoded",
+			    wire_type_name(r->frame.header.type), peer, (unsigned)r->id.uid);
+		r->close = true;
+	}
 }
 
 /* Root submits jobs of others, too. */
@@ -224,6 +213,8 @@ static void request_submitter(struct request *r)
 		break;
 	case REQUEST_UPDATE_JOB:
 		request_in_name(r, ((const struct job_desc_msg *)r->body)->user_id);
+		[[fallthrough]];
+	case REQUEST_WHOAMI:
 		uname_of(r->caller.uid, r->caller.user, sizeof r->caller.user);
 		[[fallthrough]];
 	default:

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "conf/names.h"
+#include "daemon/unserved.h"
 #include "slurmctld/burst/burst.h"
 #include "slurmctld/dbd/dbd.h"
 #include "slurmctld/filter/filter.h"
@@ -18,6 +19,7 @@
 #include "wire/base/log.h"
 #include "wire/base/strbuf.h"
 #include "wire/proto/job.h"
+#include "wire/proto/misc.h"
 
 static const struct rpc table[] = {
 #define RPC(type, who, handler) { type, who, handler },
@@ -82,6 +84,19 @@ static bool job_id_added(const struct ctld *c, struct request *r)
 	return j || !id;
 }
 
+/* True: it has an option that would do nothing, and is answered. */
+static bool option_refused(struct ctld *c, struct request *r)
+{
+	struct return_code2_msg m = { .return_code = E_NOT_SUPPORTED,
+				      .err_msg = unserved_told(r->frame.header.type, r->body, &r->mem) };
+
+	if (!m.err_msg)
+		return false;
+	log_info("%s from uid=%u: %s", wire_type_name(r->frame.header.type), (unsigned)r->caller.uid, m.err_msg);
+	rpc_answer(c, r, RESPONSE_SLURM_RC_MSG, &m);
+	return true;
+}
+
 void rpc_handle(struct ctld *c, struct request *r)
 {
 	log_debug2("Processing RPC: %s from uid=%u", wire_type_name(r->frame.header.type),
@@ -100,6 +115,8 @@ void rpc_handle(struct ctld *c, struct request *r)
 		rpc_answer_rc(c, r, (enum err)EINVAL);
 		return;
 	}
+	if (option_refused(c, r))
+		return;
 	core_see_time(c->core, clock_wall_usec());
 	if (!job_id_added(c, r)) {
 		rpc_answer_rc(c, r, E_INVALID_JOB_ID);

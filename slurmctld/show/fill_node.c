@@ -440,6 +440,7 @@ void fill_part(const struct core *c, const struct part *p,
 	m->state_up = p->state_up;
 	m->cr_type = p->cr_type;
 	m->resume_timeout = p->resume_timeout;
+	m->resume_timeout_long = WIDENED(p->resume_timeout);
 	m->suspend_timeout = p->suspend_timeout;
 	m->suspend_time = p->suspend_time_sec;
 	m->allow_accounts = p->allow_accounts;

@@ -353,6 +353,12 @@ void rpc_q_job_state(struct ctld *c, struct request *r)
 
 	wire_init(&job_state_response_msg_desc, &m);
 	wanted_init(c, r, SHOW_ALL, &w);
+	for (struct job_state_request_item *it = q->items; it && it < q->items + q->count; it++) {
+		const struct job *j = it->sluid ? job_find_sluid(c->core, it->sluid) : NULL;
+
+		if (j)
+			it->job_id = j->id;
+	}
 	if (q->count) {
 		qsort(q->items, q->count, sizeof *q->items, item_cmp);
 		for (uint32_t i = 0; i < q->count; i++)

@@ -131,7 +131,8 @@ void rpc_q_licenses(struct ctld *c, struct request *r)
 		it->in_use = (uint32_t)layer_used(c->core, l, NULL);
 		it->reserved = (uint32_t)layer_reserved(c->core, l);
 		it->mode = (uint8_t)l->of->mode;
-		it->nodes = l->conf->nodes;
+		it->nodes = it->layer_name = l->conf->nodes;   /* ours have no other name */
+		it->base_usage = l->conf->base;
 	}
 	for (uint32_t i = 0; i < c->core->license_part_count; i++) {
 		const struct license_part *part = &c->core->license_parts[i];
@@ -145,6 +146,8 @@ void rpc_q_licenses(struct ctld *c, struct request *r)
 		it->last_update = part->consumed_at;
 		license_use(c->core, it, part->name);
 	}
+	for (struct license_item *it = m.items; it < m.items + m.num_lic; it++)
+		it->conf_total = it->total == INFINITE ? INFINITE : it->total + it->base_usage;
 	rpc_answer(c, r, RESPONSE_LICENSE_INFO, &m);
 }
 
@@ -192,10 +195,27 @@ void rpc_q_hostlist(struct ctld *c, struct request *r)
 	rpc_answer(c, r, RESPONSE_HOSTLIST_EXPANSION, &m);
 }
 
+static void whoami(struct ctld *c, struct request *r)
+{
+	const struct caller *who = &r->caller;
+	struct whoami_msg m = {
+		.uid = who->uid,
+		.gid = who->gid,
+		.level = who->root_or_slurm ? 4 : who->super ? 3 : who->operator_ ? 2 : 1,
+		.user_name = who->user,
+	};
+
+	rpc_answer(c, r, RESPONSE_WHOAMI, &m);
+}
+
 void rpc_q_front_end(struct ctld *c, struct request *r)
 {
 	struct front_end_info_msg m;
 
+	if (!r->body) {
+		whoami(c, r);
+		return;
+	}
 	wire_init(&front_end_info_msg_desc, &m);
 	m.last_update = clock_wall_usec() / 1000000;
 	rpc_answer(c, r, RESPONSE_FRONT_END_INFO, &m);

@@ -127,7 +127,7 @@ void rpc_q_topo(struct ctld *c, struct request *r)
 	wire_init(&topo_info_msg_desc, &m);
 	m.plugin_id = TOPO_FLAT;
 	switch (t->kind) {
-	case CONF_TOPO_FLAT: break;
+	case CONF_TOPO_FLAT: m.alpha_step_rank = t->by_name; break;
 	case CONF_TOPO_TREE: fill_switches(c->core, t, &m, &r->mem); break;
 	case CONF_TOPO_BLOCK: fill_blocks(c->core, t, &m, r->version, &r->mem); break;
 	case CONF_TOPO_RING: fill_rings(c->core, t, &m, &r->mem); break;

@@ -482,7 +482,7 @@ static void devices_pack(struct wire_out *out, bool typed)
 		r[i].config_flags = CONF_GRES_FILE | (typed ? CONF_GRES_TYPE : 0) |
 			(part ? CONF_GRES_SHARED : 0);
 	}
-	wire_pack(out, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
+	wire_pack(out, &gres_conf_info_desc, &info, WIRE_VERSION_KEPT);
 }
 
 void vcluster_begin(struct vcluster *v, uint64_t seed)

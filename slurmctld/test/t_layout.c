@@ -75,7 +75,8 @@ static void mix_desc(uint64_t *h, const struct wire_desc *d, enum wire_version v
 			continue;
 		for (const char *s = f->name; *s; s++)
 			mix(h, (uint8_t)*s);
-		mix(h, f->codec);
+		/* C_doc came after the first sums: the codecs behind it keep their numbers of then */
+		mix(h, f->codec < C_doc ? f->codec : f->codec == C_doc ? 0xffu : f->codec - 1u);
 		mix(h, f->elem);
 		for (int k = 0; k < 2; k++) {
 			mix(h, f->cond[k].op);

@@ -44,8 +44,8 @@ bool prep_job_fill(const struct req *q, struct prep_job *o)
 		const struct prolog_launch_msg *m = q->body;
 
 		o->het_job_id = m->het_job_id;
-		o->uid = m->uid;
-		o->gid = m->gid;
+		o->uid = o->cred ? o->cred->id.uid : m->uid;    /* 26.11 has them there alone */
+		o->gid = o->cred ? o->cred->id.gid : m->gid;
 		o->nodes = m->nodes;
 		o->work_dir = m->work_dir;
 		o->gres = m->job_gres_prep;

@@ -218,7 +218,7 @@ static void ctld_look(struct daemon *d)
 	time_t now = time(NULL);
 	struct ctld_call *c;
 
-	if (!number || number == wire_version_number(WIRE_VERSION_NEWEST) ||
+	if (!number || number == wire_version_number(WIRE_VERSION_DAEMONS) ||
 	    now - k->asked < LOOK_SEC)
 		return;
 	k->asked = now;
@@ -232,7 +232,7 @@ void ctld_heard(struct daemon *d, uint16_t type, enum wire_version v)
 	struct ctld *k = d->ctld;
 
 	pthread_mutex_lock(&k->lock);
-	if (k->version_known && v > k->version)
+	if (k->version_known && wire_version_to_daemon(v) > k->version)
 		k->version_known = false;
 	pthread_mutex_unlock(&k->lock);
 	if (type == REQUEST_PING)

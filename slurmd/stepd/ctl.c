@@ -54,7 +54,7 @@ static const void *request_body(const struct stepd_request *q, const struct wire
 
 	if (!wire_version_find(q->version, &v))
 		return NULL;
-	wire_unpack(&in, d, body, v);
+	(void)wire_unpack_body(&in, d, body, v);
 	return in.failed || in.p != in.end ? NULL : body;
 }
 

@@ -313,7 +313,7 @@ static enum err load_decode(struct step *s, struct err_text *why)
 		return err_set(why, E_UNEXPECTED_MSG_ERROR, "no such message: %u",
 			       s->start.type);
 	body = arena_alloc(&s->mem, t->body->size);
-	wire_unpack(&in, t->body, body, s->version);
+	(void)wire_unpack_body(&in, t->body, body, s->version);
 	if (in.failed || in.p != in.end)
 		return err_set(why, E_COMMUNICATIONS_RECEIVE_ERROR, "cannot decode %s",
 			       t->name);

@@ -127,7 +127,7 @@ static enum err tools_load(struct step *s, struct err_text *why)
 		.slurm_uid = s->conf->slurm_uid,
 		.timeout_ms = (int)s->conf->messagetimeout * 1000,
 	};
-	s->ctld.version_known = wire_version_find(s->start.ctld_version, &s->ctld.version);
+	s->ctld.version_known = wire_version_of_daemon(s->start.ctld_version, &s->ctld.version);
 	return E_OK;
 }
 

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "auth/signing.h"
+#include "daemon/unserved.h"
 #include "slurmctld/core/core.h"
 #include "slurmctld/core/state/records.h"
 #include "slurmctld/core/step/stepmgr.h"
@@ -124,7 +125,7 @@ static void to_nodes(struct manage *m, const struct effect *e)
 {
 	bitset_foreach(i, e->nodes) {
 		const struct node *n = m->core->node[i];
-		enum wire_version v = n->version_known ? n->version : WIRE_VERSION_NEWEST;
+		enum wire_version v = n->version_known ? n->version : WIRE_VERSION_DAEMONS;
 		struct courier_to to = to_node(n);
 
 		courier_send(m->courier, &to, 1, v, m->cfg.conf->slurmd_uid, e->type, e->body);
@@ -160,13 +161,13 @@ static void identity_put(const struct manage *m, uint16_t type, void *body)
 static void launch_on_nodes(struct manage *m, const struct effect *e)
 {
 	struct launch_tasks_request_msg launch = *(const struct launch_tasks_request_msg *)e->body;
-	enum wire_version v = WIRE_VERSION_NEWEST;
+	enum wire_version v = WIRE_VERSION_DAEMONS;
 	struct err_text why = { "" };
 	struct arena mem = { 0 };
 	struct courier_to *to = arena_alloc(&mem, launch.nnodes * sizeof *to);
 	uint32_t count = 0;
 
-	(void)wire_version_find(e->client_version, &v);
+	(void)wire_version_of_daemon(e->client_version, &v);
 	identity_put(m, e->type, &launch);
 	if (signing_prepare(m->cfg.auth, e->type, &launch, v, &mem, &why))
 		log_error("StepId=%u.%u has no credential: %s", e->job_id, e->step_id, why.text);
@@ -273,7 +274,7 @@ static const void *body_of(const struct stepd_request *q, enum wire_version v,
 	if (!t || !t->body)
 		return NULL;
 	body = arena_alloc(mem, t->body->size);
-	wire_unpack(&in, t->body, body, v);
+	(void)wire_unpack_body(&in, t->body, body, v);
 	if (in.failed || in.p != in.end)
 		return NULL;
 	id = wire_sluid_alone(q->type, body, v);
@@ -369,6 +370,9 @@ enum err manage_request(const struct stepd_request *q, struct stepd_reply *r,
 	req.body = body_of(q, req.version, mem);
 	if (!req.body)
 		return E_COMMUNICATIONS_RECEIVE_ERROR;
+	r->why = unserved_told(q->type, req.body, mem);
+	if (r->why)
+		return E_NOT_SUPPORTED;
 	req.admin = q->uid == 0 || q->uid == m->cfg.conf->slurm_uid;
 	req.peer = q->peer;
 	waiter_resolve(&req, &req.peer);

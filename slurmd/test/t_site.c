@@ -133,7 +133,7 @@ static void gres(void)
 		return;
 	gres_pack(s, &out);
 	in = (struct wire_in){ .p = out.base, .end = out.base + out.len, .mem = &mem };
-	wire_unpack(&in, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
+	wire_unpack(&in, &gres_conf_info_desc, &info, WIRE_VERSION_KEPT);
 	ok(!in.failed && in.p == in.end && info.recs_count == 1, "one record");
 	ok(info.recs_count && streq(info.recs[0].name, "qpu") && info.recs[0].count == 2 &&
 	   info.recs[0].plugin_id == 0x757071 && info.recs[0].config_flags & 8,
@@ -160,7 +160,7 @@ static void gres_parts(void)
 		return;
 	gres_pack(s, &out);
 	in = (struct wire_in){ .p = out.base, .end = out.base + out.len, .mem = &mem };
-	wire_unpack(&in, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
+	wire_unpack(&in, &gres_conf_info_desc, &info, WIRE_VERSION_KEPT);
 	ok(!in.failed && info.recs_count == 4, "four records");
 	ok(info.recs_count == 4 && streq(info.recs[0].name, "shard") && info.recs[0].count == 2 &&
 	   streq(info.recs[1].name, "gpu") && info.recs[1].count == 1 &&

@@ -11,6 +11,7 @@
 #include "slurmdbd/store/usage.h"
 #include "slurmdbd/store/tree.h"
 #include "wire/base/log.h"
+#include "wire/base/people.h"
 #include "wire/proto/base.h"
 
 #define USAGE_IDS 64
@@ -112,6 +113,17 @@ static int64_t index_of(const struct import *m, uint64_t index)
 	return (int64_t)(index + ((uint64_t)(m->cl - m->first_cl) << CLUSTER_SHIFT));
 }
 
+/* Who has cancelled a job, or set a node's reason: 26.11 has a name in that column, where we keep a number. */
+static void person_bind(struct import *m, struct query *q, const char *text, const char *column)
+{
+	uint32_t uid = people_uid_written(dump_value(&m->d, column, strlen(column)).text);
+
+	if (uid == UINT32_MAX)
+		query_str(q, text, NULL);
+	else
+		query_int(q, text, uid);
+}
+
 static void value_bind(struct import *m, struct query *q, const char *text, const char *name,
 		       size_t len)
 {
@@ -128,6 +140,10 @@ static void value_bind(struct import *m, struct query *q, const char *text, cons
 		struct wire_mem bytes = usage_of_row(m);
 
 		query_blob(q, text, bytes.p, bytes.len);
+	} else if (!v.text && is(name, len, "kill_requid")) {
+		person_bind(m, q, text, "kill_user");
+	} else if (!v.text && is(name, len, "reason_uid")) {
+		person_bind(m, q, text, "reason_user");
 	} else if (v.text && v.number && strpbrk(v.text, ".eE")) {
 		query_real(q, text, strtod(v.text, NULL));
 	} else if (v.text && v.number) {

@@ -178,7 +178,7 @@ static uint32_t targets_find(struct service *s, struct target **out, struct aren
 		t->cluster = arena_strdup(mem, query_text(&q, 0));
 		t->host = arena_strdup(mem, query_text(&q, 1));
 		t->port = (uint16_t)query_col(&q, 2);
-		if (wire_version_find((uint16_t)query_col(&q, 3), &t->version))
+		if (wire_version_of_daemon((uint16_t)query_col(&q, 3), &t->version))
 			n++;
 	}
 	query_end(&q);

@@ -271,7 +271,7 @@ bool service_session_known(struct service *s, struct session *k)
 	return k->known;
 }
 
-static void session_start(struct service *s, int fd, const struct wire_addr *peer)
+static void session_start(struct service *s, int fd, const struct wire_addr *peer, bool handed)
 {
 	struct session *k = mem_zalloc(sizeof *k);
 	pthread_attr_t attr;
@@ -279,6 +279,7 @@ static void session_start(struct service *s, int fd, const struct wire_addr *pee
 
 	k->svc = s;
 	k->fd = fd;
+	k->handed = handed;
 	k->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	wire_addr_ip(peer, k->peer);
 	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
@@ -304,7 +305,7 @@ static void session_start(struct service *s, int fd, const struct wire_addr *pee
 
 void service_take(struct service *s, int fd, const struct wire_addr *peer)
 {
-	session_start(s, fd, peer);
+	session_start(s, fd, peer, true);
 }
 
 static void *accept_main(void *arg)
@@ -325,7 +326,7 @@ static void *accept_main(void *arg)
 			continue;
 		fd = listen_accept(s->listen_fd, &peer);
 		if (fd >= 0) {
-			session_start(s, fd, &peer);
+			session_start(s, fd, &peer, false);
 		} else if (errno == EMFILE || errno == ENFILE) {
 			log_error("accept: %m");
 			usleep(100000);

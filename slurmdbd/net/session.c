@@ -183,7 +183,7 @@ static void rc_answer(struct session *k, uint32_t rc, const char *comment, uint1
 		m.flags |= RC_USER_CASE;
 	if (p && strcasestr(p, "PreserveCaseResource"))
 		m.flags |= RC_RESOURCE_CASE;
-	wire_dbd_build(&s.end, DBD_RC, &m, k->version, true);
+	wire_dbd_welcome(&s.end, &m, k->version, !k->handed);
 	session_answer(k, &s);
 	spool_fini(&s);
 }

@@ -29,6 +29,7 @@ struct session {
 	bool wide;                      /* asks for jobs without naming them */
 	int fd, wake_fd;                /* wake_fd: somebody else wants to write */
 	char peer[WIRE_ADDR_TEXT];
+	bool handed;                    /* came in by another door than our port */
 	/* from the first message on: */
 	enum wire_version version;
 	uid_t uid;

@@ -18,6 +18,7 @@ struct slurmdb_job_cond;
 #define JOBCOND_NO_DEFAULT_TIME 0x080u
 #define JOBCOND_SCRIPT          0x100u
 #define JOBCOND_ENV             0x200u
+#define JOBCOND_KV              0x400u
 
 /* Stock's defaults for the times that the client left open. */
 void jobs_cond_times(struct slurmdb_job_cond *c, int64_t now);

@@ -8,6 +8,7 @@
 
 #include "slurmdbd/rpc/assoc.h"
 #include "slurmdbd/rpc/jobs.h"
+#include "slurmdbd/rpc/newer.h"
 #include "slurmdbd/store/usage.h"
 #include "wire/base/hostlist.h"
 #include "wire/proto/dbd_cond.h"
@@ -26,6 +27,7 @@ struct pass {
 	uint32_t node_count;
 	int64_t last_job, together; /* the id before; of one array or het job */
 	struct assoc_places places;
+	struct newer_name killer;
 };
 
 /* ---- steps ------------------------------------------------------------- */
@@ -72,6 +74,7 @@ static void step_load(struct pass *p, struct query *q, const struct slurmdb_job_
 	wire_init(&slurmdb_step_rec_desc, s);
 	s->requid = INFINITE;
 	query_load(q, &slurmdb_step_rec_desc, s, &p->mem);
+	s->kill_user = newer_name(p->r, &p->killer, s->requid);
 	s->step_id.job_id = job->jobid;
 	s->step_id.step_id = (uint32_t)query_col(q, 0);
 	s->step_id.step_het_comp = (uint32_t)query_col(q, 1);
@@ -311,6 +314,7 @@ static enum err pass_run(struct pass *p, bool own)
 		if (job.state != JOB_RESIZING) /* the latest is still to come */
 			p->last_job = job.jobid;
 		job.cluster = p->cluster;
+		job.kill_user = newer_name(p->r, &p->killer, job.requid);
 		if (wire_dbd_has_places(p->r->version))
 			job.lft = assoc_place(p->r, &p->places, p->cluster, job.lineage);
 		over = job.end;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "slurmdbd/rpc/newer.h"
 #include "wire/base/log.h"
 #include "wire/proto/dbd.h"
 #include "wire/proto/dbd_cond.h"
@@ -333,6 +334,11 @@ enum rpc_after rpc_serve(struct session *k, const uint8_t *bytes, size_t len, st
 		r.comment = e == E_UNEXPECTED_MSG_ERROR ? "Invalid RPC"
 							: "Failed to unpack message";
 		answer_rc(&r, (uint32_t)(e == E_UNEXPECTED_MSG_ERROR ? (enum err)EINVAL : E_FAIL));
+		return AFTER_GO_ON;
+	}
+	r.comment = newer_request(&r, body);
+	if (r.comment) {
+		answer_rc(&r, E_NOT_SUPPORTED);
 		return AFTER_GO_ON;
 	}
 	clock_gettime(CLOCK_MONOTONIC, &a);

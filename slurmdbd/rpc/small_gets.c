@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "slurmdbd/rpc/assoc.h"
+#include "slurmdbd/rpc/newer.h"
 #include "wire/base/hostlist.h"
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
@@ -78,6 +79,7 @@ static void event_cond_add(struct query *q, struct request *r, const struct slur
 enum err event_get(struct request *r)
 {
 	const struct slurmdb_event_cond *c = r->body;
+	struct newer_name by = { 0 };
 	const char **cluster;
 	uint32_t n;
 	enum err e = E_OK;
@@ -99,7 +101,14 @@ enum err event_get(struct request *r)
 		query_int(&q, "", cluster_number(r, cluster[i]));
 		event_cond_add(&q, r, c);
 		query_add(&q, " ORDER BY event.node_name, period_start");
-		e = rows_answer(r, &q, &slurmdb_event_rec_desc, &rec, &rec.cluster, cluster[i]);
+		while (query_next(&q)) {
+			wire_init(&slurmdb_event_rec_desc, &rec);
+			query_load(&q, &slurmdb_event_rec_desc, &rec, r->mem);
+			rec.cluster = cluster[i];
+			rec.reason_user = newer_name(r, &by, rec.reason_uid);
+			answer_add(r, &slurmdb_event_rec_desc, &rec);
+		}
+		e = query_end(&q);
 	}
 	answer_end(r, 0);
 	return e;
@@ -176,7 +185,11 @@ enum err tres_get(struct request *r)
 	struct query q;
 	enum err e;
 
-	query_begin(&q, r->db, "SELECT id, type, nullif(name,'') AS name FROM tres WHERE id<>1000");
+	query_begin(&q, r->db, "SELECT id, type, nullif(name,'') AS name FROM (SELECT id, type, name, deleted FROM tres");
+	/* a controller of 26.11 does not start without it; earlier releases have no such resource */
+	if (wire_version_in(r->version, SINCE(26_11)))
+		query_add(&q, " UNION SELECT 9, 'pids', '', 0");
+	query_add(&q, ") WHERE id<>1000");
 	if (!c->with_deleted)
 		query_add(&q, " AND deleted=0");
 	query_in(&q, "id", LIST_OF(c, id));

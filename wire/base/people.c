@@ -121,6 +121,17 @@ uint32_t people_uid(const char *name)
 	return uid;
 }
 
+uint32_t people_uid_written(const char *text)
+{
+	unsigned long number;
+	char *end;
+
+	if (!text || !*text)
+		return UINT32_MAX;
+	number = strtoul(text, &end, 10);
+	return !*end && number < UINT32_MAX ? (uint32_t)number : people_uid(text);
+}
+
 gid_t *people_groups_of(const struct passwd *user, gid_t gid, uint32_t *count)
 {
 	int room = 64, n = room;

@@ -51,6 +51,10 @@ static inline bool target_body(const struct wire_frame *f)
 
 	if (target_arena_size(&mem) > TARGET_CONSTANT + TARGET_GROWTH * (size_t)f->body.len)
 		target_fail("too much memory", wire_type_name(f->header.type), v);
+	if (good && body && v == V26_11) {      /* a credential's bytes stay those of the layout that was read */
+		in = (struct wire_in){ .p = f->body.p, .end = f->body.p + f->body.len, .mem = &mem, .tokens = f->tokens };
+		v = wire_unpack_body(&in, t->body, body, v);
+	}
 	if (good && body) {
 		/* Some wire forms are not canonical (a NULL list sent as an empty one), so
 		 * what is compared is the second packing with the first. */

@@ -236,7 +236,7 @@ int main(int argc, char **argv)
 			corpus = argv[k + 1];
 	}
 	for (int major = 38; major < 38 + WIRE_VERSION_COUNT; major++)
-		if (!vectors_read("rpc", major) || !vectors_read("more", major))
+		if (!vectors_read(major == 46 ? "draft" : "rpc", major) || !vectors_read("more", major))
 			ok(false, "vectors of protocol %d are there", major);
 	if (corpus)
 		return corpus_write(corpus);

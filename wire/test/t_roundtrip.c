@@ -145,7 +145,8 @@ int main(void)
 		   good ? "" : wire_version_name(bad));
 	}
 	for (size_t k = 1; k < wire_type_count; k++)
-		if (wire_types[k].number <= wire_types[k - 1].number)
+		if (wire_types[k].number < wire_types[k - 1].number ||
+		    (wire_types[k].number == wire_types[k - 1].number && wire_types[k].when & wire_types[k - 1].when))
 			ok(false, "types ascend at %s", wire_types[k].name);
 	ok(wire_type_find(REQUEST_PING, V22_05) != NULL, "types are found by number");
 	return tap_done();

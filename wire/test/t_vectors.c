@@ -4,7 +4,8 @@
  * re-encodes to the same bytes.  compat-tests/vectors/rpc-vNN.tsv and the
  * more-vNN.tsv that compat-tests/capture writes hold one frame a line: name,
  * tab, hex (without the length prefix); persist-vNN.tsv messages without a
- * header: type and body.  Arguments are other such files; --rows: tell which
+ * header: type and body; draft-v46.tsv what daemons of the draft of 26.11 say, which is
+ * read under that release's number.  Arguments are other such files; --rows: tell which
  * variants of rows none of them has. */
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,6 +32,8 @@ static bool differs(const struct wire_out *o, const uint8_t *p, size_t n)
 	return true;
 }
 
+static bool draft;      /* the file that is being read */
+
 static void check(const char *name, const uint8_t *bytes, size_t len, int major, int line)
 {
 	struct arena mem = {0};
@@ -46,7 +49,7 @@ static void check(const char *name, const uint8_t *bytes, size_t len, int major,
 		goto out;
 	if (t->body)
 		rows_look(t->body, msg, f.header.version);
-	wire_body_pack(&body, f.header.type, msg, f.header.version);
+	wire_body_pack(&body, f.header.type, msg, draft ? V_DRAFT : f.header.version);
 	if (!ok(!differs(&body, f.body.p, f.body.len), "%d %s line %d body re-encodes", major,
 		name, line))
 		goto out;
@@ -95,6 +98,7 @@ static void run(const char *path)
 	const char *v = strstr(path, "-v");
 	FILE *in = fopen(path, "r");
 
+	draft = strstr(path, "draft-");
 	if (v)
 		major = atoi(v + 2);
 	if (!ok(in != NULL, "%s is there", path))
@@ -123,12 +127,12 @@ static void both(int major)
 {
 	char path[128];
 
-	(void)snprintf(path, sizeof path, "compat-tests/vectors/rpc-v%d.tsv", major);
+	(void)snprintf(path, sizeof path, "compat-tests/vectors/%s-v%d.tsv", major == 46 ? "draft" : "rpc", major);
 	run(path);
 	(void)snprintf(path, sizeof path, "compat-tests/vectors/more-v%d.tsv", major);
 	run(path);
-	if (major == 46)        /* no federation of that release was heard talking */
-		return;
+	if (major == 46)
+		run("compat-tests/vectors/options-v46.tsv");
 	(void)snprintf(path, sizeof path, "compat-tests/vectors/persist-v%d.tsv", major);
 	run(path);
 }

@@ -193,7 +193,7 @@ void rpc_job_notify(struct core *c, const struct core_event *ev, struct effects 
 
 /* The job a file is for: a task of an array, one component, or a whole
  * heterogeneous job with the nodes of all its components. */
-static enum err sbcast_job(struct core *c, const struct step_alloc_info_msg *m,
+static enum err sbcast_job(struct core *c, const struct step_alloc_info_msg *m, enum wire_version client,
 			   struct bitset *nodes, struct job **out)
 {
 	uint32_t id = m->step.step_id.job_id, task = m->step.array_task_id;
@@ -213,8 +213,9 @@ static enum err sbcast_job(struct core *c, const struct step_alloc_info_msg *m,
 	if (rc != E_OK)
 		return rc;
 	bitset_or(nodes, j->alloc->nodes);
+	/* sbcast of 26.11 asks for each component by its own id, the first too */
 	for (struct job *k = j->ties->het_next; k && m->step.het_job_offset == NO_VAL && rc == E_OK &&
-	     !het_is_part(j); k = k->ties->het_next) {
+	     !het_is_part(j) && wire_version_in(client, UNTIL(26_11)); k = k->ties->het_next) {
 		rc = job_rpc_allocated(c, k->id, &other);
 		if (rc == E_OK)
 			bitset_or(nodes, k->alloc->nodes);
@@ -236,7 +237,7 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 	struct job *j = NULL;
 	enum err rc;
 
-	rc = named && !job_may_act(c, ev, named) ? E_USER_ID_MISSING : sbcast_job(c, m, nodes, &j);
+	rc = named && !job_may_act(c, ev, named) ? E_USER_ID_MISSING : sbcast_job(c, m, ev->caller.version, nodes, &j);
 	if (rc == E_OK && ev->caller.uid != j->uid && !ev->caller.operator_ && !ev->caller.root_or_slurm)
 		rc = E_USER_ID_MISSING;
 	/* a node would look for the manager under the id of the array */
@@ -250,8 +251,8 @@ void rpc_sbcast_cred(struct core *c, const struct core_event *ev, struct effects
 		bitset_clear_all(nodes);
 		bitset_set(nodes, show_own_step(c, j, STEP_BATCH, &out->mem)->node[0]);
 	}
-	/* sbcast speaks its own release, whatever that of the nodes is. */
-	if (rc == E_OK)
+	/* sbcast speaks its own release, whatever that of the nodes is.  A step manager is not told which of them are newer than 26.05. */
+	if (rc == E_OK && !(c->stepmgr && wire_version_in(ev->caller.version, SINCE(26_11))))
 		bitset_foreach(i, nodes)
 			if (rc == E_OK)
 				rc = client_may_meet(ev, c->node[i], ev->caller.version, &why);

@@ -80,7 +80,8 @@ uint16_t job_common_release(const struct core *c, const struct job *j, enum wire
 	bitset_foreach(i, j->alloc->nodes) {
 		const struct node *n = c->node[i];
 
-		if (n->version_known && wire_stock_speaks(client, n->version))
+		/* ours register in 26.05: in that release srun would leave its newer options out */
+		if (n->version_known && !node_is_ours(n) && wire_stock_speaks(client, n->version))
 			v = wire_version_min(v, n->version);
 	}
 	return wire_version_number(v);
@@ -107,6 +108,8 @@ void alloc_response_fill(struct core *c, struct effects *out, const struct job *
 	step_id_fill(j, NO_VAL, &m->step_id);
 	job_environment_add(c, out, j, granted, &m->environment, &m->environment_count);
 	tasks_told(c, out, j, m->environment, &m->environment_count);
+	if (granted && job_is_managed(c, j))
+		m->stepmgr_host = arena_strdup(&out->mem, job_str(j, JS_BATCH_HOST));
 	m->gid = j->gid;
 	m->uid = j->uid;
 	if (j->alloc) {
@@ -301,9 +304,6 @@ static void batch_fill(struct core *c, struct job *j, struct effects *out,
 	m->overcommit = j->rare->overcommit;
 	m->array_job_id = j->array_job_id;
 	m->array_task_id = j->array_job_id ? j->array_task_id : NO_VAL;
-	/* --runtime; before 26.11 --container-type stood there, which did nothing */
-	if (m->runtime && strncmp(m->runtime, "runtime/", 8) != 0)
-		m->runtime = NULL;
 	m->cpu_bind_type = j->rare->cpu_bind_type;
 	m->cpus_per_task = job_cpus_per_task(c, j);      /* the node spreads tasks by it */
 	m->restart_cnt = j->run->restart_cnt;
@@ -321,21 +321,17 @@ static void batch_fill(struct core *c, struct job *j, struct effects *out,
 
 void job_launch_batch(struct core *c, struct job *j, struct effects *out)
 {
-	enum wire_version client = WIRE_VERSION_NEWEST, most;
 	struct batch_job_launch_msg *m = effects_body(out, REQUEST_BATCH_JOB_LAUNCH);
 	struct node *n = c->node[job_batch_share(c, j)->node];
 	struct effect *e;
 
-	(void)wire_version_find(j->start_protocol, &client);
-	most = wire_script_release(client);
 	batch_fill(c, j, out, m);
 	batch_resources(c, j, out, m);
 	job_list_split(&out->mem, j, JS_ARGV, &m->argv, &m->argv_count);
 	m->argc = m->argv_count;
 	if (n->version_known)
-		m->cred_version = wire_version_number(wire_version_min(n->version, most));
+		m->cred_version = wire_version_number(wire_version_to_daemon(n->version));
 	e = effect_nodes(c, out, REQUEST_BATCH_JOB_LAUNCH, m);
-	e->client_version = wire_version_number(most);
 	effect_node_add(e, n);
 	e->each_alone = true;
 	e->sign_cred = true;

@@ -41,9 +41,9 @@ void manager_wish(struct core *c, const struct core_event *ev, struct job *j)
 
 enum wire_version manager_release(const struct core *c, const struct job *j)
 {
-	enum wire_version v = WIRE_VERSION_NEWEST;
+	enum wire_version v = WIRE_VERSION_DAEMONS;
 
-	(void)wire_version_find(j->start_protocol, &v);
+	(void)wire_version_of_daemon(j->start_protocol, &v);
 	bitset_foreach(i, j->alloc->nodes)
 		if (c->node[i]->version_known)
 			v = wire_version_min(v, c->node[i]->version);

@@ -124,7 +124,7 @@ void node_record_fill(struct core *c, struct effects *out, const struct node *n,
 	m->port = n->port;
 	/* a daemon of ours speaks every release: no reason to choose an older one */
 	m->protocol_version = wire_version_number(node_is_ours(n) || !n->version_known ?
-						  release : n->version);
+						  release : wire_version_to_daemon(n->version));
 	m->tpc = (uint16_t)node_tpc(n);
 	m->weight = n->weight;
 }

@@ -479,7 +479,7 @@ static uint32_t health_kind(const struct core *c, const struct node *n)
 {
 	bool asked = conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, health_check_report));
 
-	if (!n->version_known || !wire_version_in(n->version, asked ? SINCE(26_05) : SINCE(26_11)))
+	if (!n->version_known || !wire_version_in(n->version, asked || n->takes_verdict ? SINCE(26_05) : SINCE(26_11)))
 		return HEALTH_PLAIN;
 	if (base(n) == NODE_STATE_DOWN ||
 	    n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL | NODE_STATE_MAINT))

@@ -95,8 +95,11 @@ static const struct gres_conf_info *devices_told(struct core *c, const struct no
 
 	if (m->gres_info.len) {
 		struct wire_in in = { .p = p, .end = p + m->gres_info.len, .mem = &c->scratch };
+		struct wire_in head = in;
+		enum wire_version v = WIRE_VERSION_KEPT;
 
-		wire_unpack(&in, &gres_conf_info_desc, info, WIRE_VERSION_NEWEST);
+		(void)wire_version_find((uint16_t)wire_get(&head, 2), &v);      /* it begins with its own release */
+		(void)wire_unpack_body(&in, &gres_conf_info_desc, info, v);
 		if (!in.failed)
 			return info;
 	}
@@ -159,6 +162,7 @@ static void note_facts(struct core *c, struct node *n, const struct core_event *
 		note_str(&n->cpu_spec_list, m->cpu_spec_list, &changed);
 	changed |= !n->version_known || n->version != ev->caller.version;
 	n->version = ev->caller.version;
+	n->takes_verdict = m->flags & SLURMD_REG_FLAG_VERDICT;
 	n->version_known = true;
 	/* Clocks of seconds make it move by one.  A helper without a reboot may take no longer. */
 	if (llabs(n->boot_time - boot) > 2 || (node_boots_for_job(n) && c->conf->modes.names)) {
@@ -501,14 +505,16 @@ static void tres_append(struct effects *out, struct node_reg_resp *r, uint32_t i
 }
 
 /* The trackable resources a node daemon shall account for. */
-static void tres_fill(const struct core *c, struct effects *out, struct node_reg_resp *r)
+static void tres_fill(const struct core *c, enum wire_version node, struct effects *out, struct node_reg_resp *r)
 {
 	static const char *const fixed[TRES_FIXED] = { "cpu", "mem", "energy", "node", "billing", "fs/disk", "vmem", "pages" };
 
-	r->tres_list = arena_alloc(&out->mem, (c->tres_count + (TRES_SYSFS_ID - TRES_GPU_MEM_ID + 1)) * sizeof(*r->tres_list));
+	r->tres_list = arena_alloc(&out->mem, (c->tres_count + 1 + (TRES_SYSFS_ID - TRES_GPU_MEM_ID + 1)) * sizeof(*r->tres_list));
 	r->tres_list_count = 0;
 	for (uint32_t i = 0; i < TRES_FIXED; i++)
 		tres_append(out, r, i + 1, fixed[i]);
+	if (wire_version_in(node, SINCE(26_11)))        /* its step daemons write to this place, whatever stands there */
+		tres_append(out, r, TRES_FIXED + 1, "pids");
 	for (uint32_t id = TRES_GPU_MEM_ID; id <= TRES_SYSFS_ID; id++) {
 		/* the two kinds of GPU use go together */
 		const char *wanted = tres_node_name(id == TRES_GPU_UTIL_ID ? TRES_GPU_MEM_ID : id);
@@ -533,7 +539,7 @@ static void node_reg_answer(const struct core *c, const struct core_event *ev, c
 		return;
 	}
 	r = effect_reply(out, ev, RESPONSE_NODE_REGISTRATION);
-	tres_fill(c, out, r);
+	tres_fill(c, ev->caller.version, out, r);
 	r->node_name = arena_strdup(&out->mem, n->name);
 }
 

@@ -86,8 +86,9 @@ struct node {
 	uint32_t owner_uid;             /* exclusive=user: NO_VAL nobody */
 	uint32_t owner_jobs;            /* of run_jobs and comp_jobs, those that make him the owner */
 	/* from registrations and updates */
-	enum wire_version version;      /* of the node daemon; valid when version_known */
+	enum wire_version version;      /* of the node daemon (see wire_version_to_daemon); valid when version_known */
 	bool version_known;
+	bool takes_verdict;             /* of health checks, unasked; not stored */
 	char *version_text, *arch, *os, *parameters, *features, *features_active, *gres_text, *comment,
 	     *extra, *instance_id, *instance_type, *reason, *mcs_label, *cpu_spec_list,
 	     *topology;                 /* "name:unit,...": slurm.conf's or an admin's; NULL: the network's */

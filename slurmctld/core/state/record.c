@@ -88,6 +88,17 @@ void record_put(struct core *c, uint16_t type, const void *body)
 			   c->pack.len);
 }
 
+/* 26.11 names who has cancelled a step.  The core looks nobody up: it knows root and the job's owner. */
+static void killer_numbered(const struct core *c, struct dbd_step_complete *m)
+{
+	const struct job *j = job_find(c, m->step_id.job_id);
+
+	if (streq(m->kill_user, "root"))
+		m->req_uid = 0;
+	else if (m->kill_user && j && streq(m->kill_user, job_str(j, JS_USER_NAME)))
+		m->req_uid = j->uid;
+}
+
 bool record_relay(struct core *c, uint16_t type, enum wire_version v, const struct wire_mem *m)
 {
 	const struct wire_type *t = wire_dbd_type_find(type, v);
@@ -101,12 +112,14 @@ bool record_relay(struct core *c, uint16_t type, enum wire_version v, const stru
 	if (m->len >= 2 && (m->p[0] << 8 | m->p[1]) == type)
 		in.p += 2;
 	body = arena_alloc(&c->record_mem, t->body->size);
-	wire_unpack(&in, t->body, body, v);
+	(void)wire_unpack_body(&in, t->body, body, v);
 	if (!in.failed && type == DBD_STEP_START) {
 		struct dbd_step_start *start = body;
 
 		start->tres_alloc_str = tres_gres_named(c, start->tres_alloc_str, &c->record_mem);
 	}
+	if (!in.failed && type == DBD_STEP_COMPLETE)
+		killer_numbered(c, body);
 	if (!in.failed)
 		record_put(c, type, body);
 	arena_reset(&c->record_mem);

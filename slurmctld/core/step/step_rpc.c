@@ -220,11 +220,11 @@ static void tres_note(struct core *c, struct step *s)
 	free(gres);
 }
 
-/* Oldest of srun's release and those of the step's nodes. */
+/* Oldest of srun's release and those that the step's nodes are spoken to in. */
 static enum wire_version step_version(const struct core *c, const struct core_event *ev,
 				      const struct step *s)
 {
-	enum wire_version v = ev->caller.version;
+	enum wire_version v = wire_version_to_daemon(ev->caller.version);
 
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		const struct node *n = c->node[s->node[i]];

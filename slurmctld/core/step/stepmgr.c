@@ -100,7 +100,7 @@ static void nodes_load(struct core *c, const struct stepmgr_records *r)
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		struct node *n = c->node[i];
 
-		n->version_known = wire_version_find(r->nodes[i].protocol_version, &n->version);
+		n->version_known = wire_version_of_daemon(r->nodes[i].protocol_version, &n->version);
 		node_set_str(&n->features_active, r->nodes[i].features_act);
 		node_gres_load(c, n, r->nodes[i].gres_list, r->nodes[i].gres_list_count);
 		n->state = NODE_STATE_ALLOCATED;
@@ -338,9 +338,12 @@ static void rpc_subscribe(struct core *c, const struct core_event *ev, struct ef
 static void waiters_tell(struct core *c, struct effects *out)
 {
 	for (uint32_t i = 0; i < c->waiter_count; i++) {
+		struct steps_drained_msg *m = effects_body(out, SRUN_STEPS_DRAINED);
 		struct effect *e = effects_add(out, EFF_CLIENT);
 
+		step_id_fill(the_job(c), NO_VAL, &m->step_id);
 		e->type = SRUN_STEPS_DRAINED;
+		e->body = m;
 		e->addr = c->waiters[i].addr;
 		e->client_version = c->waiters[i].version;
 		e->job_id = the_job(c)->id;

@@ -28,7 +28,7 @@ static void register_with(struct world *w, const char *name, const struct record
 		rec[i].cpus = r[i].cores;
 		rec[i].config_flags = r[i].flags;
 	}
-	wire_pack(&out, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
+	wire_pack(&out, &gres_conf_info_desc, &info, WIRE_VERSION_KEPT);
 	w->gres_info = (struct wire_mem){ out.base, (uint32_t)out.len };
 	register_node(w, name, 5000, NULL, 0);
 	w->gres_info = (struct wire_mem){ NULL, 0 };

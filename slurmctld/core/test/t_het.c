@@ -102,6 +102,7 @@ static void life(void)
 	ok(j && k && streq(job_str(k, JS_HET_JOB_ID_SET), "1-2") && k->batch, "that knows the others");
 	ok(find_effect(&w, EFF_SCRIPT_PUT, 0)->script_id == id, "the leader's script is kept");
 	job_find(w.c, id)->start_protocol = wire_version_number(V25_05);
+	node_find(w.c, "c1")->version = V26_11;
 	sched(&w);
 	for (uint32_t i = 0; i < w.out.count; i++)
 		launches += w.out.v[i].kind == EFF_NODES &&
@@ -111,8 +112,7 @@ static void life(void)
 	b = e ? e->body : NULL;
 	ok(b && b->job_id == id && bitset_test(e->nodes, node_find(w.c, "c1")->index),
 	   "to the leader's first node");
-	ok(e && e->client_version == wire_version_number(V26_05),
-	   "which gives it no variables that came after its client");
+	ok(b && b->cred_version == wire_version_number(V26_05), "which is of 26.11, and spoken to in 26.05");
 	ok(b && streq(env_of(b, "SLURM_HET_SIZE"), "2") &&
 	   streq(env_of(b, "SLURM_JOB_NODELIST_HET_GROUP_0"), "c[1-2]") &&
 	   streq(env_of(b, "SLURM_JOB_NODELIST_HET_GROUP_1"), "q1") &&

@@ -29,7 +29,7 @@ static void begin(void)
 		rec[i].links = links[i];
 		rec[i].config_flags = CONF_GRES_FILE | CONF_GRES_TYPE;
 	}
-	wire_pack(&out, &gres_conf_info_desc, &info, WIRE_VERSION_NEWEST);
+	wire_pack(&out, &gres_conf_info_desc, &info, WIRE_VERSION_KEPT);
 	W.gres_info = (struct wire_mem){ out.base, (uint32_t)out.len };
 	register_node(&W, "g", 5000, NULL, 0);
 	wire_out_fini(&out);

@@ -215,8 +215,11 @@ void container_begin(struct step *s)
 	const struct conf_oci *o = &s->conf->oci;
 	struct err_text why = {""};
 
-	if (runtime && strcmp(runtime, "runtime/none") == 0)
+	if (runtime && strcmp(runtime, "runtime/none") == 0) {
+		if (bundle && *bundle)
+			log_info("container: %.200s is not used: the runtime is runtime/none", bundle);
 		return;
+	}
 	if (runtime && strcmp(runtime, "runtime/oci") != 0) {
 		log_error("there is no plugin %.100s on this node", runtime);
 		refuse(s, "--runtime: oci and none are there");
