@@ -35,6 +35,7 @@ def markdown():
     for n, h in ctld.items():
         if h == "rpc_core" and n not in core:
             ctld[n] = "rpc_unserved"
+    ctld["REQUEST_WHOAMI"] = ctld["REQUEST_FRONT_END_INFO"]     # they have one number, and one row
     rpcs = rows("slurmd/rpc/rpcs.def", "RPC")
     node = {r[0] for r in rpcs}
     served = sum(h != "rpc_unserved" for h in ctld.values())
@@ -51,13 +52,11 @@ def markdown():
         c = "2036 Requested operation not supported on this system" \
             if n in ctld else "22 Invalid argument"
         out.append(f"| {n} | {num} | {releases(gate)} | {c} | 22 Invalid argument |")
-    managed = [r[0] for r in rpcs if r[5] == "rpc_manage"]
     out += ["", "## Step manager\n",
             "`SlurmctldParameters=enable_stepmgr` and `--stepmgr` (24.05 and newer, with `PrologFlags=Contain`)"
             " give a job's steps\nto its extern step on its first node, with our slurmctld over stock"
             " node daemons, with our slurmd under a stock\nslurmctld, and with both mixed"
-            " (`compat-tests/t/56-stepmgr.t`).  slurmd passes these on to it:\n"
-            + ", ".join(managed) + ".\n",
+            " (`compat-tests/t/56-stepmgr.t`).\n",
             "- Our slurmctld gives a job a step manager when the submitting client and every node of"
             " the job know of it\n  (24.05 and newer, or ours) and the first node's daemon speaks the"
             " client's release.  The steps of any other job stay\n  with slurmctld, which logs why:"
@@ -65,9 +64,8 @@ def markdown():
             "- A heterogeneous job has none, as with stock.",
             "- Commands older than 24.05 cannot make steps in a job that has one (its submitter was"
             " newer); they are told so.",
-            "- `srun --async` (26.05) is refused in words: our step manager launches nothing itself.",
-            "- Steps are accounted by nobody while they are a step manager's of ours"
-            " (REQUEST_DBD_RELAY is not sent).",
+            "- The step manager keeps the steps of `srun --async` (26.05) until there is room, and launches them; `swait` waits for\n"
+            "  them (`compat-tests/t/581-async.t`).  A step may pass up to eight that wait for more room.",
             "- Step managers of both kinds end with their slurmstepd: the job's running steps go on,"
             " new ones cannot be made."]
     return "\n".join(out) + "\n"
