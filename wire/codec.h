@@ -112,8 +112,8 @@ void wire_pack_head(struct wire_out *o, const struct wire_desc *d, const void *m
  * was read so far (never garbage). */
 void wire_unpack(struct wire_in *i, const struct wire_desc *d, void *msg,
 		 enum wire_version v);
-/* The same for what another program has packed, and ends where i does.  Under the number of 26.11
- * that may be V_DRAFT, which is taken when it alone fits to the last byte.  Returns what was read. */
+/* Unpacks a body that another program has packed and that ends where i does.  Under the number of 26.11
+ * it may have the layout V_DRAFT, which is taken when it alone fits to the last byte.  Returns the layout read. */
 enum wire_version wire_unpack_body(struct wire_in *i, const struct wire_desc *d, void *msg,
 				   enum wire_version v);
 /* Compares what version v carries. */

@@ -116,7 +116,7 @@ static inline enum wire_version wire_version_to_daemon(enum wire_version v)
 	return wire_version_min(v, WIRE_VERSION_DAEMONS);
 }
 
-/* The same by its number.  False (and *v unchanged) when no release has that. */
+/* What we speak to a daemon that has sent this number.  False (and *v unchanged) when no release has it. */
 static inline bool wire_version_of_daemon(uint16_t number, enum wire_version *v)
 {
 	if (!wire_version_find(number, v))

@@ -19,7 +19,7 @@ char *people_user_name(uid_t uid);
 char *people_group_name(gid_t gid);
 /* A user's number; UINT32_MAX: nobody has that name. */
 uint32_t people_uid(const char *name);
-/* The same for a name or a number in digits; NULL is nobody. */
+/* The uid that a text stands for, a name or digits.  UINT32_MAX: no text, or nobody has that name. */
 uint32_t people_uid_written(const char *text);
 
 /* The groups of a user who works in the group gid (newgrp): that one, his primary group, and those that list him.
