@@ -128,6 +128,7 @@ struct conf_part {
 	char *billing_weights, *job_defaults, *topology;
 	/* "DefCpuPerGPU=1,DefMemPerGPU=2" is also here, NO_VAL64 unset: */
 	uint64_t def_cpu_per_gpu, def_mem_per_gpu_mb;
+	uint16_t def_segment_size;      /* NO_VAL16 unset */
 };
 #define CONF_MEM_PER_CPU  UINT64_C(0x8000000000000000)
 #define CONF_SHARED_FORCE 0x8000
@@ -253,6 +254,7 @@ struct conf_problems {
 
 /* resources.yaml: licenses of which parts of the cluster have so many each. */
 struct conf_layer {
+	char *name, *parent;    /* layer_name and parent_name, or NULL */
 	char *nodes;            /* "n[1-16]", in the order in which they are written */
 	uint32_t total;         /* that jobs can have; INFINITE: any number */
 	uint32_t base;          /* that something else always uses */

@@ -239,6 +239,18 @@ static void source_count(struct parse *p, struct source *s)
 	s->gres.count = given;
 }
 
+/* UUID= names one device, and goes into a list with commas. */
+static void source_id(struct parse *p, struct source *s)
+{
+	s->gres.id = record_text(p, s->r, GRES_UUID);
+	if (!s->gres.id)
+		return;
+	if (!s->file_count || (s->file_count > 1 && !(s->gres.flags & CONF_GRES_MULT)))
+		record_problem(p, s->r, true, "Name=%s: UUID needs a File that is one device, or MultipleFiles", s->gres.name);
+	else if (!*s->gres.id || strchr(s->gres.id, ','))
+		record_problem(p, s->r, true, "Name=%s: UUID=%s is empty or has a comma", s->gres.name, s->gres.id);
+}
+
 /* The ways to look for GPUs; stock takes the first of these that the text has in it. */
 static const char *const detect_words[] = {
 	"full", "nvml", "rsmi", "oneapi", "nrt", "nvidia", "off",
@@ -249,6 +261,14 @@ const char *gres_autodetect_word(struct parse *p, const char *value)
 	for (size_t i = 0; i < sizeof detect_words / sizeof *detect_words; i++)
 		if (strcasestr(value, detect_words[i]))
 			return detect_words[i];
+	if (strcasestr(value, "amd")) {
+		parse_problem(p, false, "AutoDetect=amd is read as rsmi: it needs AMD's library, and GPUs have the names that this gives them");
+		return "rsmi";
+	}
+	if (strcasestr(value, "tpu")) {
+		parse_problem(p, false, "AutoDetect=tpu is read as off: name the devices with File=");
+		return "off";
+	}
 	parse_problem(p, false, "unknown AutoDetect=%s: nvml, nvidia, rsmi, oneapi, nrt, full or off",
 		      value);
 	return NULL;
@@ -367,6 +387,10 @@ static bool source_parse(struct parse *p, const struct record *r,
 	if (s->gres.type)
 		s->gres.flags |= CONF_GRES_TYPE;
 	source_count(p, s);
+	source_id(p, s);
+	record_word_idle(p, r, GRES_ChunkSizes, "a job may have any number of the devices");
+	record_word_idle(p, r, GRES_ChunkOrder, "devices are chosen by their Cores and Links");
+	record_word_idle(p, r, GRES_DmemRegion, "the memory of devices is not limited");
 	if (!type_known(p->c, s->gres.name))
 		record_problem(p, r, false, "Name=%s is not in GresTypes of "
 			       "slurm.conf, ignored", s->gres.name);

@@ -206,6 +206,7 @@ static void gpu_settle(struct parse *p, const struct conf_node *n, struct gpus *
 	if (!(want->flags & CONF_GRES_ENV_DEF))         /* Flags= names variables */
 		g->flags = (g->flags & ~VENDORS) | (want->flags & VENDORS);
 	g->flags |= want->flags & (CONF_GRES_EXPLICIT | CONF_GRES_UUID);
+	g->id = g->id ? g->id : want->id;
 	g->variables = want->variables;
 	g->check = want->check;
 	g->no_consume = want->no_consume;

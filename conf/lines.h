@@ -8,7 +8,7 @@
 #define NODE_WORDS(W) \
 	W(BcastAddr) W(Boards) W(CoreSpecCount) W(CoresPerSocket) W(CpuBind) \
 	W(CPUs) W(CPUSpecList) W(Feature) W(Features) W(Gres) W(GresConf) \
-	W(MemSpecLimit) W(NodeAddr) W(NodeHostname) W(Parameters) W(Port) \
+	W(HRES) W(MaxDrainedTres) W(MemSpecLimit) W(NodeAddr) W(NodeHostname) W(Parameters) W(Port) \
 	W(Procs) W(RealMemory) W(Reason) W(RestrictedCoresPerGPU) W(Sockets) \
 	W(SocketsPerBoard) W(State) W(SuspendTime) W(ThreadsPerCore) \
 	W(TmpDisk) W(Topology) W(TRESWeights) W(Weight)
@@ -16,7 +16,7 @@
 #define PART_WORDS(W) \
 	W(AllocNodes) W(AllowAccounts) W(AllowGroups) W(AllowQos) \
 	W(Alternate) W(CpuBind) W(DefCPUPerGPU) W(DefMemPerCPU) \
-	W(DefMemPerGPU) W(DefMemPerNode) W(Default) W(DefaultTime) \
+	W(DefMemPerGPU) W(DefMemPerNode) W(DefSegmentSize) W(Default) W(DefaultTime) \
 	W(DenyAccounts) W(DenyQos) W(DisableRootJobs) W(Exclusive) \
 	W(ExclusiveTopo) W(ExclusiveUser) W(GraceTime) W(Hidden) W(LLN) \
 	W(MaxCPUsPerNode) W(MaxCPUsPerSocket) W(MaxMemPerCPU) \
@@ -38,7 +38,8 @@
 #define GRES_WORDS(W) \
 	W(AutoDetect) W(Check) W(CheckInterval) W(CheckJobs) W(CheckTimeout) W(CheckUser) \
 	W(Count) W(CPUs) W(Cores) W(Env) W(File) W(Files) W(Flags) \
-	W(Link) W(Links) W(MultipleFiles) W(Name) W(Type)
+	W(Link) W(Links) W(MultipleFiles) W(Name) W(Type) \
+	W(ChunkOrder) W(ChunkSizes) W(DmemRegion) W(UUID)
 
 /* Kinds of record: the key it starts with, its words. */
 #define LINE_KINDS(K) \

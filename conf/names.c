@@ -76,7 +76,7 @@ static const struct conf_name select_names[] = {
 	{"ENFORCE_BINDING_GRES", 0x40, 0},
 	{"ONE_TASK_PER_SHARING_GRES", 0x80, 0},
 	{"CR_ONE_TASK_PER_CORE", 0x100, 0}, {"CR_PACK_NODES", 0x200, 0},
-	{"LL_SHARED_GRES", 0x400, 0}, {"CR_NO_DIST_TOPO_BLOCK", 0x800, 0},
+	{"LL_SHARED_GRES", 0x400, 0}, {"CR_NO_DIST_TOPO_BLOCK", 0x800, 0}, {"CR_NO_DIST_TOPO", 0x800, 0},
 	{"CR_CORE_DEFAULT_DIST_BLOCK", 0x1000, 0},
 	{"CR_LLN", 0x4000, 0}, {"MULTIPLE_SHARING_GRES_PJ", 0x8000, 0},
 	{"CR_ALLOCATE_FULL_SOCKET", 0, 0},
@@ -128,6 +128,7 @@ static const struct conf_name store_names[] = {
 	{"job_extra", CONF_FLAG_STORE_EXTRA, 0},
 	{"job_script", CONF_FLAG_STORE_SCRIPT, 0},
 	{"no_stdio", CONF_FLAG_NO_STDIO, 0},
+	{"job_kv", 0, 0}, {"resv_kv", 0, 0},
 };
 TABLE(store, .inside = true);
 
@@ -171,7 +172,7 @@ TABLE(reset, .base = 0);
 
 static const struct conf_name logtime_names[] = {
 	{"iso8601_ms", 0, 0}, {"iso8601", 1, 0}, {"rfc5424_ms", 2, 0},
-	{"rfc5424", 3, 0}, {"rfc3339", 7, 0}, {"clock", 4, 0},
+	{"rfc5424_us", 9, 0}, {"rfc5424", 3, 0}, {"rfc3339", 7, 0}, {"clock", 4, 0},
 	{"short", 5, 0}, {"thread_id", 6, 0},
 	{"omit", 8, 0},
 	/* 23.11 to 24.11 combine this one with a format. */

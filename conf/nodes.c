@@ -188,6 +188,8 @@ static void node_fill(struct parse *p, const struct record *r,
 	n->topology = record_text(p, r, NODE_Topology);
 	n->tres_weights = record_weights(p, r, NODE_TRESWeights);
 	n->parameters = record_text(p, r, NODE_Parameters);
+	record_word_idle(p, r, NODE_HRES, "the node is in the layers that name it in resources.yaml");
+	record_word_idle(p, r, NODE_MaxDrainedTres, "nodes are drained as a whole");
 	n->cpu_bind = record_cpu_bind(p, r, NODE_CpuBind);
 	record_u16(p, r, NODE_RestrictedCoresPerGPU,
 		   &n->restricted_cores_per_gpu);

@@ -245,6 +245,12 @@ const char *record_word(const struct record *r, int word)
 	return r->own[word] ? r->own[word] : r->dflt[word];
 }
 
+void record_word_idle(struct parse *p, const struct record *r, int word, const char *instead)
+{
+	if (record_word(r, word))
+		record_problem(p, r, false, "%s has no effect here: %s", line_word_name(r->kind, word), instead);
+}
+
 char *record_text(struct parse *p, const struct record *r, int w)
 {
 	return arena_strdup(&p->c->mem, record_word(r, w));
@@ -444,6 +450,8 @@ static void idle_words_tell(struct parse *p, const struct conf_key *k, const cha
 		const char *word, *text;
 	} idle[] = {
 		{ CONF_KEY_taskpluginparam, "SlurmdSpecOverride", "has no effect here" },
+		{ CONF_KEY_accountingstoreflags, "job_kv", "has no effect here" },
+		{ CONF_KEY_accountingstoreflags, "resv_kv", "has no effect here" },
 	};
 
 	for (size_t i = 0; i < sizeof(idle) / sizeof(*idle); i++)

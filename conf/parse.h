@@ -76,6 +76,8 @@ void record_problem(struct parse *p, const struct record *r, bool fatal,
 const char *record_word(const struct record *r, int word);
 /* What a word with a bad value is read as, with a warning; the value itself where that stays a mistake. */
 const char *record_loosely(struct parse *p, const struct record *r, int w, enum value_kind kind);
+/* A word that is known and not served: say so, and what happens instead, if the record has it. */
+void record_word_idle(struct parse *p, const struct record *r, int word, const char *instead);
 /* Numbers and the like: true when the word was given and is good; a bad one
  * is reported and leaves *out. */
 bool record_u16(struct parse *p, const struct record *r, int w, uint16_t *out);

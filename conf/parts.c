@@ -313,6 +313,13 @@ static void job_defaults_fill(struct parse *p, const struct record *r,
 		strbuf_printf(&b, "DefMemPerGPU=%llu",
 			      (unsigned long long)part->def_mem_per_gpu_mb);
 	}
+	part->def_segment_size = CONF_NO_VAL16;
+	if (record_u16(p, r, PART_DefSegmentSize, &part->def_segment_size) && part->def_segment_size >= CONF_NO_VAL16) {
+		record_problem(p, r, true, "PartitionName=%s: DefSegmentSize is 65533 at the most", r->name);
+	} else if (part->def_segment_size != CONF_NO_VAL16) {
+		strbuf_sep(&b, ",");
+		strbuf_printf(&b, "DefSegmentSize=%u", part->def_segment_size);
+	}
 	if (b.len)
 		part->job_defaults = arena_strdup(&p->c->mem, b.s);
 	strbuf_fini(&b);

@@ -349,11 +349,11 @@ static void fill_control(struct fill *f)
 	f->out->control_machine_count = f->out->control_addr_count = n;
 }
 
-enum { JOB_DEFAULT_CPU_PER_GPU = 1, JOB_DEFAULT_MEM_PER_GPU = 2 };
+enum { JOB_DEFAULT_CPU_PER_GPU = 1, JOB_DEFAULT_MEM_PER_GPU = 2, JOB_DEFAULT_SEGMENT_SIZE = 3 };
 
 static void fill_job_defaults(struct fill *f)
 {
-	struct job_defaults *d = arena_zalloc(f->mem, 2 * sizeof(*d));
+	struct job_defaults *d = arena_zalloc(f->mem, 3 * sizeof(*d));
 	uint32_t n = 0;
 
 	if (print_given(f->c, CONF_KEY_defcpupergpu)) {
@@ -363,6 +363,10 @@ static void fill_job_defaults(struct fill *f)
 	if (print_given(f->c, CONF_KEY_defmempergpu)) {
 		d[n].type = JOB_DEFAULT_MEM_PER_GPU;
 		d[n++].value = f->c->defmempergpu;
+	}
+	if (print_given(f->c, CONF_KEY_defsegmentsize)) {
+		d[n].type = JOB_DEFAULT_SEGMENT_SIZE;
+		d[n++].value = f->c->defsegmentsize;
 	}
 	f->out->job_defaults_list = n ? d : NULL;
 	f->out->job_defaults_list_count = n;

@@ -7,6 +7,7 @@
 
 #include "conf/yread.h"
 #include "wire/base/bitset.h"
+#include "wire/base/strbuf.h"
 #include "wire/consts.h"
 
 #define RESOURCES_MOST 256
@@ -61,6 +62,13 @@ static void nodes_item(struct yread *r, yaml_node_t *n, void *arg)
 		arena_strdup(r->mem, text);
 }
 
+/* Left out, the key would let jobs have what the site has closed. */
+static void disabled_refuse(struct yread *r, const char *key, const yaml_node_t *n)
+{
+	if (yread_bool(r, n))
+		yread_fail(r, n, "take out what is not to be used: this is not served:", key);
+}
+
 static bool layer_pair(struct yread *r, const char *key, yaml_node_t *n, void *arg)
 {
 	struct conf_layer *l = arg;
@@ -69,6 +77,12 @@ static bool layer_pair(struct yread *r, const char *key, yaml_node_t *n, void *a
 		l->nodes = yread_text(r, n);
 	} else if (streq(key, "nodes")) {
 		yread_list(r, n, nodes_item, l);
+	} else if (streq(key, "layer_name")) {
+		l->name = yread_text(r, n);
+	} else if (streq(key, "parent_name")) {
+		l->parent = yread_text(r, n);
+	} else if (streq(key, "disable_layer")) {
+		disabled_refuse(r, key, n);
 	} else if (streq(key, "count")) {
 		l->total = streq(yread_scalar(r, n), "-1") ? INFINITE : yread_number(r, n, INT32_MAX);
 	} else if (streq(key, "base")) {
@@ -89,9 +103,7 @@ static void layer_item(struct yread *r, yaml_node_t *n, void *arg)
 
 	l->total = NO_VAL;
 	yread_map(r, n, layer_pair, l);
-	if (!l->nodes)
-		yread_fail(r, n, "a layer needs nodes", NULL);
-	else if (l->total == NO_VAL)
+	if (l->total == NO_VAL)
 		yread_fail(r, n, "a layer needs a count", NULL);
 }
 
@@ -111,6 +123,10 @@ static bool resource_pair(struct yread *r, const char *key, yaml_node_t *n, void
 
 		x->amount = all.v;
 		x->amount_count = all.count;
+	} else if (streq(key, "disable_hres")) {
+		disabled_refuse(r, key, n);
+	} else if (streq(key, "plugin")) {
+		yread_fail(r, n, "plugins of resources are not served", NULL);
 	} else if (streq(key, "layers")) {
 		x->layer = arena_zalloc(r->mem, (yread_size(n) + 1) * sizeof(*x->layer));
 		yread_list(r, n, layer_item, x);
@@ -121,6 +137,46 @@ static bool resource_pair(struct yread *r, const char *key, yaml_node_t *n, void
 }
 
 /* ---- what belongs together --------------------------------------------- */
+
+static struct conf_layer *layer_named(const struct conf_resource *x, const char *name)
+{
+	for (uint32_t i = 0; i < x->layer_count; i++)
+		if (x->layer[i].name && !strcasecmp(x->layer[i].name, name))
+			return &x->layer[i];
+	return NULL;
+}
+
+/* A layer without nodes of its own has those of all that descend from it by parent_name. */
+static void parents_fill(struct yread *r, const yaml_node_t *n, struct conf_resource *x)
+{
+	struct strbuf *below = mem_zalloc((x->layer_count + 1) * sizeof(*below));
+
+	for (uint32_t i = 0; i < x->layer_count && !r->failed; i++) {
+		const struct conf_layer *l = &x->layer[i];
+
+		for (uint32_t depth = 0; l->parent && !r->failed; depth++) {
+			const struct conf_layer *up = layer_named(x, l->parent);
+
+			if (!up || depth == x->layer_count) {
+				yread_fail(r, n, up ? "a layer descends from itself:" : "there is no layer", l->parent);
+				break;
+			}
+			l = up;
+			if (x->layer[i].nodes) {
+				strbuf_sep(&below[l - x->layer], ",");
+				strbuf_add(&below[l - x->layer], x->layer[i].nodes);
+			}
+		}
+	}
+	for (uint32_t i = 0; i < x->layer_count; i++) {
+		if (!x->layer[i].nodes && below[i].len)
+			x->layer[i].nodes = arena_strdup(r->mem, below[i].s);
+		if (!x->layer[i].nodes && !r->failed)
+			yread_fail(r, n, "a layer needs nodes", NULL);
+		strbuf_fini(&below[i]);
+	}
+	free(below);
+}
 
 static void layer_nodes(struct yread *r, const yaml_node_t *n, struct parse *p,
 			struct conf_layer *l)
@@ -220,6 +276,7 @@ static void resource_item(struct yread *r, yaml_node_t *n, void *arg)
 	for (uint32_t i = 0; i < all->count && !r->failed; i++)
 		if (streq(all->v[i].name, x->name))
 			yread_fail(r, n, "there are two resources named", x->name);
+	parents_fill(r, n, x);
 	for (uint32_t i = 0; i < x->layer_count && !r->failed; i++)
 		layer_nodes(r, n, all->p, &x->layer[i]);
 	if (!r->failed)

@@ -189,6 +189,7 @@ static void part_limits_print(struct strbuf *b, const struct conf_part *p)
 	word_memory(b, "MaxMemPerNode", "MaxMemPerCPU", p->max_mem_mb);
 	word_num(b, "DefCPUPerGPU", p->def_cpu_per_gpu, CONF_NO_VAL64);
 	word_num(b, "DefMemPerGPU", p->def_mem_per_gpu_mb, CONF_NO_VAL64);
+	word_num(b, "DefSegmentSize", p->def_segment_size, CONF_NO_VAL16);
 	share_print(b, p->max_share);
 	word_num(b, "OverTimeLimit", p->over_time_limit_min, CONF_NO_VAL16);
 	preempt_print(b, p->preempt_mode);

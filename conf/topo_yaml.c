@@ -215,6 +215,8 @@ static bool topo_pair(struct yread *r, const char *key, yaml_node_t *n, void *ar
 
 	if (streq(key, "topology")) {
 		t->name = yread_text(r, n);
+	} else if (streq(key, "enable_one_node_select")) {
+		return !yread_bool(r, n);       /* false is how nodes are chosen here */
 	} else if (streq(key, "cluster_default")) {
 		t->cluster_default = yread_bool(r, n);
 	} else if (streq(key, "tree") || streq(key, "ring") || streq(key, "torus3d")) {

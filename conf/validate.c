@@ -236,6 +236,8 @@ static void spellings_move(struct parse *p)
 		PROBLEM(p, sbcastparameters, false,
 			"SbcastParameters is now BcastParameters");
 	}
+	if (c->mailprog && (!*c->mailprog || !strcasecmp(c->mailprog, "None")))
+		c->mailprog = NULL;
 	if (!GIVEN(p, mailprog) && access(c->mailprog, F_OK) && !access("/usr/bin/mail", F_OK))
 		c->mailprog = arena_strdup(&c->mem, "/usr/bin/mail");
 	if (!GIVEN(p, acctgatherinterconnecttype))
@@ -595,7 +597,9 @@ static void tres_build(struct parse *p)
 	for (const char *s = c->accountingstoragetres; *s;) {
 		size_t n = strcspn(s, ",");
 
-		if (n && !words_have_by(all, s, n, strncasecmp))
+		if (words_have_by("pids", s, n, strncasecmp))
+			PROBLEM(p, accountingstoragetres, false, "AccountingStorageTRES: pids has no effect here");
+		else if (n && !words_have_by(all, s, n, strncasecmp))
 			all = arena_printf(&c->mem, "%s,%.*s", all, (int)n, s);
 		s += n;
 		s += *s == ',';

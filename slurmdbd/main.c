@@ -150,6 +150,7 @@ static void log_time_follow(const char *format)
 		[LOG_TIME_ISO8601_MS] = "iso8601_ms", [LOG_TIME_ISO8601] = "iso8601", [LOG_TIME_RFC5424_MS] = "rfc5424_ms",
 		[LOG_TIME_RFC5424] = "rfc5424", [LOG_TIME_CLOCK] = "clock", [LOG_TIME_SHORT] = "short",
 		[LOG_TIME_THREAD_ID] = "thread_id", [LOG_TIME_RFC3339] = "rfc3339", [LOG_TIME_OMIT] = "omit",
+		[LOG_TIME_RFC5424_US] = "rfc5424_us",
 	};
 
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++)

@@ -64,6 +64,8 @@ enum job_reason {
 #define SPREAD_SEGMENTS    BIT64(43)
 #define CONSOLIDATE_SEGMENTS BIT64(44)
 #define EXPEDITED_REQUEUE  BIT64(45)
+#define RESET_SPREAD_SEGMENTS BIT64(48) /* in an update, from 26.11 on */
+#define RESET_CONSOLIDATE_SEGMENTS BIT64(49)
 #define USE_MIN_NODES      BIT64(9)
 #define JOB_KILL_HURRY     BIT64(10)
 #define TRES_STR_CALC      BIT64(11)

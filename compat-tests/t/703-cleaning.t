@@ -80,6 +80,12 @@ until [ -e bad.c2 ]; do sleep .1; done; false
         check("sbatch -p near --requeue=expedite : -p near --wrap true", "not for heterogeneous jobs", rc=1, err=rx("not supported"), c=c)
 
 
+def expedited_for_nodes():
+    c = site(SlurmctldParameters="enable_expedited_requeue,expedited_requeue_node_fail_only")
+    j = sbatch("-p near -o none --requeue=expedite", wrap="exit 3", c=c)
+    ok(becomes(c, j, JobState="FAILED", Restarts="0"), "expedited_requeue_node_fail_only: a job that fails by itself is over", job(j, c))
+
+
 def late_report():
     """slurmd repeats the report of an Epilog's end, while slurmctld has learnt of that end by asking."""
     c = site(SchedulerParameters=EAGER + ",requeue_delay=1", MessageTimeout="2")
@@ -118,4 +124,4 @@ def failure_unheard():
     same(wait_end(j, 20, c), "COMPLETED", "the job of that Epilog ends")
 
 
-main(*[expedited] if VER >= (26, 5) else [all_wait, partition_waits], *[late_report, failure_unheard] * (DAEMONS == "ours"))
+main(*[expedited] + [expedited_for_nodes] * OURS if VER >= (26, 5) else [all_wait, partition_waits], *[late_report, failure_unheard] * (DAEMONS == "ours"))

@@ -15,6 +15,7 @@
 #define KEEPS_RAISED SINCE(26_05)       /* earlier records have only what was asked for */
 #define STATE_UNTOLD BIT(9)             /* in job_state, before 24.11 */
 #define MOST_NODES_BY_TASKS BIT64(47)   /* in bit_flags: the job has named no max_nodes */
+#define SEGMENT_SIZE_ASKED BIT64(55)    /* in bit_flags, from 26.11 on */
 
 enum { SET_BY_LIMITS = 1, SET_BY_ADMIN = 0xffff };      /* in limit_set */
 
@@ -73,6 +74,18 @@ static void per_gpu_read(struct job *j, const struct job_record *m)
 		job_per_gpu_forget(j);
 }
 
+/* From 26.11 on a size that the job has not asked for is its DefSegmentSize. */
+static void segment_read(struct job *j, const struct job_record *m)
+{
+	if (m->bit_flags & SEGMENT_SIZE_ASKED) {
+		j->bitflags |= j->rare->segment_size ? 0 : JOB_SEGMENT_NONE;
+		return;
+	}
+	j->bitflags |= j->rare->segment_size ? JOB_SEGMENT_USUAL : 0;
+	if (job_is_pending(j))
+		job_segment_forget(j);
+}
+
 static void start_read(const struct core *c, struct job *j, const struct job_record *m)
 {
 	if (m->details.features_use == FEATURES_PREFERRED && job_str(j, JS_PREFER))
@@ -100,6 +113,8 @@ void notes_read(const struct core *c, struct job *j, const struct job_record *m,
 	j->updated = !j->run->db_index || j->state & STATE_UNTOLD;
 	j->state &= ~(uint32_t)(STATE_UNTOLD | JOB_SIGNALING);
 	per_gpu_read(j, m);
+	if (wire_version_in(release, SINCE(26_11)))
+		segment_read(j, m);
 	limits_read(j, &m->limit_set);
 	if (wire_version_in(release, KEEPS_RAISED))
 		raised_read(j, &m->details);
@@ -155,6 +170,9 @@ void notes_write(const struct job *j, struct job_record *m, enum wire_version re
 	}
 	if (wire_version_in(release, WHOLE_IS_A_NUMBER) && d->whole_node > WHOLE_USER)
 		d->whole_node = d->whole_node == WHOLE_MCS ? WHOLE_MCS_NUMBER : WHOLE_REQUIRED;
+	if (wire_version_in(release, SINCE(26_11)) && (j->rare->segment_size || j->bitflags & JOB_SEGMENT_NONE) &&
+	    !(j->bitflags & JOB_SEGMENT_USUAL))
+		m->bit_flags |= SEGMENT_SIZE_ASKED;
 	if (!has_started(j))
 		return;
 	d->prolog_running = job_is_running(j) && j->run->prolog_ctld;   /* stock then runs PrologSlurmctld again */

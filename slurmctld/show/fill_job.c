@@ -422,7 +422,7 @@ static void fill_requirements(const struct core *c, const struct job *j,
 	m->pn_min_memory = j->pn_min_memory;
 	m->pn_min_tmp_disk = j->rare->pn_min_tmp_disk;
 	m->oom_kill_step = j->rare->oom_kill_step;
-	m->segment_size = j->rare->segment_size;
+	m->segment_size = job_segment_size(c, j, j->part);
 	m->mem_update_delay = j->rare->mem_update_delay == NO_VAL16 ? 0 : j->rare->mem_update_delay;
 	m->mem_update_margin = j->rare->mem_update_margin == NO_VAL16 ? 0 : j->rare->mem_update_margin;
 	fill_shape(c, j, &m->mc_ptr);

@@ -396,12 +396,12 @@ bool part_visible(const struct part *p, uint32_t uid, uint32_t gid)
 static void part_job_defaults(const struct part *p, struct partition_info_members *m,
 			      struct arena *mem)
 {
-	static const char *const names[] = { NULL, "DefCpuPerGPU", "DefMemPerGPU" };
-	struct job_defaults *d = arena_zalloc(mem, 2 * sizeof *d);
+	static const char *const names[] = { NULL, "DefCpuPerGPU", "DefMemPerGPU", "DefSegmentSize" };
+	struct job_defaults *d = arena_zalloc(mem, 3 * sizeof *d);
 	const char *value;
 	uint32_t n = 0;
 
-	for (uint16_t type = 1; type <= 2; type++) {
+	for (uint16_t type = 1; type <= 3; type++) {
 		value = words_value(p->job_defaults, names[type]);
 		if (!value)
 			continue;

@@ -179,6 +179,8 @@ static void rc_answer(struct session *k, uint32_t rc, const char *comment, uint1
 	m.rc = rc;
 	m.comment = comment;
 	m.ret_info = info;
+	if (p && strcasestr(p, "PreserveCaseAll"))
+		m.flags |= RC_USER_CASE | RC_RESOURCE_CASE;
 	if (p && strcasestr(p, "PreserveCaseUser"))
 		m.flags |= RC_USER_CASE;
 	if (p && strcasestr(p, "PreserveCaseResource"))

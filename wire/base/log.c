@@ -185,6 +185,7 @@ static size_t log_stamp(char *out, size_t size)
 		[LOG_TIME_ISO8601_MS] = "%Y-%m-%dT%H:%M:%S", [LOG_TIME_ISO8601] = "%Y-%m-%dT%H:%M:%S",
 		[LOG_TIME_RFC5424_MS] = "%Y-%m-%dT%H:%M:%S", [LOG_TIME_RFC5424] = "%Y-%m-%dT%H:%M:%S",
 		[LOG_TIME_SHORT] = "%b %d %H:%M:%S", [LOG_TIME_RFC3339] = "%Y-%m-%dT%H:%M:%SZ",
+		[LOG_TIME_RFC5424_US] = "%Y-%m-%dT%H:%M:%S",
 	};
 	enum log_time how = time_format;
 	struct timespec now;
@@ -210,7 +211,9 @@ static size_t log_stamp(char *out, size_t size)
 		n += strftime(out + n, size - n, format[how], &tm);
 	if (how == LOG_TIME_ISO8601_MS || how == LOG_TIME_RFC5424_MS)
 		n += (size_t)snprintf(out + n, size - n, ".%03ld", now.tv_nsec / 1000000);
-	if ((how == LOG_TIME_RFC5424 || how == LOG_TIME_RFC5424_MS) &&
+	if (how == LOG_TIME_RFC5424_US)
+		n += (size_t)snprintf(out + n, size - n, ".%06ld", now.tv_nsec / 1000);
+	if ((how == LOG_TIME_RFC5424 || how == LOG_TIME_RFC5424_MS || how == LOG_TIME_RFC5424_US) &&
 	    strftime(zone, sizeof zone, "%z", &tm) == 5)
 		n += (size_t)snprintf(out + n, size - n, "%.3s:%s", zone, zone + 3);
 	return n + (size_t)snprintf(out + n, size - n, "] ");

@@ -336,7 +336,8 @@ bool job_requeue_by_exit(struct core *c, struct job *j, uint32_t code, struct ef
 		return false;
 	if (rest && rest->array && job_base(rest) == JOB_CANCELLED)     /* the tasks that waited were cancelled */
 		return false;
-	if (code && j->bitflags & EXPEDITED_REQUEUE) {
+	if (code && j->bitflags & EXPEDITED_REQUEUE &&
+	    !conf_sub_set(c->conf, CONF_SUB(slurmctldparameters, expedited_requeue_node_fail_only))) {
 		job_requeue(c, j, JOB_EXPEDITING, 0, out);
 		return true;
 	}
@@ -607,6 +608,7 @@ void job_requeue(struct core *c, struct job *j, uint32_t flags, int64_t delay_se
 	if (j->bitflags & JOB_TIME_USUAL)       /* the next run may be in another partition */
 		j->time_limit_min = NO_VAL;
 	job_per_gpu_forget(j);
+	job_segment_forget(j);
 	job_part_first(c, j);
 	job_memory_follow(c, j);
 	job_tres_complete(c, j);

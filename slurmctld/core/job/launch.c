@@ -491,6 +491,7 @@ void job_start(struct core *c, struct job *head, const struct placement *p, bool
 	start_alloc(c, j, p);
 	mem_limit_apply(c, j->part, j);
 	job_per_gpu_keep(c, j);
+	job_segment_keep(c, j);
 	resv_draw_in(c, j, p->resv_id);
 	start_times(c, j, p->limit_min, backfill);
 	job_run(j)->launched = j->sent = false;

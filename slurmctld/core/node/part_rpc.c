@@ -123,14 +123,14 @@ static bool weights_valid(const struct core *c, const char *text)
 
 static bool job_defaults_valid(const char *text)
 {
-	static const char *const key[] = { "DefCpuPerGPU=", "DefMemPerGPU=" };
+	static const char *const key[] = { "DefCpuPerGPU=", "DefMemPerGPU=", "DefSegmentSize=" };
 
 	for (const char *p = text; *p; p += strcspn(p, ","), p += *p == ',') {
 		char *end = NULL;
 
-		for (size_t i = 0; i < 2; i++)
-			if (strncasecmp(p, key[i], strlen(key[i])) == 0)
-				strtoull(p + strlen(key[i]), &end, 10);
+		for (size_t i = 0; i < 3; i++)
+			if (strncasecmp(p, key[i], strlen(key[i])) == 0 && strtoull(p + strlen(key[i]), &end, 10) >= NO_VAL16 && i == 2)
+				return false;
 		if (!end || end[-1] == '=' || (*end && *end != ','))
 			return false;
 	}

@@ -495,7 +495,7 @@ static void request_network(struct core *c, struct requirements *r)
 	if (!t || t->kind == CONF_TOPO_FLAT)
 		return;
 	if (t->kind != CONF_TOPO_TREE) {
-		r->segment = requirements_set16(j->rare->segment_size);
+		r->segment = requirements_set16(job_segment_size(c, j, r->part));
 		r->spread_segments = j->bitflags & SPREAD_SEGMENTS;
 		r->near_segments = j->bitflags & CONSOLIDATE_SEGMENTS;
 		r->alone = alone_in(c, j, r->part);

@@ -166,8 +166,13 @@ uint16_t job_cpus_per_task(const struct core *c, const struct job *j);
 #define JOB_HELD_LATER BIT64(50)
 /* And: the job was eligible when an update gave it a dependency.  The note goes at a release from a hold, and at the start. */
 #define JOB_DEPENDS_LATER BIT64(49)
+/* And: its segment size is the DefSegmentSize that it started with. */
+#define JOB_SEGMENT_USUAL BIT64(48)
+/* And: an update has set SegmentSize=0, so no DefSegmentSize holds for it. */
+#define JOB_SEGMENT_NONE BIT64(46)
 #define JOB_NOTES (JOB_HELD_LATER | JOB_STOPPED_FOR_GOOD | JOB_REMOTE | JOB_PER_GPU_NOTES | JOB_PREFER_MET | JOB_NODE_FAULT | JOB_TIME_USUAL | \
-		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED | JOB_DEPENDS_LATER)
+		   JOB_LIFT_TIME | JOB_LIFT_CPUS | JOB_LIFT_MEM | JOB_LIFT_NODE | JOB_QOS_GRANTED | JOB_DEPENDS_LATER | \
+		   JOB_SEGMENT_USUAL | JOB_SEGMENT_NONE)
 /* Time in which a job waits for its array's throttle, or is without account or QOS, is no time in the queue. */
 bool reason_is_outside_queue(uint32_t reason);
 /* No node could start its script once more (job->batch counts that): is it held now? */
@@ -444,6 +449,11 @@ void topo_follow(struct core *c);
 uint32_t switch_wait(const struct core *c, uint32_t asked);
 /* Of the jobs of a partition. */
 const struct topo *part_topo(const struct core *c, const struct part *p);
+/* segment.c: nodes in a segment of the job, were it to run in p (which may be NULL); 0: it has no segments. */
+uint16_t job_segment_size(const struct core *c, const struct job *j, const struct part *p);
+/* A job that starts keeps the DefSegmentSize of that moment; one that waits again follows the configuration. */
+void job_segment_keep(const struct core *c, struct job *j);
+void job_segment_forget(struct job *j);
 /* By its name (NULL: the cluster's own); NULL: there is none. */
 struct topo *topo_named(const struct core *c, const char *name);
 

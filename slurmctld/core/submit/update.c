@@ -411,7 +411,7 @@ static enum err change_absent(const struct job *j, const struct change *k)
 		return E_FAIL;
 	if (d->site_factor != NO_VAL && !k->admin && !k->ev->caller.vetted)
 		return E_ACCESS_DENIED;
-	if (d->bitflags & RESET_ACCRUE_TIME && !job_is_pending(j))
+	if ((d->bitflags & RESET_ACCRUE_TIME || update_asks_segments(k)) && !job_is_pending(j))
 		return E_JOB_NOT_PENDING;
 	return E_OK;
 }
@@ -672,6 +672,8 @@ static enum err update_one(struct core *c, const struct core_event *ev, struct j
 		change_strings(c, j, &k, false);
 	if (rc == E_OK)
 		rc = update_size(c, j, &k);
+	if (rc == E_OK && update_asks_segments(&k))
+		rc = update_segments(j, k.d);
 	if (rc == E_OK)
 		rc = change_times(c, j, &k);
 	if (rc == E_OK)

@@ -31,6 +31,9 @@ enum err update_depend(struct core *c, struct job *j, const struct change *k);
 /* Does the update say anything of nodes, CPUs, tasks or memory? */
 bool update_names_size(const struct job_desc_msg *d);
 enum err update_size(struct core *c, struct job *j, const struct change *k);
+/* SegmentSize=, SpreadSegments= and ConsolidateSegments=, which only a job that waits takes. */
+bool update_asks_segments(const struct change *k);
+enum err update_segments(struct job *j, const struct job_desc_msg *d);
 /* Nodes or memory of a running job, which update_size() has allowed.  That cannot be undone: it comes after what may be refused. */
 enum err update_give_back(struct core *c, struct job *j, const struct change *k, struct effects *out);
 /* Fills in what k says of the job as it was. */

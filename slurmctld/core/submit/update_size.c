@@ -352,3 +352,33 @@ void update_note_tres(struct core *c, struct job *j, const struct job_desc_msg *
 	if (job_is_pending(j) && (d->licenses || update_names_size(d) || update_asks_gres(d)))
 		job_note_tres(c, j);
 }
+
+/* Each of these flags of a job, and what takes it away in an update. */
+static const struct { uint64_t set, reset; } segment_flags[] = {
+	{ SPREAD_SEGMENTS, RESET_SPREAD_SEGMENTS }, { CONSOLIDATE_SEGMENTS, RESET_CONSOLIDATE_SEGMENTS },
+};
+
+bool update_asks_segments(const struct change *k)
+{
+	if (!wire_version_in(k->ev->caller.version, SINCE(26_11)))      /* earlier clients send a size of 0 with every update */
+		return false;
+	return k->d->segment_size != NO_VAL16 ||
+	       k->d->bitflags & (SPREAD_SEGMENTS | RESET_SPREAD_SEGMENTS | CONSOLIDATE_SEGMENTS | RESET_CONSOLIDATE_SEGMENTS);
+}
+
+enum err update_segments(struct job *j, const struct job_desc_msg *d)
+{
+	if (d->segment_size != NO_VAL16 && d->segment_size && j->min_nodes > d->segment_size && j->min_nodes % d->segment_size)
+		return E_INVALID_NODE_COUNT;
+	for (size_t i = 0; i < 2; i++)
+		if (d->bitflags & segment_flags[i].set && d->bitflags & segment_flags[i].reset)
+			return E_NOT_SUPPORTED;
+	for (size_t i = 0; i < 2; i++)
+		if (d->bitflags & (segment_flags[i].set | segment_flags[i].reset))
+			j->bitflags = (j->bitflags & ~segment_flags[i].set) | (d->bitflags & segment_flags[i].set);
+	if (d->segment_size != NO_VAL16) {
+		job_rare(j)->segment_size = d->segment_size;
+		j->bitflags = (j->bitflags & ~JOB_SEGMENT_NONE) | (d->segment_size ? 0 : JOB_SEGMENT_NONE);
+	}
+	return E_OK;
+}
