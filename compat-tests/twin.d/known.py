@@ -103,6 +103,9 @@ BOOKLESS = "^conf AccountingStorageType=$"
 ONE_THREAD = r"(--threads-per-core=1|--hint=(nomultithread|\w+_bound))"
 TYPED_UNRESERVED = r"(?!.*--reservation).*[av]100"
 UNTYPED_RESERVED = r"create reservation.* tres(pernode)?=\S*gres/gpu=\d"
+# -n is no multiple of --ntasks-per-node
+LAST_NODE_SHORT = "(" + "|".join(rf"(?=.*--ntasks-per-node={each} )(?=(.* )?-n({'|'.join(str(n) for n in range(1, 41) if n % each)}) )"
+                                 for each in range(2, 9)) + ")"
 TABLE: tuple[Known, ...] = (
     Known(ANY, r"srun .*(-c1|--exact)", r"^sacct \S+ \S+\.\d+$", r".*\|cpus\.sh\|.*\|cpu=16,.*", r".*\|cpu=8,.*",
           "a step has a task for each core of the node, and its job fewer cores: stock counts more CPUs than the job has"),
@@ -630,6 +633,7 @@ TABLE: tuple[Known, ...] = (
           "stock shows the MaxTime of the one it looked at last, ours of the first", "UNPLACED", "DefaultTime=NONE"),
     Known(ANY, PARTS, r"^job \S+ Reason$", f"{WAITS}|PartitionDown", f"{WAITS}|PartitionDown",
           "a job waits for something else in each of its partitions; stock tells what it saw last"),
+    Known(ANY, r"sbatch.* -p \w+,.* -w ", r"^job \S+ Reason$", "Reservation", KEPT, "its node is reserved, and kept for another job: either is told"),
     Known(ANY, PARTS, r"^job \S+ Reason$", "None|PartitionDown", "BadConstraints",
           "no node of the last partition will do: stock's backfill forgets that until the other scheduler looks again"),
     Known(ANY, r"sbatch.* -p \w+,.*--reservation", r"^job \S+ Reason$", "BadConstraints", WAITS,
@@ -1056,6 +1060,7 @@ IDLE: tuple[Idle, ...] = (
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
+    Order(r"^job \S+ Dependency$", "stock turns the list round whenever it reads its state"),
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
@@ -1082,7 +1087,7 @@ BETTER: tuple[Better, ...] = (
            "without a database stock answers with the error that its thread has had last"),
     Better("26.05", r"update partitionname=(\w+) (?:\S+ )?((?:allow|deny)?qos)=(high|small)$", "Invalid qos specification",
            r"root# scontrol update partitionname=\1 \2=", "without a database ours takes any name, as 24.11 does"),
-    Better(ANY, r"sbatch -J (\w+) (?=.*--gpus-per-task)(?=.* -n[357] ).*--ntasks-per-node=[24]", "Requested node configuration is not available", r"\1",
+    Better(ANY, rf"sbatch -J (\w+) (?=.*--gpus-per-task){LAST_NODE_SHORT}", "Requested node configuration is not available", r"\1",
            "with GPUs for each task the last node may not have fewer tasks on stock"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--spread-job)(?=.*--gpus-per-task).*--ntasks-per-node=[2-9]", "Requested nodes are busy", r"\1",
            "stock never starts a job that is spread and has GPUs for several tasks a node"),
@@ -1097,8 +1102,7 @@ BETTER: tuple[Better, ...] = (
            "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
     Better(ANY, r"sbatch -J (\w+) .*-n\d+ (?:--ntasks-per-core=1 )?-C '\[?\w+\*\d", "Requested nodes are busy", r"\1",
            "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
-    Better(ANY, r"sbatch -J (\w+) (?=.*(-G ?|--gpus=)).*(--ntasks-per-node=3 -n4|-n[1-4] .*--ntasks-per-node=5|-n3 .*--ntasks-per-node=4|-n6 .*--ntasks-per-node=[45])",
-           "Requested node configuration is not available", r"\1",
+    Better(ANY, rf"sbatch -J (\w+) (?=.*(-G ?|--gpus=)){LAST_NODE_SHORT}", "Requested node configuration is not available", r"\1",
            "with GPUs for the whole job the last node may not have fewer tasks on stock"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gpus=0", "More processors requested", r"\1",
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
@@ -1219,6 +1223,12 @@ BETTER: tuple[Better, ...] = (
            "it has named no time: stock gives it a MaxWall above one partition's MaxTime, and refuses it", r"EnforcePartLimits=ALL.*DefaultTime=NONE MaxTime=40"),
     Better(ANY, r"sbatch -J (\w+) -p short .*gres/disk=\d+ -n\d --mincpus=12", "Requested node configuration is not available", r"\1",
            "beside -n, --mincpus only says which nodes will do: with gres stock holds it against MaxCPUsPerNode"),
+    Better(ANY, r"sbatch -J (\w+)(?=.* -O )(?=.* -c\d).* --ntasks-per-node=[2-9]", "Requested node configuration is not available", r"\1",
+           "with -O, -c and several tasks a node stock finds no node, however large"),
+    Better(ANY, r"sbatch -J (\w+) -p learn (?=.*--gpus-per-task=a100:1)(?=.*--cpus-per-gpu=1).* -n[5-8] ", "Requested node configuration is not available",
+           r"\1", "with a type, and fewer CPUs for a GPU than the partition's default, stock puts too few tasks on a node"),
+    Better(ANY, r"sbatch -J (\w+) -p main,\w+ .*-N[3-9]", "Requested node configuration is not available", r"\1",
+           "both partitions are too small and the first is down: stock queues the job for either alone", earlier="partitionname=main state=down"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1428,7 +1438,7 @@ APART: tuple[Apart, ...] = (
           "the job wait for ever", updated="NumTasks=3"),
     Apart(ANY, r"--reservation=\w+,", "NodeList", r"\S+", r"\S+", "several of its reservations have room: ours takes the oldest, and for stock one "
           "is new after an update", earlier="update reservationname="),
-    Apart(ANY, r"--mem(-per-cpu)?=", "Reason", "BadConstraints", LIMIT, "a limit kept both from looking for nodes, of which none will do: stock "
+    Apart(ANY, "sbatch", "Reason", "BadConstraints", LIMIT, "a limit kept both from looking for nodes, of which none will do: stock "
           "finds that out when the limit has room for a moment, ours names the next limit", waited=LIMIT),
     Apart(ANY, r"(?=.* -c16)(?=.*--mem-per-cpu=[35])", "NumCPUs", "16", "2", STALE, r"jobid=\S+ CPUsPerTask=2"),
     Apart(ANY, r"sbatch(?=.* -O ).* (-G|--gpus|--gres)", "NumCPUs", r"\d+", r"\d+", "-O means one CPU a node: beside GPUs stock may give one for each task",
@@ -1490,8 +1500,7 @@ APART: tuple[Apart, ...] = (
           "the job go on without one, free of its limits", r"scontrol update jobid=(?!.*(?i:qos|account|partition)=)", "InvalidQOS", updated="="),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "JobHeldUser", "a new limit has replaced the reason for a moment: stock forgets that the "
           "owner may release the job", "^(?!.*(hold|(?i:priority=0)))", "JobHeldUser", lately=r"sacctmgr -i modify .* set (Max|Grp)"),
-    Apart(ANY, " --mem=40G", "Reason", "BadConstraints", r"(Assoc|QOS)MaxMem\w+", "no node has that memory, and a limit forbids it: stock looks for "
-          "nodes first and holds the job, ours does so when the limit is gone", waited=LIMIT),
+    Apart(ANY, r"sbatch -J \w+ -p \w+,.* -n\d", "JobState", "PENDING", "RUNNING", STALE, updated="CPUsPerTask="),
     Apart(ANY, "--time-min", "TimeLimit", "00:2[45]:00", "0[123]:00:00", "cores of its node will be reserved, and it has others: stock's backfill cuts "
           "its time all the same", earlier=r"create reservation.* starttime=now\+25minutes .*corecnt="),
     Apart(ANY, "sbatch", "TimeLimit", "00:35:00|03:20:00", "00:20:00", "it had its time of MaxWall: when stock looks at its limits again it "
@@ -2390,6 +2399,13 @@ def rows_for(release: str, where: str, stock: str, ours: str) -> list[Known]:
     return [row for row in rows_at(release, where)[2] if compiled(row.stock, re.S).fullmatch(stock) and compiled(row.ours, re.S).fullmatch(ours)]
 
 
+def without_shared_warnings(said: tuple[str, str]) -> tuple[str, str]:
+    """Two answers without the warnings that the client gives by itself on both sides."""
+    stock, ours = (text.split("\n") for text in said)
+    shared = {line for line in stock if line in ours and re.match(r"s(run|alloc|batch): warning: ", line)}
+    return "\n".join(line for line in stock if line not in shared), "\n".join(line for line in ours if line not in shared)
+
+
 def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> str:
     """Why these two values may differ; empty: they may not.  seen: what stock shows."""
     rest, where = values, re.sub(r"\bj\d+", "j1", " ".join(key))       # no row is about a certain job
@@ -2401,6 +2417,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
             alone, rest = ({re.sub(idle.words, "", v).strip(",") for v in some} for some in (values, rest))
             if 1 in (len(alone), len(rest)):
                 return idle.reason
+    if key == ("command", "err") and (bare := without_shared_warnings(values)) != values and (why := reason(release, typed, seen, key, bare)):
+        return why
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
     if topped_over_tasks(typed, key, values):

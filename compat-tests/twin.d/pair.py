@@ -171,7 +171,8 @@ class Pair:
             return self.settle()
         alone = all(answer.status for answer in (said[0], *said[2:])) and not said[1].status
         back = known.taken_back(self.release, self.told(), said[0].err) or referee.waits_alone(self.seen, line, said[0].err) if alone else ""
-        if alone and not back and "-J " in line and referee.takes_job(*self.halves[:2], line, said[0].err):
+        if alone and not back and "-J " in line and (referee.takes_job(*self.halves[:2], line, said[0].err) or
+                                                     self.limited and referee.waits_at_node_limit(self.halves[1], line, said[0].err)):
             back = re.search(r"-J (\w+)", line)[1]
         if referee.NO_NODES in said[1].err and not said[0].status and "-J " in line:
             if referee.never_starts(self.halves[0], line):
@@ -290,6 +291,7 @@ class Pair:
                  known.passed_for_its_time(seen, self.ours, found, k)}
         apart = {k: v for k, v in apart.items() if not known.delays_a_first(seen, self.ours, found, k) and not known.jumps_the_queue(seen, found, k)}
         apart = apart or {k: found[k] for k in found if referee.runs_hopeless(self.halves[0], self.typed, self.ours, found, k) or
+                          referee.lacks_nodes(self.halves[0], self.typed, seen, found, k) or
                           referee.starts_job(self.halves[0], seen, self.ours, found, k)}
         apart = {k: v for k, v in apart.items() if not breaches.overdraws(self.ours, k[0]) or breaches.overdraws(seen, k[0])}
         # The newest release's choice of nodes is no excuse when the older srun cannot run on them.

@@ -98,6 +98,27 @@ def takes_job(stock: Half, ours: Half, line: str, refusal: str) -> bool:
     return bool(nodes) and not stock.type(trial.replace(" job.sh", f" -w '{nodes[1]}' job.sh")).status
 
 
+def waits_at_node_limit(ours: Half, line: str, refusal: str) -> bool:
+    """Stock has refused this submission for lack of nodes.  Does the job wait here, and name a limit on nodes?  Stock refuses who
+    needs more nodes than that allows, unless he says so with -N; then it lets him wait, too."""
+    job, limit = re.search(r"-J (\w+)", line)[1], time.monotonic() + PATIENCE
+    while NO_NODES in refusal and time.monotonic() < limit:
+        reasons = [why for (name, field), why in ours.look().items() if field == "Reason" and re.fullmatch(rf"job {job}\b.*", name)]
+        if reasons and "None" not in reasons:
+            return any(re.fullmatch(r"(QOS|Assoc|Max)\w*Node\w*", why) for why in reasons)
+        time.sleep(.5)
+    return False
+
+
+def lacks_nodes(stock: Half, typed: list[str], seen: Seen, found: Differences, key: tuple[str, str]) -> bool:
+    """Ours says that a job needs nodes which are out of service, stock that others have them.  Does stock foresee no start for it?"""
+    trials = [as_trial(line) for line in typed if f" -J {key[0][4:]} " in line]
+    out = any(field == "State" and re.search("DRAIN|DOWN|FAIL", state) for (name, field), state in seen.items() if name.startswith("node "))
+    return key[1] == "Reason" and found[key][0] == "Resources" and bool(re.match("Nodes_required|ReqNodeNotAvail,_Unavail", found[key][1])) and \
+        out and not any(f"jobid={{{key[0][4:]}}}" in line for line in typed) and \
+        any(trial and re.search(f"{NO_NODES}|Required node not available", stock.type(trial).err) for trial in trials)
+
+
 def starts_job(stock: Half, seen: Seen, ours: Seen, found: Differences, key: tuple[str, str]) -> bool:
     """A job waits for resources on stock and runs here: does stock start it on the same nodes?  If not, the job
     names none again."""

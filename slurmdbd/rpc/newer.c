@@ -12,6 +12,8 @@
 #include "wire/proto/dbd_cond.h"
 #include "wire/proto/dbd_list.h"
 
+#define REASON_USERS_MOST 100
+
 const char *newer_name(struct request *r, struct newer_name *last, uint32_t uid)
 {
 	if (uid >= NO_VAL || !wire_version_in(r->version, SINCE(26_11)))
@@ -26,10 +28,14 @@ const char *newer_name(struct request *r, struct newer_name *last, uint32_t uid)
 	return last->name;
 }
 
-static void reason_users_numbered(struct request *r, struct slurmdb_event_cond *c)
+/* Any user may ask, and each name may cost a question to a directory service. */
+static const char *reason_users_numbered(struct request *r, struct slurmdb_event_cond *c)
 {
+	if (c->reason_uid_list_count > REASON_USERS_MOST)
+		return arena_printf(r->mem, "A request for events may name %d users at the most", REASON_USERS_MOST);
 	for (uint32_t k = 0; k < c->reason_uid_list_count; k++)
 		c->reason_uid_list[k] = arena_printf(r->mem, "%u", people_uid_written(c->reason_uid_list[k]));
+	return NULL;
 }
 
 /* One that is left out would pass for limits of 0. */
@@ -92,8 +98,7 @@ const char *newer_request(struct request *r, void *body)
 		return NULL;
 	}
 	case DBD_GET_EVENTS:
-		reason_users_numbered(r, body);
-		return NULL;
+		return reason_users_numbered(r, body);
 	case DBD_GET_JOBS_COND:
 		return ((struct slurmdb_job_cond *)body)->flags & JOBCOND_KV ? "Sluice keeps no KV documents" : NULL;
 	case DBD_ADD_CLUSTERS:

@@ -269,6 +269,8 @@ uint32_t assoc_may_ask(const struct core *c, const struct job *j, const struct p
  * more. */
 uint32_t assoc_most_nodes(const struct core *c, const struct job *j, const struct part *p,
 			  uint32_t *reason);
+/* Does a QOS of the job have DenyOnLimit? */
+bool assoc_denies(const struct core *c, const struct job *j, const struct part *p);
 /* A limit's reason as squeue spells it. */
 const char *assoc_reason_name(uint32_t reason);
 /* Is it the reason of a limit, which others wait behind only with assoc_limit_stop? */

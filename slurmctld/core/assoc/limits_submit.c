@@ -77,6 +77,13 @@ static bool limits_are_strict(const struct gate *g)
 	return !g->qos[0];
 }
 
+bool assoc_denies(const struct core *c, const struct job *j, const struct part *p)
+{
+	struct gate g;
+
+	return gate_open(&g, c, j, p) && g.qos[0] && limits_are_strict(&g);
+}
+
 /* Of those that refuse who asks for more: such a job asks for what they leave. */
 static void minutes_usual(struct gate *g, const uint64_t *v, uint32_t *least)
 {

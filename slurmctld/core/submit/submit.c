@@ -342,8 +342,8 @@ static enum err check_gres(struct core *c, struct draft *t)
 	t->max_nodes = s.max_nodes;
 	t->num_tasks = s.num_tasks;
 	t->min_cpus = s.min_cpus;
-	/* for a range of nodes the client has counted the CPUs of one task */
-	if ((x.per_job || x.per_node || x.per_socket) && d->num_tasks == NO_VAL && d->overcommit == NO_VAL8 &&
+	/* for a range of nodes, and with -O, the client has counted the CPUs of one task at most */
+	if ((x.per_job || x.per_node || x.per_socket) && d->num_tasks == NO_VAL &&
 	    d->ntasks_per_node != NO_VAL16 && s.cpus_per_task != NO_VAL16) {
 		uint64_t cpus = (uint64_t)s.num_tasks * s.cpus_per_task;
 

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "conf/suboptions.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/job/orders.h"
 #include "slurmctld/core/sched/preempt.h"
@@ -91,6 +92,25 @@ static bool limit_comes_first(struct core *c, const struct job *j, const struct 
 	return rc != E_REQUESTED_NODES_NOT_IN_PARTITION && !unfit_everywhere(c, j, p);
 }
 
+/* Under DenyOnLimit: do its CPUs, memory or devices need more nodes than a limit allows, though it names fewer? */
+static bool denied_its_nodes(struct core *c, const struct job *j, const struct part *p, struct err_text *why)
+{
+	uint32_t reason, most = assoc_most_nodes(c, j, p, &reason);
+	struct job probe;
+
+	if (most >= p->total_nodes || most < j->min_nodes || (j->max_nodes && j->max_nodes <= most) ||
+	    job_str(j, JS_QOS_LIST) || !assoc_denies(c, j, p))
+		return false;
+	probe = *j;
+	probe.max_nodes = most;
+	probe.bitflags |= USE_MIN_NODES;
+	if (submit_possible_in(c, &probe, p, &(struct err_text){ "" }) != E_REQUESTED_NODE_CONFIG_UNAVAILABLE)
+		return false;
+	if (conf_hints(c->conf))
+		err_set(why, E_OK, "hint: it needs more nodes than the %u that %s allows", most, assoc_reason_name(reason));
+	return true;
+}
+
 /* Could it run in any of its partitions, ever?  *later: it stays queued with
  * this code (limits or states that may change), E_OK when nothing is amiss. */
 static enum err ever_possible(struct core *c, struct job *j, enum wire_version client,
@@ -99,7 +119,7 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 	enum err rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-	struct err_text own = { "" };
+	struct err_text own = { "" }, hint = { "" };
 	bool excluded = false;          /* the limits of some partition keep the job out */
 
 	*later = E_OK;
@@ -109,6 +129,8 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		enum err before = rc;
 
 		rc = submit_possible_in(c, j, part[i], &own);
+		if (rc == E_OK && denied_its_nodes(c, j, part[i], &hint))
+			rc = E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 		/* EnforcePartLimits asks for limits before nodes; another QOS of the job may lift them */
 		if ((rc == E_OK || (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && c->conf->enforcepartlimits)) &&
 		    !job_str(j, JS_QOS_LIST) && limits_exclude(c, j, part[i])) {
@@ -156,6 +178,8 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 		/* only what it says of a reservation is for the user */
 		if (strncmp(own.text, "Problem", 7) == 0)
 			err_set(why, E_OK, "%s", own.text);
+		else if (*hint.text)
+			err_set(why, E_OK, "%s", hint.text);
 		else
 			unfit_words(c, j, why);
 		return rc;

@@ -141,6 +141,11 @@ static void ranges(void)
 	id = submit(&W, asks(1000, 60, 1));
 	sched(&W);
 	ok(job_is_pending(job(id)) && id, "a job whose tasks need 8 nodes is taken, and waits");
+	Q[0].flags = QOS_DENY_LIMIT;
+	load(2);
+	ok(!submit(&W, asks(1000, 60, 1)) && reply_rc(&W) == E_REQUESTED_NODE_CONFIG_UNAVAILABLE, "DenyOnLimit refuses that job");
+	ok(submit(&W, asks(1000, 56, 1)), "and takes one that fits on 7 nodes");
+	ok(submit(&W, asks(1001, 60, 1)), "or whose owner has no such limit");
 	world_end(&W);
 }
 
