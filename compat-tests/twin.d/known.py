@@ -1229,6 +1229,8 @@ BETTER: tuple[Better, ...] = (
            r"\1", "with a type, and fewer CPUs for a GPU than the partition's default, stock puts too few tasks on a node"),
     Better(ANY, r"sbatch -J (\w+) -p main,\w+ .*-N[3-9]", "Requested node configuration is not available", r"\1",
            "both partitions are too small and the first is down: stock queues the job for either alone", earlier="partitionname=main state=down"),
+    Better(ANY, r"update jobid=\{(j\d+)\} (TresPerNode|Gres)=\S*gpu:1$", "Invalid generic resource", r"\1",
+           "the job has one GPU, on a node: stock takes a job without -N for one that may have no node", r"(?!.* -N).* -G1 "),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1500,6 +1502,8 @@ APART: tuple[Apart, ...] = (
           "the job go on without one, free of its limits", r"scontrol update jobid=(?!.*(?i:qos|account|partition)=)", "InvalidQOS", updated="="),
     Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "JobHeldUser", "a new limit has replaced the reason for a moment: stock forgets that the "
           "owner may release the job", "^(?!.*(hold|(?i:priority=0)))", "JobHeldUser", lately=r"sacctmgr -i modify .* set (Max|Grp)"),
+    Apart(ANY, rf"(?=.*{ONE_THREAD})(?=.*--ntasks-per-core=1).*--mem-per-cpu=", "NodeList", "g3", "b[12]",
+          "stock gives such a job the memory of one thread, but passes a node that has not that of two"),
     Apart(ANY, r"sbatch -J \w+ -p \w+,.* -n\d", "JobState", "PENDING", "RUNNING", STALE, updated="CPUsPerTask="),
     Apart(ANY, "--time-min", "TimeLimit", "00:2[45]:00", "0[123]:00:00", "cores of its node will be reserved, and it has others: stock's backfill cuts "
           "its time all the same", earlier=r"create reservation.* starttime=now\+25minutes .*corecnt="),
@@ -1719,7 +1723,7 @@ def plans_otherwise(stock: Seen, ours: Seen, found: Differences, key: tuple[str,
     elif field == "Partition":
         explained = ours.get((job, SCHEDULER)) == "Backfill" and stock.get((job, "JobState")) == ours.get((job, "JobState")) == "RUNNING"
     else:
-        explained = field == "TimeLimit" and stock.get((job, "TimeMin"), "N/A") < found[key][0] < found[key][1] and \
+        explained = field == "TimeLimit" and stock.get((job, "TimeMin"), "N/A") <= found[key][0] < found[key][1] and \
             stock.get((job, SCHEDULER)) == "Backfill" and any(f == PLANNED for _, f in stock)
         stock = {k: v for k, v in stock.items() if stock.get((k[0], "Reason")) != "Priority"}       # ours promises those nothing
     return explained and delays_nobody(stock, ours, re.split("[_+]", job)[0])

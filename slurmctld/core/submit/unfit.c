@@ -2,7 +2,7 @@
  *
  * Why no node of a job's partitions will do, in stock's words.
  *
- * Stock looks at the nodes in the order of slurm.conf and remembers what the last one lacked; a
+ * Stock looks at the nodes by weight, then in the order of slurm.conf, and remembers what the last one lacked; a
  * partition where one of them would do makes it forget that, and what is left after the last
  * partition is what users read. */
 #include "slurmctld/core/submit/submit_i.h"
@@ -29,6 +29,7 @@ static void nodes_looked_at(struct core *c, const struct job *j, struct bitset *
 static bool none_suits(struct core *c, const struct job *j, const struct part *p, const char **words)
 {
 	struct bitset *set = bitset_new(c->node_count);
+	uint32_t weight = 0;
 	bool one = false;
 
 	bitset_copy(set, p->nodes);
@@ -37,7 +38,10 @@ static bool none_suits(struct core *c, const struct job *j, const struct part *p
 		const char *lacks = node_lacks(j, c->node[n]);
 
 		one |= !lacks;
-		*words = one ? NULL : lacks;
+		if (one || c->node[n]->weight >= weight) {
+			weight = c->node[n]->weight;
+			*words = one ? NULL : lacks;
+		}
 	}
 	bitset_free(set);
 	arena_reset(&c->placer->mem);
