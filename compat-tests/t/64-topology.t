@@ -257,6 +257,28 @@ def segments_near():
     idle()
 
 
+def usual_segments():
+    if VER < (26, 11):
+        return
+
+    def sizes(*jobs):
+        return [job(j).get("SegmentSize", "").strip() for j in jobs]
+    check("scontrol update partition=all jobdefaults=DefSegmentSize=2")
+    busy("c1")
+    j = lies_on("-N4 -n8", "c[3-4],q[1-2]", "a job has segments of the default size")
+    k = sbatch("-o none -N4 -n8", wrap="sleep 1000")
+    same(sizes(j, k), ["2", "2"], "and shows it")
+    check("scontrol update partition=all jobdefaults=DefSegmentSize=1")
+    like(run("scontrol show partition all").out, "JobDefaults=DefSegmentSize=1", "the partition shows a new default")
+    ok(wait_for(lambda: sizes(j, k) == ["2", "1"], 15), "which only the job that waits follows")
+    check(f"scontrol update jobid={k} SegmentSize=3", rc=1, err=rx("Node count specification invalid"))
+    check(f"scontrol update jobid={j} SegmentSize=1", rc=1, err=rx("no longer pending"))
+    check(f"scontrol update jobid={k} SegmentSize=4")
+    same(sizes(k), ["4"], "an update gives a job its own size")
+    idle()
+    check("scontrol update partition=all jobdefaults=DefSegmentSize=0")
+
+
 # ---------------------------------------------------------------- several
 
 TREE2 = """\
@@ -401,5 +423,5 @@ AggregatedBlock=b[1-2] BlockIndex=2 Nodes=c[1-4] BlockSize=4
 
 if __name__ == "__main__":
     main(tree_shown, tree_used, switches_waited_for, blocks_shown, blocks_used, blocks_alone,
-         segments_near, several,
+         segments_near, usual_segments, several,
          whole_nodes, switched_off, made_and_restarted)

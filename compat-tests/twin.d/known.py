@@ -140,7 +140,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--time-min=", "^command err$", ".*Invalid time-min.*", ".*node configuration is not available", "it is refused for two reasons: either is told"),
     Known(ANY, r"-m arbitrary .*-n1\b", "^command err$", ".*Node count specification invalid.*", ".*Task count specification invalid.*",
           "a list of nodes that is longer than the tasks: either number is called wrong"),
-    Known(ANY, r"^in \{j\d+\+\d\}: sbatch", r"^job \S+ env SLURM_MEM_PER_CPU_\w+$", "200|250|500", "200|250|500", LAST),
+    Known(ANY, r"^in \{j\d+\+\d\}: sbatch", r"^job \S+ env SLURM_MEM_PER_CPU\w*$", "200|250|500", "200|250|500", LAST),
     Known(ANY, r"set (Max|Grp)JobsAccrue\w*=\d", r"^job \S+ Std(Out|Err)$", r"\S+_\d+\.out", r"\S+_4294967294\.out",
           "where all tasks of an array may age, stock gives each a record; ours keeps them in one", "PENDING"),
     Known(ANY, r"set (Max|Grp)JobsAccrue\w*=\d", r"^sacct \S+ \S+_(\d+|\[\d+\])$", r"(.*\|PENDING\|.*)?", r"(.*\|PENDING\|.*)?",
@@ -224,7 +224,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"-C '\[", r"^job \S+ Reason$", "Resources", r"ReqNodeNotAvail,_UnavailableNodes:\S+",
           "too few nodes of one kind are up: ours names those that are missing"),
     Known(ANY, "srun .*/proc/nosuch", " DerivedExitCode$", "0:(0|53|126)", r"\d+:\d+", "stock notes the number of an error, or its mark for none, as a signal"),
-    Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|9|15|126)", "0:(0|15)", "a step that ends with its job counts if its end is heard first"),
+    Known(ANY, r"stay\.sh| sleep 900", " DerivedExitCode$", "0:(0|9|15|126)", "0:(0|9|15)", "a step that ends with its job counts if its end is heard first"),
     Known(ANY, r"requeue|\.fail|^kill ", r"^job \S+ (Eligible|Start|End)Time$", r"\S+", TIME, "ours shows the delay of a requeue at once", "COMPLETING|CANCELLED"),
     Known(ANY, r"nodename=\S+ state=down", r"^job \S+ EligibleTime$", TIME, TIME,
           "the same for a job that has lost a node, while an Epilog runs on another", "COMPLETING", site="Epilog=.*slow"),
@@ -975,6 +975,29 @@ TABLE: tuple[Known, ...] = (
           r".*node configuration is not available||1", "MaxCPUsPerNode never allows so many: stock takes a job that has a dependency"),
     Known(ANY, r"^in \S+ srun --gpus=2 ", "^command out$", r".*tasks=8:3\(x2\),2 .* cuda= \S+ \S+ cpus=6:8\(x3\).*", r".*tasks=8:3\(x2\),2 .* cuda= \S+ \S+ cpus=4:8\(x3\).*",
           "three tasks of the step lie on a node where it has no GPU: stock gives each a core, ours a thread"),
+    Known(ANY, ANEW, r"^job \S+ Ages$", "no", "from the first",
+          "no node will do, so it is held: at a start stock forgets how long it had waited", "PENDING.* UNFIT"),
+    Known(ANY, r"sbatch(?!.*job\.sh).*-p learn.* --mem=", r"^job \S+ MinMemoryNode$", r"\d+[MG]", "",
+          "it was refused before stock came to its partition's defaults for GPUs, which hide this field on both", "FAILED UNPLACED"),
+    Known(ANY, r"update reservationname=\w+ comment=", r"^reservation \S+ Comment$", "x", "",
+          "both have refused the update, and stock keeps its comment all the same"),
+    Known(ANY, r"^in .* -c\d", "^command err$", r".*conflicts with allocated node count.*(nodes are busy|already completing or completed)",
+          r".*conflicts with allocated node count.*More processors requested than permitted",
+          "the job has lost a node, and has too few CPUs for the step: stock lets it wait for ever"),
+    Known(ANY, r"--reservation=\w+,.* -t ", r"^job \S+ Reason$", "PartitionTimeLimit", "Reservation", TWO),
+    Known(ANY, r"jobid=\S+ .*Partition=\w+,", "^command (err|status)$", "Requested partition configuration not available now.*|1", "0?",
+          "both have moved the job: stock reports an error if one of the partitions will not have it, ours if none will", site="EnforcePartLimits=ANY"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*insufficient priority", ".*partition configuration not available now",
+          "it cannot start at once for two reasons: either is told"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*partition configuration not available now", ".*violates accounting/QOS policy.*", "the same"),
+    Known(ANY, r"srun --jobid=\S+ --overlap (?!.*(--gres|--gpus|-G))", "^command out$", r"(?s)(?!.* gpus=\w*:[2-9]).* gpus=\w*:1:.*", r"(?s).* gpus=\w*:[2-9].*",
+          "the job's nodes have unequal numbers of GPUs: stock gives a step that overlaps only some of them"),
+    Known(ANY, r"jobid=\S+ MemPerTres=", r"^job \S+ ReqTRES$|^sacct \S+ [^.]+$", r".*mem=\d+M.*gres/gpu=.*", r".*mem=\d00M.*gres/gpu=.*",
+          "stock goes on counting the memory that the job asked for before that update"),
+    Known(ANY, r"^in .*srun ", "^command out$", r".* cpus=1:2|.* cpus=2:3", r".* cpus=2:2|.* cpus=3:3",
+          "the node's CPUs are its sockets: stock tells a step of fewer than it has", site="NodeName=.* CPUs=4"),
+    Known(ANY, r"sbatch.* -p \w+,|sacctmgr .*GrpTRES=node=", r"^job \S+ Reason$", r"(QOS|Assoc)GrpNodeLimit", "Resources",
+          "it can wait for nodes that its group has already: stock counts new ones", "PENDING"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1045,6 +1068,9 @@ IDLE: tuple[Idle, ...] = (
          "scontrol suspend|SUSPEND,GANG"),
     Idle(r"^job \S+ output$", r"error: (_handle_signal_container|.*DUE TO TIME LIMIT).*|\n",
          "when the clock jumps the signal and the limit are due together: either ends the script", "--signal=B:(USR1|CONT)"),
+    Idle("^command err$", r"\nsalloc: Nodes \S+ are ready for job", "the job's NodeList is compared by itself"),
+    Idle("^command err$", r"s(run|alloc): error: (CPU count per node|Socket, core and/or thread specification) can not be satisfied\n",
+         "of a job for several partitions stock tells what the nodes of one lack, though it is refused for the busy nodes of another", PARTS),
     Idle("^command err$", r"\nsbatch: error: (CPU count per node|Memory specification|Temporary disk specification) can not be satisfied", "ours says why",
          "--tmp=|--reservation|CR_ONE_TASK_PER_CORE"),
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
@@ -1128,7 +1154,7 @@ BETTER: tuple[Better, ...] = (
            "with EnforcePartLimits=ALL stock holds the default time of one partition against the limit of another"),
     Better(ANY, r"sbatch -J (\w+) (?=.*a100:\d,(gpu:)?v100)(?=.*(-p learn|--cpus-per-gpu|--ntasks-per-gpu))",
            "Requested node configuration is not available", r"\1", "stock wants the CPUs of the GPUs of both types, and offers those of one"),
-    Better(ANY, r"update jobid=\{(j\d+)\S* NumNodes=", "no longer pending", r"\1",
+    Better(ANY, r"update jobid=\{(j\d+)\S* (\S+ )*NumNodes=", "no longer pending", r"\1",
            "stock does not shrink a job with --ntasks-per-node, since the number of its tasks would change"),
     Better(ANY, r"sbatch -J (\w+) .*-d \w+:\{j\d+\}_\d", "Job dependency problem", r"\1",
            "stock has forgotten which tasks a cancelled array had; ours lets the job wait, and says that it is for ever"),
@@ -1245,7 +1271,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumCPUs", r"\d+", r"\d+", "the update leaves a job with GPUs more CPUs than its tasks take: stock never starts it", "MinCPUsNode=",
           updated="MinCPUsNode=", lately="TresPer|Gres=| -G|--gpus|--gres"),
     Apart(ANY, r" min_cpus=.* -O ", "AllocTRES", ".+", ".+", "a program names CPUs and overcommits: stock gives one a node, ours those that were named"),
-    Apart(ANY, f"-wa2,b1 --exclusive .*{ONE_THREAD}", r"on \w+ Mem|env SLURM_CPUS_ON_NODE|JobState", r"\d+|PENDING", r"\d+|RUNNING",
+    Apart(ANY, f"(-wa2,b1|-N[2-9]) --exclusive .*{ONE_THREAD}", r"on \w+ Mem|env SLURM_CPUS_ON_NODE|JobState", r"\d+|PENDING", r"\d+|RUNNING",
           "on whole nodes with unequal cores stock counts twice the CPUs of one, and half those of the other"),
     Apart(ANY, r"^(?!.* -n\d).* -c[3-7] ", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole sockets: stock gives memory for its tasks alone where these fill the node",
           site="CR_Socket"),
@@ -1305,6 +1331,12 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, TYPED_UNRESERVED, r"NodeList|on \w+ GRES", r"g\S+", r"g\S+", "stock gives a job that names a type the GPUs of a reservation that names none",
           earlier=UNTYPED_RESERVED),
     Apart(ANY, TYPED_UNRESERVED, "JobState", "RUNNING", "PENDING", "the same", earlier=UNTYPED_RESERVED),
+    Apart(ANY, r"(?=.*--reservation).*[av]100", "JobState", "PENDING", "RUNNING", "stock gives a job that names a type none of the GPUs of its own "
+          "reservation, where that names none", earlier=UNTYPED_RESERVED),
+    Apart(ANY, "sbatch", "NodeList|JobState", r"g\S+|PENDING", r"g\S+|RUNNING", "a MAINT reservation of devices keeps only these here, for their "
+          "calibration; stock keeps the node's cores, too", earlier=r"create reservation.* tres(pernode)?=gres/.*flags=\S*maint"),
+    Apart(ANY, r" -a \S+%", "JobState", "PENDING", "", "a task that waits for its throttle may age: stock gives it a record of its own, ours "
+          "keeps it with the others", r"JobsAccrue\w*=\d"),
     Apart(ANY, ANY, "JobState", "", "CANCELLED|PREEMPTED|NODE_FAIL", "it has ended while it was suspended: stock counts MinJobAge from the suspension",
           "^pass ", site="MinJobAge=290", earlier="scontrol suspend |SUSPEND"),
     Apart(ANY, ANY, "JobState", "PENDING", "CONFIGURING", "a node that is forced up while it powers down takes jobs on stock only when it has booted",
@@ -2122,6 +2154,17 @@ def weighs_a_thread(typed: list[str], stock: Seen, key: tuple[str, str], values:
     return bool(threads) and "0" not in values and abs(int(values[0]) - int(values[1])) <= threads * int(weights[-1]) / cpus / 2 + 1
 
 
+def weighs_a_guess(typed: list[str], stock: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
+    """A waiting job may get more CPUs than it names, for a range of nodes or whole sockets, and PriorityWeightJobSize counts these.
+    Stock takes what its last look at the nodes has given, ours what the job would get of idle ones: four CPUs apart at most."""
+    weights = re.findall(r"PriorityWeightJobSize=(\d+)", " ".join(typed)) if key[1] == "Priority" else []
+    if not weights or stock.get((key[0], "JobState")) != "PENDING" or not all(map(str.isdigit, values)) or "0" in values:
+        return False
+    cpus = sum(int(count) for (_, field), count in stock.items() if field == "CPUTot")
+    return any(re.search(r"-N\d-\d|CR_Socket", line) for line in about(typed, key[0])) and \
+        abs(int(values[0]) - int(values[1])) <= 4 * int(weights[-1]) / cpus / 2 + 1
+
+
 def mails_early(seen: Seen, key: tuple[str, str], values: tuple[str, str]) -> bool:
     """The waiting tasks of an array were cancelled while others run.  Stock mails the array's end then, and again at its end."""
     return key[1].startswith("mail-Ended ") and not values[1] and seen.get((key[0], "JobState")) == "CANCELLED" and \
@@ -2331,14 +2374,14 @@ def apart(release: str, typed: list[str], before: Seen, seen: Seen, found: Diffe
 def state_of(seen: Seen, job: str) -> str:
     """Its state; BEHIND where others wait for nodes as well, and PASSED where the main scheduler passes one of these
     by; UNLICENSED where it is held for licenses that are gone; UNPLACED where it waits, or has ended without nodes;
-    HOPELESS where its dependency can never be satisfied."""
+    HOPELESS where its dependency can never be satisfied; UNFIT where no node will do."""
     others = any(field == "Reason" and name != job and re.fullmatch(WAITS, why) for (name, field), why in seen.items())
     state = seen.get((job, "JobState")) or seen.get((job, "State"), "")
     passed = any(field == "Reason" and name != job and (re.fullmatch(KEPT, why) or "+" in name and why == "Resources") for (name, field), why in seen.items())
     unlicensed = state == "PENDING" and seen.get((job, "Reason"), "").startswith("License_request_")
     return state + (" BEHIND" + " PASSED" * passed) * (state == "PENDING" and others) + \
         " UNPLACED" * (not node_names(seen.get((job, "NodeList"), ""))) + " UNLICENSED" * unlicensed + \
-        " HOPELESS" * (seen.get((job, "Reason")) == "DependencyNeverSatisfied")
+        " HOPELESS" * (seen.get((job, "Reason")) == "DependencyNeverSatisfied") + " UNFIT" * (seen.get((job, "Reason")) == "BadConstraints")
 
 
 def thought_hopeless(typed: list[str], seen: Seen, job: str) -> bool:
@@ -2403,6 +2446,13 @@ def rows_for(release: str, where: str, stock: str, ours: str) -> list[Known]:
     return [row for row in rows_at(release, where)[2] if compiled(row.stock, re.S).fullmatch(stock) and compiled(row.ours, re.S).fullmatch(ours)]
 
 
+def a_second_apart(spans: tuple[str, str]) -> bool:
+    """Are two spans of time, such as 1-03:00:07, no more than that apart?"""
+    parts = [re.fullmatch(r"(?:(\d+)-)?(\d+):(\d+):(\d+)", span) for span in spans]
+    seconds = [sum(int(n or 0) * unit for n, unit in zip(part.groups(), (86400, 3600, 60, 1))) for part in parts if part]
+    return len(seconds) == 2 and abs(seconds[0] - seconds[1]) <= 1
+
+
 def without_shared_warnings(said: tuple[str, str]) -> tuple[str, str]:
     """Two answers without the warnings that the client gives by itself on both sides."""
     stock, ours = (text.split("\n") for text in said)
@@ -2444,6 +2494,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock takes a job ahead of it for one that can never run, until its GPUs are free, and does not count it"
     if misses_reconfigure(typed, key, values):
         return "stock starts anew for a reconfigure, and pulls no trigger for it, against its manual"
+    if key[1] == "Duration" and a_second_apart(values) and any("endtime=now" in line for line in typed):
+        return "the two clients have read their clocks in different seconds"
     if revives_flag(typed, key, values):
         return "an account that had jobs is deleted and added again: stock gives it its old flags, ours those that are named"
     if fits_no_size(typed, seen, key, values):
@@ -2452,6 +2504,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
         return "stock bills a job that has just started by its request"
     if weighs_a_thread(typed, seen, key, values):
         return "the priority of a waiting job counts the second thread of its last core or not, by what has looked at it last"
+    if weighs_a_guess(typed, seen, key, values):
+        return "the priority of a waiting job counts the CPUs that it may get, which is a guess"
     for order in orders:
         if sorted(re.split("[,|]", values[0])) == sorted(re.split("[,|]", values[1])):
             return order.reason
