@@ -256,6 +256,8 @@ def told_early():
 
 def launch_fails_at_manager():
     """The slurmd of the step manager's node goes away between the grant of a step and its launch."""
+    if VER >= (26, 11):
+        return skip("a launch that has failed", "srun tells only the step manager, which it cannot reach")
     c = begin(MessageTimeout="2", **MANAGED)
     j = sbatch("-p normal -w c1 -n1 -o none", wrap="sleep 200", c=c)
     wait_state(j, "RUNNING", c=c)

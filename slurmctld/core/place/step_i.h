@@ -27,6 +27,7 @@ struct step_req {
 	struct arena *mem;
 	uint32_t flags;
 	bool overlap, external, whole, overcommit, by_tasks;
+	bool cores_taken;       /* a chosen node has the CPUs, but other steps have the cores that --ntasks-per-core takes */
 	uint32_t n;                     /* nodes of the job */
 	uint32_t min_nodes, max_nodes, tasks, cpus, cpt;
 	uint64_t mem_mb;                /* with MEM_PER_CPU; 0 all of the job's */

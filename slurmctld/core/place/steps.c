@@ -789,6 +789,14 @@ static bool lacks_cores(const struct step_req *q, uint32_t k, uint32_t tasks, ui
 	return cpus <= s->cpus && cpus > threads_asked(q, k, cpus_of_cores(q, k));
 }
 
+/* --ntasks-per-core makes `rounded` of the tasks' CPUs.  Do other steps leave fewer on the job's node k? */
+static bool cores_are_taken(const struct step_req *q, uint32_t k, uint32_t cpus, uint32_t rounded)
+{
+	if (q->whole || q->overcommit || q->external || !cpus_taken(q, k))
+		return false;
+	return rounded > cpus && rounded > cpus_of_cores(q, k) - cpus_taken(q, k);
+}
+
 /* --cpus-per-gpu: the tasks of the step's node i have so many each. */
 static void task_cpus_note(struct step *out, uint32_t i, uint16_t cpus)
 {
@@ -818,6 +826,8 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 			cpus = rounded;
 		else if (rounded > cpus_of_cores(q, k) && by_core && !q->whole && !q->overcommit && !q->external && out->tasks[i] != s->cores)
 			return E_TOO_MANY_REQUESTED_CPUS;       /* a core would get more tasks than --ntasks-per-core; Slurm allows it with one for each core of the node */
+		else if ((q->cores_taken = cores_are_taken(q, k, cpus, rounded)))
+			return E_NODES_BUSY;
 		e = step_gres_give(q, out, i, k);
 		if (e)
 			break;
@@ -957,6 +967,9 @@ enum err step_try(struct core *c, const struct job *j, const struct job_step_cre
 		step_cpus_by_gpu(&q);
 	if (!e)
 		e = steps_do_fill(&q, out);
+	/* The nodes were chosen by CPUs: others may have the cores. */
+	if (q.cores_taken && !step_try(c, j, req, way | STEP_BY_TASKS, out, NULL))
+		return E_OK;
 	return e;
 }
 

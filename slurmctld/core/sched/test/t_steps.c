@@ -57,6 +57,12 @@ static const struct row rows[] = {
 	{"-N2 -n2 --overlap", "d1 d2"},
 	{"-N2 -n2 --exact", "2016"},
 	{"-N2 -n2 --external-launcher", "d1 d2"},
+	{NULL, "-p big -N2 -n16 --ntasks-per-node=8"},
+	{"& -N1 -n3 --exact --ntasks-per-core=1", "d1 d1 d1"},
+	{"& -N1 -n2 --exact --ntasks-per-core=1", "d2 d2"},
+	{"& -N1 -n2 --exact --ntasks-per-core=1", "d2 d2"},     /* stock 26.05 tries d1 first, and lets it wait */
+	{"-N1 -n2 --exact --ntasks-per-core=1", "2016"},        /* d1 has two CPUs left, of one core */
+	{"-N1 -n2 --exact", "d1 d1"},
 	{NULL, "-p big -N1 -n8"},
 	{"& -n1 --exact", "d1"},
 	{"& -n1 --exact", "d1"},
@@ -127,6 +133,8 @@ static void req_words(struct job_step_create_request_msg *m, char *args, uint32_
 			m->pn_min_memory = strtoull(v, NULL, 10) | MEM_PER_CPU;
 		} else if (flag(w, "--ntasks-per-node=", &v)) {
 			m->plane_size = (uint16_t)atoi(v);
+		} else if (flag(w, "--ntasks-per-core=", &v)) {
+			m->ntasks_per_core = (uint16_t)atoi(v);
 		} else if (strcmp(w, "--gres=none") == 0) {
 			m->tres_per_node = "NONE";
 		} else if (flag(w, "--gres=", &v)) {
