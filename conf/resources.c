@@ -62,11 +62,15 @@ static void nodes_item(struct yread *r, yaml_node_t *n, void *arg)
 		arena_strdup(r->mem, text);
 }
 
-/* Left out, the key would let jobs have what the site has closed. */
-static void disabled_refuse(struct yread *r, const char *key, const yaml_node_t *n)
+static void idle_tell(struct yread *r, const char *key, const yaml_node_t *n, const char *instead)
+{
+	parse_problem_at(r->parse, r->path, (unsigned)n->start_mark.line + 1, false, "%s has no effect here: %s", key, instead);
+}
+
+static void disabled_tell(struct yread *r, const char *key, const yaml_node_t *n)
 {
 	if (yread_bool(r, n))
-		yread_fail(r, n, "take out what is not to be used: this is not served:", key);
+		idle_tell(r, key, n, "jobs go on getting the resource");
 }
 
 static bool layer_pair(struct yread *r, const char *key, yaml_node_t *n, void *arg)
@@ -82,7 +86,7 @@ static bool layer_pair(struct yread *r, const char *key, yaml_node_t *n, void *a
 	} else if (streq(key, "parent_name")) {
 		l->parent = yread_text(r, n);
 	} else if (streq(key, "disable_layer")) {
-		disabled_refuse(r, key, n);
+		disabled_tell(r, key, n);
 	} else if (streq(key, "count")) {
 		l->total = streq(yread_scalar(r, n), "-1") ? INFINITE : yread_number(r, n, INT32_MAX);
 	} else if (streq(key, "base")) {
@@ -124,9 +128,9 @@ static bool resource_pair(struct yread *r, const char *key, yaml_node_t *n, void
 		x->amount = all.v;
 		x->amount_count = all.count;
 	} else if (streq(key, "disable_hres")) {
-		disabled_refuse(r, key, n);
+		disabled_tell(r, key, n);
 	} else if (streq(key, "plugin")) {
-		yread_fail(r, n, "plugins of resources are not served", NULL);
+		idle_tell(r, key, n, "the resource is only counted");
 	} else if (streq(key, "layers")) {
 		x->layer = arena_zalloc(r->mem, (yread_size(n) + 1) * sizeof(*x->layer));
 		yread_list(r, n, layer_item, x);

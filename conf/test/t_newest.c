@@ -42,6 +42,7 @@ static void told_or_refused(void)
 		{ { .slurm = "SwitchType=switch/lua\n" }, true, "switch/lua is not served" },
 		{ { .slurm = "TaskPlugin=task/affinity,task/resctrl\n" }, true, "task/resctrl is not served" },
 		{ { .slurm = "JobSubmitPlugins=tpu\n" }, false, "tpu is not served" },
+		{ { .slurm = "ResumeTimeout=65536\n" }, false, "ResumeTimeout" },
 		{ { .slurm = "PartitionName=p DefSegmentSize=65534\n" }, false, "DefSegmentSize" },
 		{ { .slurm = "", .cgroup = "ConstrainDeviceMemory=yes\n" }, true, "ConstrainDeviceMemory has no effect" },
 		{ { .slurm = GPUS, .gres = "Name=gpu File=/dev/g[0-1] ChunkSizes=1,2\n" }, true, "ChunkSizes has no effect" },
@@ -54,9 +55,9 @@ static void told_or_refused(void)
 		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1, parent_name: b")) }, false, "there is no layer b" },
 		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1, parent_name: A")) }, false, "descends from itself" },
 		{ { .slurm = FOUR, .more = POWER(LAYER("a", "")) }, false, "needs nodes" },
-		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1, disable_layer: true")) }, false, "disable_layer" },
-		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1")) "  disable_hres: true\n" }, false, "disable_hres" },
-		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1")) "  plugin: {type: hres/lua}\n" }, false, "plugins" },
+		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1, disable_layer: true")) }, true, "disable_layer has no effect" },
+		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1")) "  disable_hres: true\n" }, true, "disable_hres has no effect" },
+		{ { .slurm = FOUR, .more = POWER(LAYER("a", ", nodes: n1")) "  plugin: {type: hres/lua}\n" }, true, "plugin has no effect" },
 	};
 
 	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)

@@ -123,13 +123,15 @@ static bool weights_valid(const struct core *c, const char *text)
 
 static bool job_defaults_valid(const char *text)
 {
-	static const char *const key[] = { "DefCpuPerGPU=", "DefMemPerGPU=", "DefSegmentSize=" };
+	static const struct { const char *key; uint64_t most; } all[] = {
+		{ "DefCpuPerGPU=", UINT64_MAX }, { "DefMemPerGPU=", UINT64_MAX }, { "DefSegmentSize=", NO_VAL16 - 1 },
+	};
 
 	for (const char *p = text; *p; p += strcspn(p, ","), p += *p == ',') {
 		char *end = NULL;
 
-		for (size_t i = 0; i < 3; i++)
-			if (strncasecmp(p, key[i], strlen(key[i])) == 0 && strtoull(p + strlen(key[i]), &end, 10) >= NO_VAL16 && i == 2)
+		for (size_t i = 0; i < sizeof all / sizeof *all; i++)
+			if (!strncasecmp(p, all[i].key, strlen(all[i].key)) && strtoull(p + strlen(all[i].key), &end, 10) > all[i].most)
 				return false;
 		if (!end || end[-1] == '=' || (*end && *end != ','))
 			return false;

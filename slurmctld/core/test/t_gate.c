@@ -145,6 +145,10 @@ static void ranges(void)
 	load(2);
 	ok(!submit(&W, asks(1000, 60, 1)) && reply_rc(&W) == E_REQUESTED_NODE_CONFIG_UNAVAILABLE, "DenyOnLimit refuses that job");
 	ok(submit(&W, asks(1000, 56, 1)), "and takes one that fits on 7 nodes");
+	d = asks(1000, 8, 2);
+	d->max_nodes = 8;
+	d->job_size_str = "2,4,8";
+	ok(submit(&W, d), "or of whose sizes some do");
 	ok(submit(&W, asks(1001, 60, 1)), "or whose owner has no such limit");
 	world_end(&W);
 }
