@@ -990,7 +990,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", ".*partition configuration not available now", ".*violates accounting/QOS policy.*", "the same"),
     Known(ANY, r"srun --jobid=\S+ --overlap (?!.*(--gres|--gpus|-G))", "^command out$", r"(?s)(?!.* gpus=\w*:[2-9]).* gpus=\w*:1:.*", r"(?s).* gpus=\w*:[2-9].*",
           "the job's nodes have unequal numbers of GPUs: stock gives a step that overlaps only some of them"),
-    Known(ANY, r"jobid=\S+ MemPerTres=", r"^job \S+ ReqTRES$|^sacct \S+ [^.]+$", r".*mem=\d+M.*gres/gpu=.*", r".*mem=\d00M.*gres/gpu=.*",
+    Known(ANY, r"jobid=\S+ MemPerTres=", r"^job \S+ ReqTRES$|^sacct \S+ [^.]+$", r"(?=.*gres/gpu=).*mem=\d+M.*", r"(?=.*gres/gpu=).*mem=\d00M.*",
           "stock goes on counting the memory that the job asked for before that update"),
     Known(ANY, r"srun .*\./task", "^command out$", r"0 on (a1|a2|b1) [^\n]* cpus=(1:2|2:3)\n?", r"0 on (a1|a2|b1) [^\n]* cpus=(2:2|3:3)\n?",
           "the node's CPUs are its sockets: stock tells a step of fewer than it has", site="NodeName=.* CPUs=4"),
