@@ -977,8 +977,6 @@ TABLE: tuple[Known, ...] = (
           "no node will do, so it is held: at a start stock forgets how long it had waited", "PENDING.* UNFIT"),
     Known(ANY, r"sbatch(?!.*job\.sh).*-p learn.* --mem=", r"^job \S+ MinMemoryNode$", r"\d+[MG]", "",
           "it was refused before stock came to its partition's defaults for GPUs, which hide this field on both", "FAILED UNPLACED"),
-    Known(ANY, r"update reservationname=\w+ comment=", r"^reservation \S+ Comment$", "x", "",
-          "both have refused the update, and stock keeps its comment all the same"),
     Known(ANY, r"^in .* -c\d", "^command err$", r".*conflicts with allocated node count.*(nodes are busy|already completing or completed)",
           r".*conflicts with allocated node count.*More processors requested than permitted",
           "the job has lost a node, and has too few CPUs for the step: stock lets it wait for ever"),
@@ -1478,7 +1476,7 @@ APART: tuple[Apart, ...] = (
           "the job wait for ever", updated="NumTasks=3"),
     Apart(ANY, r"--reservation=\w+,", "NodeList", r"\S+", r"\S+", "several of its reservations have room: ours takes the oldest, and for stock one "
           "is new after an update", earlier="update reservationname="),
-    Apart(ANY, "sbatch", "Reason", "BadConstraints", LIMIT, "a limit kept both from looking for nodes, of which none will do: stock "
+    Apart(ANY, r"--mem(-per-cpu)?=|-p short .*(--exclusive|-n\d -c\d)", "Reason", "BadConstraints", LIMIT, "a limit kept both from looking for nodes, of which none will do: stock "
           "finds that out when the limit has room for a moment, ours names the next limit", waited=LIMIT),
     Apart(ANY, r"(?=.* -c16)(?=.*--mem-per-cpu=[35])", "NumCPUs", "16", "2", STALE, r"jobid=\S+ CPUsPerTask=2"),
     Apart(ANY, r"sbatch(?=.* -O ).* (-G|--gpus|--gres)", "NumCPUs", r"\d+", r"\d+", "-O means one CPU a node: beside GPUs stock may give one for each task",

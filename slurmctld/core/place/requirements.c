@@ -291,7 +291,7 @@ static void request_nodes(struct core *c, struct requirements *r)
 	    !assoc_lifts(c, j, QOS_PART_MAX_NODES))
 		r->max_nodes = p->max_nodes;
 	/* Who needs more than that waits for the limit (gate.c).  It may change: at submission it is
-	 * no reason to refuse a job, but under DenyOnLimit (submit_rpc.c). */
+	 * no reason to refuse a job, unless its QOS has DenyOnLimit (submit_rpc.c). */
 	most = j->id ? assoc_most_nodes(c, j, p, &reason) : UINT32_MAX;
 	if (most >= r->min_nodes && most < r->max_nodes)
 		r->max_nodes = most;

@@ -789,7 +789,8 @@ static bool lacks_cores(const struct step_req *q, uint32_t k, uint32_t tasks, ui
 	return cpus <= s->cpus && cpus > threads_asked(q, k, cpus_of_cores(q, k));
 }
 
-/* --ntasks-per-core makes `rounded` of the tasks' CPUs.  Do other steps leave fewer on the job's node k? */
+/* The tasks ask for `cpus`, and take `rounded` with the threads that --ntasks-per-core leaves idle.  Do other steps leave
+ * fewer than that on the job's node k? */
 static bool cores_are_taken(const struct step_req *q, uint32_t k, uint32_t cpus, uint32_t rounded)
 {
 	if (q->whole || q->overcommit || q->external || !cpus_taken(q, k))
@@ -967,7 +968,7 @@ enum err step_try(struct core *c, const struct job *j, const struct job_step_cre
 		step_cpus_by_gpu(&q);
 	if (!e)
 		e = steps_do_fill(&q, out);
-	/* The nodes were chosen by CPUs: others may have the cores. */
+	/* The nodes were chosen by free CPUs: another node of the job may have enough free cores. */
 	if (q.cores_taken && !step_try(c, j, req, way | STEP_BY_TASKS, out, NULL))
 		return E_OK;
 	return e;

@@ -16,16 +16,19 @@ static uint16_t usual_size(const struct core *c, const struct part *p)
 	return t && t->kind != CONF_TOPO_FLAT && t->kind != CONF_TOPO_TREE ? size : 0;
 }
 
+static bool takes_default(const struct job *j)
+{
+	return !j->rare->segment_size && !(j->bitflags & JOB_SEGMENT_NONE);
+}
+
 uint16_t job_segment_size(const struct core *c, const struct job *j, const struct part *p)
 {
-	if (j->rare->segment_size || j->bitflags & JOB_SEGMENT_NONE || !p || !job_is_pending(j))
-		return j->rare->segment_size;
-	return usual_size(c, p);
+	return p && job_is_pending(j) && takes_default(j) ? usual_size(c, p) : j->rare->segment_size;
 }
 
 void job_segment_keep(const struct core *c, struct job *j)
 {
-	uint16_t size = j->rare->segment_size || j->bitflags & JOB_SEGMENT_NONE ? 0 : usual_size(c, j->part);
+	uint16_t size = takes_default(j) ? usual_size(c, j->part) : 0;
 
 	if (!size)
 		return;
