@@ -10,7 +10,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lib"))
 import sldbd  # noqa: E402
-from sltest import ADDR, DAEMONS, OURS, REL, check, like, main, new_cluster, ok, run, rx, same, slurp, wait_for  # noqa: E402
+from sltest import ADDR, DAEMONS, OURS, REL, VER, check, like, main, new_cluster, ok, run, rx, same, slurp, wait_for  # noqa: E402
 
 OWN_PORT = "7829"
 
@@ -35,10 +35,13 @@ def visit(service, guest):
     other = sldbd.second(home, "other", guest, **sldbd.ACCT, AccountingStoragePort=OWN_PORT, AccountingStorageExternalHost=f"{ADDR['a']}:6819")
     atexit.register(shutil.rmtree, other.dir, ignore_errors=True)
     own = sldbd.Dbd(other, "ours")
-    own.conf = f"DbdPort={OWN_PORT}\nLogTimeFormat=rfc5424\n"
+    own.conf = f"DbdPort={OWN_PORT}\nLogTimeFormat=rfc5424_us\nParameters=PreserveCaseAll\n"
     own.start()
-    like(slurp(other.path("log", "slurmdbd.log")), r"^\[[-\dT:]+[-+]\d\d:\d\d\] ", "LogTimeFormat of slurmdbd.conf")
+    like(slurp(other.path("log", "slurmdbd.log")), r"^\[[-\dT:]+\.\d{6}[-+]\d\d:\d\d\] ", "LogTimeFormat of slurmdbd.conf")
     like(slurp(other.path("log", "slurmdbd.log")), "StoragePass belongs to MySQL", "what slurmdbd has said before it opened its log is in there")
+    if VER >= (26, 5):      # earlier clients write the name of a resource small
+        run("sacctmgr -i add resource name=MatLab server=flex count=1 type=license", c=other)
+        check("sacctmgr -nP list resource format=Name", "PreserveCaseAll keeps capitals", out="MatLab\n", c=other)
     if OURS:            # stock does not notice a refusal by stock
         namesake(home, other)
     other.start_ctld()

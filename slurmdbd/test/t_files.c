@@ -53,6 +53,8 @@ static void test_settings(void)
 	settings_is("DbdHost=db DbdPort=7\n", NULL, ":1: more than one value for DbdHost: 'DbdPort=7'",
 		    "two keys in a line");
 	settings_is("DbdHost=\\\n  db\nLogFile=a\\#b\n", "db", NULL, "a line that goes on, an escape");
+	settings_is("DbdHost=db\nDisableArchiveAnalyze=yes\nHttpAuthParameters=jwks=/k\nSerializerParameters=pretty\nSerializerPlugins=json\n",
+		    "db", NULL, "the keys of 26.11");
 	settings_is("Include /none\n", NULL, ":1: Include /none: No such file", "a file that is not there");
 }
 

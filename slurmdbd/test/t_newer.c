@@ -60,15 +60,22 @@ static void cancelled_by(const char *name, uint32_t uid)
 
 static void events(void)
 {
-	const char *who[] = { "root" };
+	const char *who[101];
 	struct slurmdb_event_cond by;
 	const struct dbd_event_list *got;
 
+	for (size_t i = 0; i < 101; i++)
+		who[i] = "root";
 	wire_init(&slurmdb_event_cond_desc, &by);
 	by.reason_uid_list = who;
 	by.reason_uid_list_count = 1;
 	got = ask(V26_11, DBD_GET_EVENTS, &by);
 	ok(got->count == 1 && streq(got->list->node_name, "a") && streq(got->list->reason_user, "root"), "events are found by a name, and tell it");
+	by.reason_uid_list_count = 100;
+	got = ask(V26_11, DBD_GET_EVENTS, &by);
+	ok(got->count == 1, "100 names are looked up");
+	by.reason_uid_list_count = 101;
+	ok(code(DBD_GET_EVENTS, &by) == E_NOT_SUPPORTED, "more are refused");
 }
 
 static void records(void)

@@ -170,7 +170,7 @@ static void file_follow(void)
 
 void log_set_time_format(enum log_time how)
 {
-	time_format = how <= LOG_TIME_OMIT ? how : LOG_TIME_ISO8601_MS;
+	time_format = how < LOG_TIME_FORMATS ? how : LOG_TIME_ISO8601_MS;
 }
 
 bool log_wanted(enum log_level level)
