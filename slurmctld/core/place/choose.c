@@ -225,12 +225,10 @@ static bool must_is_spread(const struct attempt *a)
 		(!r->topo || r->topo->kind == CONF_TOPO_TREE);
 }
 
-/* Required nodes come first. */
-static bool take_must(struct attempt *a)
+/* Take all of these nodes.  Each gives what those before it have left. */
+static bool take_each(struct attempt *a, const struct bitset *nodes)
 {
-	if (!a->r->must || must_is_spread(a))
-		return true;
-	bitset_foreach(i, a->r->must) {
+	bitset_foreach(i, nodes) {
 		if (a->of && a->cand[i].cpus && !a->largest_first)
 			offers_fit(a, i, i, 0);
 		if (a->nodes_left <= 0 || !a->cand[i].cpus || !attempt_take(a, i))
@@ -674,16 +672,33 @@ void attempt_restart(struct attempt *a)
 		gres_restart(a);
 }
 
+/* The nodes for the counts of a constraint are found one by one, each as if it had to bring all devices and their CPUs.
+ * Once they are known they are taken anew, as if --nodelist had named them. */
+static bool take_again(struct attempt *a)
+{
+	struct bitset *nodes = attempt_set(a);
+	int64_t count = a->taken_count;
+
+	bitset_copy(nodes, a->taken);
+	offers_reset(a);
+	attempt_restart(a);
+	a->rem_min = count > a->rem_min ? count : a->rem_min;
+	if (!take_each(a, nodes))
+		return false;
+	offers_fit_all(a);
+	return true;
+}
+
 bool attempt_begin(struct attempt *a)
 {
 	attempt_restart(a);
 	if (a->of && a->largest_first)  /* the last resort sees each node as it would without --nodelist */
 		offers_fit_all(a);
-	if (!take_must(a))
+	if (a->r->must && !must_is_spread(a) && !take_each(a, a->r->must))
 		return false;
 	if (a->of && !a->largest_first)
 		offers_fit_all(a);
-	return !a->r->feat_count || take_counted(a);
+	return !a->r->feat_count || (take_counted(a) && (!a->of || a->largest_first || take_again(a)));
 }
 
 /* The network decides: of these kinds, where any of its nodes is free. */
