@@ -418,15 +418,26 @@ static void share_rest(struct core *c, struct requirements *r, const struct offe
 		}
 }
 
+/* The sockets that --gpus-per-socket has to serve on a node: those where the job has cores, up to --sockets-per-node. */
+static uint32_t sockets_served(const struct requirements *r, const struct node *n, const struct bitset *cores, const struct job_share *s)
+{
+	uint32_t count = 0;
+
+	for (uint32_t k = 0; k < n->sockets && count < r->cfg_sockets; k++)
+		count += bitset_count_range(cores, s->core_off + k * n->cores_per_socket, n->cores_per_socket) != 0;
+	return count;
+}
+
 /* A job has what it asked for, or does not start: whatever the choice of nodes thought. */
 static bool share_enough(const struct core *c, const struct requirements *r, const struct offers *of,
-			 const struct job_share *s, const struct core_view *v)
+			 const struct bitset *cores, const struct job_share *s, const struct core_view *v)
 {
 	for (uint32_t k = 0; of && k < of->count; k++) {
 		const struct gres_need *g = &of->need[k];
-		uint64_t want = g->node > g->task * s->tasks ? g->node : g->task * s->tasks;
+		uint64_t has = gres_asked_sum(c, of->type[k], s->gres);
 
-		if (gres_asked_sum(c, of->type[k], s->gres) < want)
+		if (has < g->node || has < g->task * s->tasks ||
+		    (g->socket && has < g->socket * sockets_served(r, c->node[s->node], cores, s)))
 			return false;
 	}
 	return !r->mem_counts || (r->whole && !v->mem_used) || v->mem_used + s->mem_mb <= v->mem_total;
@@ -643,7 +654,7 @@ static bool share_finish(struct core *c, struct requirements *r, enum fit_view v
 	if (v.gpu_of && (view == FIT_NOW || r->by_number) && !restricted_devices(c, of, out->cores, s))
 		return false;
 	s->mem_mb = share_mem(c, r, of, n, s);
-	return share_enough(c, r, of, s, &v);
+	return share_enough(c, r, of, out->cores, s, &v);
 }
 
 enum err place_on(struct core *c, struct requirements *r, enum fit_view view,

@@ -778,13 +778,13 @@ static bool has_room(const struct step_req *q, uint32_t k, uint32_t cpus)
 		(!for_gpus || for_gpus + (q->overlap ? 0 : s->step_mem_mb) <= s->mem_mb);
 }
 
-/* Are the CPUs there, but not under --threads-per-core?  The choice of nodes does not always know that of CPUs that overlap
- * or come with GPUs.  A step that runs on all cores makes do with them. */
+/* Are the CPUs there, but not under --threads-per-core?  The choice of nodes goes by sums, and tasks may not divide
+ * so.  A step that runs on all cores makes do with them. */
 static bool lacks_cores(const struct step_req *q, uint32_t k, uint32_t tasks, uint32_t cpus)
 {
 	const struct job_share *s = &q->alloc->share[k];
 
-	if (q->overcommit || q->external || q->whole || tasks == s->cores || !(q->gpu_cpus || q->msg->flags & SSF_OVERLAP_FORCE))
+	if (q->overcommit || q->external || q->whole || tasks == s->cores)
 		return false;
 	return cpus <= s->cpus && cpus > threads_asked(q, k, cpus_of_cores(q, k));
 }

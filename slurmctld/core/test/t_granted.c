@@ -119,7 +119,7 @@ static void node_holds(const struct job *j, const struct job_share *s, const str
 	if (d->cpus_per_tres && !whole && !d->tres_per_socket && d->ntasks_per_core == NO_VAL16)
 		holds(GPU_CPUS, s->cpus >= h->gpus * count_of(d->cpus_per_tres), q);
 	if (d->tres_per_socket)
-		holds(SOCKET_GPUS, h->gpus >= count_of(d->tres_per_socket), q);
+		holds(SOCKET_GPUS, h->gpus >= count_of(d->tres_per_socket) * (h->cores[0] && h->cores[1] ? d->sockets_per_node : 1u), q);
 	if (d->bitflags & GRES_ENFORCE_BIND && gpus_near)
 		holds(BOUND, (h->cores[0] || !h->near[0]) && (h->cores[1] || !h->near[1]), q);
 	if (d->pn_min_memory != NO_VAL64) {
