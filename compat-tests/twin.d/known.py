@@ -235,7 +235,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
-    Known(ANY, "Resume.sh|requeue|state=down", r"^job \S+ AllocTRES$", r"cpu=(\d+),.*billing=(?!\1$)\d+", r"cpu=(\d+),.*billing=\1",
+    Known(ANY, "Resume.sh|requeue|state=down|PreemptMode=REQUEUE", r"^job \S+ AllocTRES$", r"cpu=(\d+),.*billing=(?!\1$)\d+", r"cpu=(\d+),.*billing=\1",
           "of a job that runs again, on other nodes, stock shows the billing of its earlier run"),
     Known(ANY, "requeue|state=down", r"^sacct \S+ [^.]+$", r"(\S+\|){6}billing=(\d+),cpu=(?!\2,).*", r"(\S+\|){6}billing=(\d+),cpu=\2,.*",
           "the same in the accounts"),
@@ -998,6 +998,13 @@ TABLE: tuple[Known, ...] = (
           "stock does not tell the accounts of the priority that an administrator gives a waiting job"),
     Known(ANY, r"sbatch.* (-G|--gpus|--gres=gpu)", r"^job \S+ Reason$", r"ReqNodeNotAvail,_UnavailableNodes:[ab]\d", KEPT,
           "stock blames a node that is down, though that has no GPUs"),
+    Known(ANY, SEVERAL, r"^step \S+\+\d+\.\d+ TRES$", r"cpu=\d+,mem=\w+,node=\d+", r"cpu=\d+,mem=\w+,node=\d+", LAST),
+    Known(ANY, r"srun (?=.*--ntasks-per-core=1).*--mem-per-cpu=", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d+,mem=\d+M.*", r".*\|cpu=\d+,mem=\d+M.*",
+          "stock gives the step memory for idle threads, too, where that is more than its job has"),
+    Known(ANY, r"srun .*--ntasks-per-core=1", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=\d*[02468],.*", r".*\|cpu=\d*[13579],.*",
+          "the job has an odd number of threads: stock counts one more for its step", site="CR_CPU"),
+    Known(ANY, r"jobid=\S+ NumNodes=1$", r"^job \S+ ReqTRES$", r"cpu=1,mem=8G,node=1,.*", r"cpu=1,mem=4G,node=1,.*",
+          "stock goes on counting the memory of two nodes"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1261,6 +1268,8 @@ BETTER: tuple[Better, ...] = (
            "a job for several reservations runs in this one: stock takes it for a stranger there", earlier=r"--reservation=\w+,"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ -N1 .*--exact", "Requested nodes are busy", r"\1",
            "stock chooses a node that has the CPUs and not the cores, and tries the next when srun asks again", r"-N[2-9] .*--ntasks-per-core=1"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*-G3 )(?=.*-N2 ).*--segment=1", "Requested topology configuration is not available", r"\1",
+           "stock finds no way to share out GPUs that do not divide by the segments"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1274,7 +1283,7 @@ APART: tuple[Apart, ...] = (
           site="PriorityWeightJobSize"),
     Apart(ANY, "sbatch", "NumCPUs", r"\d+", r"\d+", "the update leaves a job with GPUs more CPUs than its tasks take: stock never starts it", "MinCPUsNode=",
           updated="MinCPUsNode=", lately="TresPer|Gres=| -G|--gpus|--gres"),
-    Apart(ANY, r" min_cpus=.* -O ", "AllocTRES", ".+", ".+", "a program names CPUs and overcommits: stock gives one a node, ours those that were named"),
+    Apart(ANY, r"(?=.* min_cpus=).* -O( |$)", "AllocTRES", ".+", ".+", "a program names CPUs and overcommits: stock gives one a node, ours those that were named"),
     Apart(ANY, f"(-wa2,b1|-N[2-9]) --exclusive .*{ONE_THREAD}", r"on \w+ Mem|env SLURM_CPUS_ON_NODE|JobState", r"\d+|PENDING", r"\d+|RUNNING",
           "on whole nodes with unequal cores stock counts twice the CPUs of one, and half those of the other"),
     Apart(ANY, r"^(?!.* -n\d).* -c[3-7] ", r"on \w+ Mem", r"\d+", r"\d+", "the job has whole sockets: stock gives memory for its tasks alone where these fill the node",

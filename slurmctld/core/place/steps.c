@@ -177,8 +177,8 @@ static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 {
 	uint32_t cpus = q->alloc->share[k].cpus, used = cpus_taken(q, k);
 
-	if (q->overlap)
-		return cpus;
+	if (q->overlap)         /* Slurm counts all threads then */
+		return q->by_tasks ? threads_asked(q, k, cpus) : cpus;
 	if (q->tasks < q->alloc->share[k].cores && step_meets_spread(q, k))
 		used = cpus;
 	q->job_blocked_cpus += used;
@@ -845,6 +845,9 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 		if (q->overcommit && cpus > s->cpus)
 			cpus = s->cpus;
 		out->mem_mb[i] = step_mem(q, out, k, q->whole ? threads_asked(q, k, cpus) : cpus);
+		/* The job may lack the memory, or under CR_CPU the thread, that goes with idle threads: the tasks have their cores all the same. */
+		if (cpus < rounded && rounded <= cpus_of_cores(q, k) && !q->overcommit && !q->external)
+			cpus = rounded < s->cpus ? rounded : s->cpus;
 		e = step_cores_pick(q, k, with_idle_threads(q, k, cpus), out, i);
 		if (job_pays_for_cores(q->c, q->job))
 			cpus = with_idle_threads(q, k, cpus);

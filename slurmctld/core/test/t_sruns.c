@@ -133,6 +133,11 @@ static void draw_srun(struct srun *o, const struct job *j, bool has_gpus)
 		o->exact = typed(o, "--exact", 0);
 	if (chance(10))
 		o->overlap = typed(o, "--overlap", 0);
+	if (chance(10))
+		o->threads = typed(o, "--threads-per-core=", 1);
+	else if (chance(10))
+		o->core_tasks = typed(o, "--ntasks-per-core=", 1);
+	o->exact |= o->threads != 0;    /* srun implies that */
 }
 
 static uint32_t gpus_in(const uint64_t *units)
@@ -153,6 +158,18 @@ static uint32_t cores_on(const struct job_share *s, const struct bitset *cores)
 	return n;
 }
 
+/* The cores that so many tasks need on a node by --threads-per-core=1 or --ntasks-per-core=1; 0 where neither says that.  As in
+ * Slurm, a step makes do with the cores of its job if it takes these all, has a task for each core of the node, or more tasks than
+ * the job has CPUs for there. */
+static uint32_t cores_needed(const struct srun *o, const struct step *s, const struct job_share *share, uint32_t tasks)
+{
+	uint32_t each = o->task_cpus ? o->task_cpus : 1, threads = node_tpc(W.c->node[share->node]);
+
+	if (s->whole || tasks == share->cores || tasks * each > share->cpus)
+		return 0;
+	return o->threads == 1 ? tasks * each : o->core_tasks == 1 ? tasks * ((each + threads - 1) / threads) : 0;
+}
+
 /* What the step lacks; NULL: nothing.  Without `strict` its tasks may share CPUs and their memory, as Slurm lets them on unequal nodes. */
 static const char *lack_of(const struct srun *o, const struct job *j, const struct step *s, bool strict)
 {
@@ -168,6 +185,8 @@ static const char *lack_of(const struct srun *o, const struct job *j, const stru
 		all += gpus;
 		if (gpus < number_in(o->node_gpus) || gpus < s->tasks[i] * number_in(o->task_gpus))
 			return "GPUs on a node";
+		if (cores_on(share, s->cores) < cores_needed(o, s, share, s->tasks[i]))
+			return "cores for its tasks";
 		if (strict && cpus < s->tasks[i] * (o->task_cpus ? o->task_cpus : 1))
 			return "CPUs for its tasks";
 		if (strict && cpus < gpus * number_in(o->gpu_cpus))
