@@ -1005,6 +1005,8 @@ TABLE: tuple[Known, ...] = (
           "the job has an odd number of threads: stock counts one more for its step", site="CR_CPU"),
     Known(ANY, r"jobid=\S+ NumNodes=1$", r"^job \S+ ReqTRES$", r"cpu=1,mem=8G,node=1,.*", r"cpu=1,mem=4G,node=1,.*",
           "stock goes on counting the memory of two nodes"),
+    Known(ANY, r"call get_job_steps", "^command out$", r"(?s)(?=.*\.-3 on ).*", r"(?s)(?!.*\.-3 on ).*",
+          "stock goes on listing a step that waited, though its srun has given up"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1479,6 +1481,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.* -n\d).* (-G|--gpus|--gres)", "NumCPUs|ReqTRES", r"(cpu=)?4\b.*", r"(cpu=)?[1-3]\b.*", STALE, r"jobid=\S+ MinCPUsNode=4"),
     Apart(ANY, "sbatch", "JobState", "TIMEOUT", "COMPLETED", "its script has succeeded while slurmctld was away, and its limit is over: stock looks at that first",
           r" away \{"),
+    Apart(ANY, "sbatch", "JobState", "TIMEOUT", "COMPLETED", "its script ends just after slurmctld is back, beyond its limit: ours cannot tell that "
+          "from an end while it was away", "^end ", lately=r"^pass \d+ away"),
     Apart(ANY, "prolog_slurmd", "JobState", "CANCELLED", "PENDING", "the Prolog of a run that was requeued fails: stock holds that against the next run",
           r"\.fail", updated="Requeue=0"),
     Apart(ANY, " -c16", "Reason", "Resources|JobArrayTaskLimit", "BadConstraints", "too few nodes have the CPUs of such a task: stock lets "
@@ -1588,6 +1592,10 @@ APART: tuple[Apart, ...] = (
           earlier=r"-C '\[amd\|intel\]' -N2"),
     Apart(ANY, "-p shared ", "Reason", r"Nodes_required_for_job\S*", "Resources", "a job of a higher tier waits at a limit of its QOS: stock keeps "
           "nodes for it all the same", earlier="-p short,main .*-q small"),
+    Apart(ANY, r"(?!.* -w ).* -N2 ", "NodeList", r"[abg]\d,[abg]\d", r"[abg]\[\d-\d\]", "two neighbours have room for it: stock leaves them "
+          "for a later node that has more free CPUs than both, and is one node too few", site="NodeName=a1 Weight=1"),
+    Apart(ANY, "prolog_slurmctld", "JobState", "RUNNING", "CONFIGURING", "it was suspended and resumed while its PrologSlurmctld runs: stock "
+          "forgets that it waits for that", "scontrol resume"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -81,6 +81,8 @@ static void add_het(struct env *e, struct core *c, const struct job *j)
 			bitset_or(nodes, k->alloc->nodes);
 		else if (job_str(k, JS_NODES))          /* it has ended first */
 			(void)nodes_parse(c, job_str(k, JS_NODES), nodes, NULL);
+	if (!bitset_count(nodes))       /* it has never run */
+		return;
 	list = effects_hostlist(c, e->out, nodes);
 	add(e, "SLURM_PACK_JOB_NODELIST", list);
 	add(e, "SLURM_HET_JOB_NODELIST", list);
