@@ -405,6 +405,8 @@ const struct conf_power_action *conf_power_action(const struct conf *c, const ch
 /* The words of its Program=, and up to two arguments behind them; ends with NULL. */
 char **conf_power_argv(const char *program, const char *first, const char *second, struct arena *mem);
 const struct conf_part *conf_part_find(const struct conf *c, const char *name);
+/* Has this AllowAccounts or DenyAccounts no effect?  Any user can name any account unless associations are enforced. */
+bool conf_accounts_in_vain(const struct conf *c, const char *list);
 
 /* How long a launch credential is good for: cred_expire of AuthInfo, or 120. */
 int conf_cred_expire_sec(const struct conf *c);

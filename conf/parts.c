@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "conf/names.h"
 #include "conf/value.h"
 #include "wire/base/strbuf.h"
 
@@ -491,6 +492,18 @@ static void qos_check(struct parse *p, const struct record *r, const char *key, 
 		record_problem(p, r, false, "PartitionName=%s: %s=%s is ignored: without AccountingStorageType there is no QOS", r->name, key, names);
 }
 
+bool conf_accounts_in_vain(const struct conf *c, const char *list)
+{
+	return list && *list && strcasecmp(list, "ALL") != 0 &&
+		!(c->accountingstoragetype && c->accountingstorageenforce & CONF_ENFORCE_ASSOCS);
+}
+
+static void accounts_check(struct parse *p, const struct record *r, const char *key, const char *names)
+{
+	if (conf_accounts_in_vain(p->c, names))
+		record_problem(p, r, false, "PartitionName=%s: %s has no effect without AccountingStorageEnforce=associations", r->name, key);
+}
+
 static void part_fill(struct parse *p, const struct record *r,
 		      struct conf_part *part)
 {
@@ -511,6 +524,8 @@ static void part_fill(struct parse *p, const struct record *r,
 	part->cpu_bind = record_cpu_bind(p, r, PART_CpuBind);
 	part->billing_weights = record_weights(p, r, PART_TRESBillingWeights);
 	part->topology = record_text(p, r, PART_Topology);
+	accounts_check(p, r, "AllowAccounts", part->allow_accounts);
+	accounts_check(p, r, "DenyAccounts", part->deny_accounts);
 	qos_check(p, r, "AllowQos", part->allow_qos);
 	qos_check(p, r, "DenyQos", part->deny_qos);
 	qos_check(p, r, "QOS", part->qos);

@@ -174,9 +174,10 @@ def without_effect():
         return skip("the log names updates that have no effect", "stock does not")
     j = sbatch("-p normal --hold", wrap="true")
     run(f"scontrol update jobid={j} account=other")
-    run("scontrol create partitionname=noqos denyqos=high")
+    run("scontrol create partitionname=noqos denyqos=high allowaccounts=other")
     log = cluster().path("log", "slurmctld.log")
-    for line in (f"JobId={j}: an update of Account or QOS has no effect", "partition noqos: QOS, AllowQos and DenyQos have no effect"):
+    for line in (f"JobId={j}: an update of Account or QOS has no effect", "partition noqos: QOS, AllowQos and DenyQos have no effect",
+                 "partition noqos: AllowAccounts and DenyAccounts have no effect"):
         ok(wait_for(lambda: line in slurp(log), 5), f"without a database the log says: {line}")
     run("scontrol update partitionname=noqos denyqos=ALL")
     ok(wait_for(lambda: "partition noqos: DenyQos=ALL denies no QOS" in slurp(log), 5), "and that DenyQos=ALL denies none")

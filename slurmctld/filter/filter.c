@@ -196,7 +196,7 @@ static bool memory_suits(const struct part *p, const struct job_desc_msg *j)
 static const char *highest_partition(const struct core *c, struct passage *p, const struct job_desc_msg *j)
 {
 	const struct part_user who = { .uid = owner_of(p, j), .gid = caller_gid_for(&p->req->caller, owner_of(p, j)),
-				       .admin = p->req->caller.root_or_slurm, .account = j->account,
+				       .admin = p->req->caller.root_or_slurm,
 				       .alloc_node = p->req->caller.host, .reservation = j->reservation };
 	const struct part *best = NULL;
 

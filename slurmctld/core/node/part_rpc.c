@@ -276,6 +276,8 @@ static enum err part_rpc_change(struct core *c, struct part *p,
 	change_strings(p, m);
 	if (!c->records && ((m->allow_qos && p->allow_qos) || (m->deny_qos && p->deny_qos) || (m->qos_char && p->qos)))
 		effect_log(out, 2, "partition %s: QOS, AllowQos and DenyQos have no effect without AccountingStorageType", p->name);
+	if (conf_accounts_in_vain(c->conf, m->allow_accounts) || conf_accounts_in_vain(c->conf, m->deny_accounts))
+		effect_log(out, 2, "partition %s: AllowAccounts and DenyAccounts have no effect without AccountingStorageEnforce=associations", p->name);
 	if (m->deny_qos && !strcasecmp(m->deny_qos, "ALL"))
 		effect_log(out, 2, "partition %s: DenyQos=ALL denies no QOS; State=DRAIN closes a partition", p->name);
 	if (m->topology_name)

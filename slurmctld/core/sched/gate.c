@@ -39,12 +39,6 @@ static int64_t least_sec(const struct job *j)
 	return (int64_t)(min ? min : gate_number(j->time_limit_min)) * 60;
 }
 
-/* Groups and accounts are told when nothing else of the partition is in the way. */
-static bool is_of_account(enum err access)
-{
-	return access == E_JOB_MISSING_REQUIRED_PARTITION_GROUP || access == E_INVALID_ACCOUNT;
-}
-
 static uint32_t part_nodes_refuse(const struct core *c, const struct job *j, const struct part *p)
 {
 	uint32_t min = gate_number(j->min_nodes), max = gate_number(j->max_nodes);
@@ -70,7 +64,8 @@ static uint32_t part_shape_refuses(const struct core *c, const struct job *j, co
 
 	if (j->rare->deadline && j->rare->deadline < c->now + least_sec(j))
 		return FAIL_DEADLINE;   /* its timer ends it */
-	if (access != E_OK && !is_of_account(access))
+	/* groups are told when nothing else of the partition is in the way */
+	if (access != E_OK && access != E_JOB_MISSING_REQUIRED_PARTITION_GROUP)
 		return WAIT_PART_CONFIG;
 	if (!(p->state_up & PARTITION_SCHED))
 		return p->state_up & PARTITION_SUBMIT ? WAIT_PART_DOWN : WAIT_PART_INACTIVE;

@@ -32,17 +32,6 @@ static bool host_allowed(const struct part *p, const char *host)
 	return found;
 }
 
-/* A job without an account is nobody's whom a list could mean.  Where the accounts
- * are known, assoc_part_refuses() tells: a list means the accounts below, too. */
-static bool account_allowed(const struct core *c, const struct part *p, const char *account)
-{
-	if (!account || c->accounts)
-		return true;
-	if (!access_all(p->allow_accounts))
-		return words_have_nocase(p->allow_accounts, account);
-	return !p->deny_accounts || !words_have_nocase(p->deny_accounts, account);
-}
-
 enum err part_may_use(const struct core *c, const struct part *p, const struct part_user *u)
 {
 	if (p->flags & PART_FLAG_REQ_RESV && (!u->reservation || !*u->reservation))
@@ -53,18 +42,14 @@ enum err part_may_use(const struct core *c, const struct part *p, const struct p
 		return E_USER_ID_MISSING;
 	if (!host_allowed(p, u->alloc_node))
 		return E_ACCESS_DENIED;
-	if (!part_user_allowed(c, p, u->uid, u->gid))
-		return E_JOB_MISSING_REQUIRED_PARTITION_GROUP;
-	return c->conf->enforcepartlimits && !account_allowed(c, p, u->account) ?
-		E_INVALID_ACCOUNT : E_OK;
+	return part_user_allowed(c, p, u->uid, u->gid) ? E_OK : E_JOB_MISSING_REQUIRED_PARTITION_GROUP;
 }
 
 enum err part_job_may_use(const struct core *c, const struct part *p, const struct job *j)
 {
 	struct part_user u = {
 		.uid = j->uid, .gid = j->gid, .admin = j->uid == 0 || j->uid == c->conf->slurm_uid,
-		.alloc_node = job_str(j, JS_ALLOC_NODE), .account = job_str(j, JS_ACCOUNT),
-		.reservation = job_str(j, JS_RESERVATION),
+		.alloc_node = job_str(j, JS_ALLOC_NODE), .reservation = job_str(j, JS_RESERVATION),
 	};
 
 	return part_may_use(c, p, &u);

@@ -21,12 +21,11 @@ struct part_user {
 	uint32_t uid, gid;              /* the job's owner */
 	bool admin;                     /* root or SlurmUser asks, whoever the owner is */
 	const char *alloc_node;         /* host the job was submitted from */
-	const char *account;
 	const char *reservation;
 };
 
-/* ReqResv, RootOnly, DisableRootJobs, AllocNodes, AllowGroups and the lists of
- * accounts, in this order.  E_OK, or the code that the user is told. */
+/* ReqResv, RootOnly, DisableRootJobs, AllocNodes and AllowGroups, in this order.  E_OK, or the code that the user is told.
+ * For the lists of accounts and QOS see assoc_part_refuses(). */
 enum err part_may_use(const struct core *c, const struct part *p, const struct part_user *u);
 
 /* The same for a job as it is now, by the rights of its owner alone. */

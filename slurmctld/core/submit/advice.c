@@ -80,7 +80,7 @@ static void tell_names(const struct advice *a, const char *what, const char *wro
 
 static bool part_is_open(const struct advice *a, const struct part *p)
 {
-	struct part_user u = { .uid = a->uid, .gid = a->gid, .admin = a->uid == 0, .account = a->d->account,
+	struct part_user u = { .uid = a->uid, .gid = a->gid, .admin = a->uid == 0,
 			       .alloc_node = a->d->alloc_node, .reservation = a->d->reservation };
 
 	return !p->deleted && p->state_up & PARTITION_SUBMIT && (a->sees_all || !(p->flags & PART_FLAG_HIDDEN)) &&

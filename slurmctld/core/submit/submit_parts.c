@@ -125,7 +125,7 @@ static enum err part_access(struct core *c, const struct part *p, const struct d
 {
 	const struct part_user user = {
 		.uid = t->uid, .gid = t->gid, .admin = t->ev->caller.root_or_slurm, .alloc_node = t->alloc_node,
-		.account = t->d->account, .reservation = t->d->reservation,
+		.reservation = t->d->reservation,
 	};
 	enum err rc = part_may_use(c, p, &user), limits;
 
