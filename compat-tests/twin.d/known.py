@@ -1683,6 +1683,16 @@ def left_by_survivor(typed: list[str], before: Seen, stock: Seen, ours: Seen) ->
                early & (node_names(before.get((job, "NodeList"), "")) - node_names(stock[job, "NodeList"])) for job in jobs)
 
 
+def idle_anew(typed: list[str], stock: Seen, ours: Seen) -> bool:
+    """When stock starts or is reconfigured, it counts the idle time of its nodes anew.  Ours counts on, as the manual says."""
+    starts = [i for i, line in enumerate(typed) if re.search("reconfigure|^set |^restart slurmctld", line)]
+    if not starts or not powering_down(ours) > powering_down(stock):
+        return False
+    limit = [int(seconds) for line in typed for seconds in re.findall(r"^conf SuspendTime=(\d+)", line)]
+    passed = [60 * int(line.split()[1]) if line.startswith("pass ") else 0 for line in typed]
+    return bool(limit) and sum(passed[starts[-1]:]) < limit[0] < sum(passed)
+
+
 def lost_to_backfill(typed: list[str], stock: Seen, ours: Seen) -> bool:
     """Has our backfill woken a node that was powered down by force?  Stock's does not see such a node until it has been up again."""
     forced = {node for line in typed for names in re.findall(r"nodename=(\S+) state=power_down_force", line) for node in node_names(names)}
@@ -1693,7 +1703,8 @@ def lost_to_backfill(typed: list[str], stock: Seen, ours: Seen) -> bool:
 
 def powered_otherwise(typed: list[str], before: Seen, stock: Seen, ours: Seen) -> bool:
     """Has power saving taken another way with a node, for one of those reasons?  The round is over then."""
-    return due_together(typed, before, stock, ours) or left_by_survivor(typed, before, stock, ours) or lost_to_backfill(typed, stock, ours)
+    return (due_together(typed, before, stock, ours) or left_by_survivor(typed, before, stock, ours) or idle_anew(typed, stock, ours) or
+            lost_to_backfill(typed, stock, ours))
 
 
 def wholly(seen: Seen, job: str) -> bool:

@@ -214,7 +214,7 @@ class Pair:
                                                           known.over_reserved_cores(seen, found) or
                                                           known.sent_to_the_silent(self.told(), seen, found) or
                                                           known.learnt_by_a_launch(self.told(), self.before, self.ours, found) or
-                                                          known.powered_otherwise(self.typed, self.before, seen, self.ours)):
+                                                          known.powered_otherwise(self.told(), self.before, seen, self.ours)):
             self.clean(True)
             return self.settle()
         words = self.answers(said)
