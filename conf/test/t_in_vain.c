@@ -6,6 +6,7 @@
 
 #define SITE HEAD "SelectType=select/cons_tres\nGresTypes=gpu\nNodeName=n[1-2] Sockets=2 CoresPerSocket=2 Gres=gpu:2\n" \
 	"NodeSet=both Nodes=n[1-2]\nPartitionName=p Nodes=both\n"
+#define BOOKS "AccountingStorageType=accounting_storage/slurmdbd\n"
 
 struct edit {
 	const char *slurm, *cgroup, *gres;
@@ -48,8 +49,20 @@ static const struct {
 	  { .slurm = "AccountingStorageEnforce=limits\nAccountingStorageType=accounting_storage/slurmdbd" } },
 	{ "there is no QOS", { .slurm = "PartitionName=q Nodes=n1 QOS=small" }, { .slurm = "PartitionName=q Nodes=n1 AllowQos=ALL" } },
 	{ "AllowAccounts has no effect", { .slurm = "PartitionName=q Nodes=n1 AllowAccounts=a" }, { .slurm = "PartitionName=q Nodes=n1 AllowAccounts=ALL" } },
-	{ "DenyAccounts has no effect", { .slurm = "PartitionName=q Nodes=n1 DenyAccounts=a\nAccountingStorageType=accounting_storage/slurmdbd" },
-	  { .slurm = "PartitionName=q Nodes=n1 DenyAccounts=a\nAccountingStorageType=accounting_storage/slurmdbd\nAccountingStorageEnforce=limits" } },
+	{ "DenyAccounts has no effect", { .slurm = "PartitionName=q Nodes=n1 DenyAccounts=a\n" BOOKS },
+	  { .slurm = "PartitionName=q Nodes=n1 DenyAccounts=a\n" BOOKS "AccountingStorageEnforce=limits" } },
+	{ "WeightAge has no effect without PriorityType", { .slurm = "PriorityType=priority/basic\nPriorityWeightAge=5" }, { .slurm = "PriorityWeightAge=5" } },
+	{ "WeightTRES has no effect", { .slurm = "PriorityType=priority/basic\nPriorityWeightTRES=cpu=5" }, { .slurm = "PriorityWeightTRES=cpu=5" } },
+	{ "WeightFairshare has no effect without Accounting", { .slurm = "PriorityWeightFairshare=5" }, { .slurm = BOOKS "PriorityWeightFairshare=5" } },
+	{ "WeightQOS has no effect", { .slurm = "PriorityWeightQOS=5" }, { .slurm = "PriorityWeightQOS=0" } },
+	{ "qos preempts no job", { .slurm = "PreemptType=preempt/qos\nPreemptMode=CANCEL" }, { .slurm = BOOKS "PreemptType=preempt/qos\nPreemptMode=CANCEL" } },
+	{ "its PreemptMode", { .slurm = "PartitionName=q Nodes=n1 PreemptMode=CANCEL" }, { .slurm = "PartitionName=q Nodes=n1 PreemptMode=OFF" } },
+	{ "OverMemoryKill has no effect", { .slurm = "JobAcctGatherParams=OverMemoryKill" },
+	  { .slurm = "JobAcctGatherParams=OverMemoryKill\nJobAcctGatherType=jobacct_gather/linux" } },
+	{ "never runs", { .slurm = "HealthCheckProgram=/bin/true" }, { .slurm = "HealthCheckProgram=/bin/true\nHealthCheckNodeState=START_ONLY" } },
+	{ "HealthCheckInterval has no effect", { .slurm = "HealthCheckInterval=9" }, { .slurm = "HealthCheckInterval=9\nHealthCheckProgram=/bin/true" } },
+	{ "powers no node down", { .slurm = "SuspendTime=60\nSuspendProgram=/bin/true" }, { .slurm = "SuspendTime=-1\nSuspendProgram=/bin/true" } },
+	{ "powers no node down", { .slurm = "SuspendTime=60" }, { .slurm = "SuspendTime=60\nSuspendProgram=/bin/true\nResumeProgram=/bin/true" } },
 	{ "the other words", { .slurm = "HealthCheckNodeState=START_ONLY,IDLE" }, { .slurm = "HealthCheckNodeState=START_ONLY" } },
 	{ "there is no node", { .slurm = "SuspendExcNodes=n[1-2]:1,m1" }, { .slurm = "SuspendExcNodes=n[1-2]:1,both" } },
 	{ "there is no partition", { .slurm = "SuspendExcParts=p,q" }, { .slurm = "SuspendExcParts=p" } },

@@ -315,6 +315,7 @@ void core_start(struct core *c, int64_t now, struct effects *out)
 		node_line_settle(c, c->node[i], out);
 	jobs_hold_unlicensed(c, false, out);
 	assoc_parts_check(c, out);
+	assoc_unenforced_check(c, out);
 	depend_start(c, out);
 	burst_settle(c, false, out);
 	all = effects_bitset(out, c->node_count);
@@ -694,6 +695,7 @@ void core_step(struct core *c, const struct core_event *ev, struct effects *out)
 	case EV_ACCOUNTS:
 		if (accounts_load(c, ev->accounts, out))
 			assoc_parts_check(c, out);
+		assoc_unenforced_check(c, out);
 		possible_forget(c);     /* QOS may lift a partition's limits */
 		defaults_follow(c);
 		for (struct resv *r = c->resv_first; r; r = r->next)

@@ -495,6 +495,7 @@ void reconfig_apply(struct core *c, const struct core_event *ev, struct effects 
 	if (!ev->quiet) {
 		jobs_hold_unlicensed(c, c->accounts != NULL, out);
 		assoc_parts_check(c, out);
+		assoc_unenforced_check(c, out);
 	}
 	nodes_taken_out(c, old, out);
 	timers_follow(c, old);

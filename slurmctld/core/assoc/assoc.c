@@ -578,6 +578,7 @@ static void accounts_build(struct core *c, const struct accounts_lists *l)
 
 	if (old)
 		memcpy(a->hash, old->hash, sizeof(a->hash));
+	a->told_unenforced = old && old->told_unenforced;
 	qos_build(c, a, l->qos, l->qoses);
 	users_build(a, l->user, l->users);
 	wckeys_build(a, l->wckey, l->wckeys);

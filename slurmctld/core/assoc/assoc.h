@@ -120,6 +120,7 @@ struct accounts {
 	struct license_part *license;   /* core->license_parts */
 	bool limits_minutes;            /* ... of what running jobs use up */
 	bool limits_aging;              /* there is a MaxJobsAccrue or one of its relatives */
+	bool told_unenforced;           /* the log has said that its limits have no effect */
 	const struct fellows *fellows;  /* NULL but while a heterogeneous job or a crontab is looked at */
 };
 
@@ -138,6 +139,10 @@ struct accounts_lists {
 /* ---- part_names.c ------------------------------------------------------ */
 /* Logs each QOS or account that a partition names and the accounts lack. */
 void assoc_parts_check(const struct core *c, struct effects *out);
+
+/* ---- unenforced.c ------------------------------------------------------ */
+/* Logs, once, that the accounts have limits which are not enforced. */
+void assoc_unenforced_check(struct core *c, struct effects *out);
 
 /* ---- assoc.c ----------------------------------------------------------- */
 /* Take over what the database has now; copied.  True: the QOS have changed. */
