@@ -133,6 +133,13 @@ struct conf_part {
 #define CONF_MEM_PER_CPU  UINT64_C(0x8000000000000000)
 #define CONF_SHARED_FORCE 0x8000
 
+/* AccountingStorageEnforce */
+#define ENFORCE_ASSOCS 0x01u
+#define ENFORCE_LIMITS 0x02u
+#define ENFORCE_WCKEYS 0x04u
+#define ENFORCE_QOS 0x08u
+#define ENFORCE_SAFE 0x10u
+
 struct conf_nodeset {
 	char *name, *feature, *nodes;   /* as written */
 };

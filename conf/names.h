@@ -138,7 +138,6 @@ static inline bool conf_exit_codes(const char *text, unsigned long *first, unsig
 	return isdigit((unsigned char)*text) && (!*end || *end == ',' || *end == ' ');
 }
 
-#define CONF_ENFORCE_ASSOCS 0x01u       /* of AccountingStorageEnforce */
 #define CONF_HEALTH_START_ONLY 0x0200u  /* of HealthCheckNodeState */
 #define CONF_HEALTH_REBOOT_ONLY 0x0400u
 

@@ -9,7 +9,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "conf/names.h"
 #include "conf/value.h"
 #include "wire/base/strbuf.h"
 
@@ -495,7 +494,7 @@ static void qos_check(struct parse *p, const struct record *r, const char *key, 
 bool conf_accounts_in_vain(const struct conf *c, const char *list)
 {
 	return list && *list && strcasecmp(list, "ALL") != 0 &&
-		!(c->accountingstoragetype && c->accountingstorageenforce & CONF_ENFORCE_ASSOCS);
+		!(c->accountingstoragetype && c->accountingstorageenforce & ENFORCE_ASSOCS);
 }
 
 static void accounts_check(struct parse *p, const struct record *r, const char *key, const char *names)

@@ -534,12 +534,6 @@ static void sums_keep(struct core *c, struct accounts *old)
 	}
 }
 
-static bool any_is(uint32_t a, uint32_t b, uint32_t c)
-{
-	return (a != NO_VAL && a != INFINITE) || (b != NO_VAL && b != INFINITE) ||
-	       (c != NO_VAL && c != INFINITE);
-}
-
 static bool aging_is_limited(const struct core *c, const struct accounts *a)
 {
 	if (!(c->conf->accountingstorageenforce & ENFORCE_LIMITS))
@@ -547,13 +541,13 @@ static bool aging_is_limited(const struct core *c, const struct accounts *a)
 	for (uint32_t i = 0; i < a->assoc_count; i++) {
 		const struct slurmdb_assoc_rec *r = a->assoc[i].rec;
 
-		if (any_is(r->grp_jobs_accrue, r->max_jobs_accrue, NO_VAL))
+		if (ANY_LIMIT(r->grp_jobs_accrue, r->max_jobs_accrue))
 			return true;
 	}
 	for (uint32_t i = 0; i < a->qos_count; i++) {
 		const struct slurmdb_qos_rec *r = a->qos[i].rec;
 
-		if (any_is(r->grp_jobs_accrue, r->max_jobs_accrue_pa, r->max_jobs_accrue_pu))
+		if (ANY_LIMIT(r->grp_jobs_accrue, r->max_jobs_accrue_pa, r->max_jobs_accrue_pu))
 			return true;
 	}
 	return false;
@@ -563,11 +557,11 @@ static bool minutes_are_limited(const struct accounts *a)
 {
 	for (uint32_t i = 0; i < a->assoc_count; i++)
 		if (a->assoc[i].limit[LIMIT_GRP_MINS] || a->assoc[i].limit[LIMIT_JOB_MINS] ||
-		    any_is(a->assoc[i].rec->grp_wall, NO_VAL, NO_VAL))
+		    ANY_LIMIT(a->assoc[i].rec->grp_wall))
 			return true;
 	for (uint32_t i = 0; i < a->qos_count; i++)
 		if (a->qos[i].limit[LIMIT_GRP_MINS] || a->qos[i].limit[LIMIT_JOB_MINS] ||
-		    any_is(a->qos[i].rec->grp_wall, NO_VAL, NO_VAL))
+		    ANY_LIMIT(a->qos[i].rec->grp_wall))
 			return true;
 	return false;
 }

@@ -49,6 +49,16 @@ enum limit {
 	LIMIT_COUNT
 };
 
+static inline bool any_limit(const uint32_t *limit, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (limit[i] != NO_VAL && limit[i] != INFINITE)
+			return true;
+	return false;
+}
+/* Is one of these limits of jobs or of time set? */
+#define ANY_LIMIT(...) any_limit((const uint32_t[]){ __VA_ARGS__ }, sizeof((const uint32_t[]){ __VA_ARGS__ }) / sizeof(uint32_t))
+
 /* What jobs use now, of an association, a QOS, or one user or account in a QOS. */
 struct used {
 	uint32_t jobs, submitted;       /* running; those and the waiting ones */

@@ -4,16 +4,6 @@
 #include "slurmctld/core/assoc/assoc.h"
 #include "wire/proto/assoc.h"
 
-#define ANY_SET(...) any_set((const uint32_t[]){ __VA_ARGS__ }, sizeof((const uint32_t[]){ __VA_ARGS__ }) / sizeof(uint32_t))
-
-static bool any_set(const uint32_t *limit, size_t count)
-{
-	for (size_t i = 0; i < count; i++)
-		if (limit[i] != NO_VAL && limit[i] != INFINITE)
-			return true;
-	return false;
-}
-
 static bool limits_tres(uint64_t *const limit[LIMIT_COUNT])
 {
 	for (enum limit i = 0; i < LIMIT_COUNT; i++)
@@ -29,16 +19,16 @@ static const char *first_limited(const struct accounts *set, struct arena *mem)
 		const struct slurmdb_qos_rec *r = q->rec;
 
 		if (limits_tres(q->limit) ||
-		    ANY_SET(r->grp_jobs, r->grp_jobs_accrue, r->grp_submit_jobs, r->grp_wall, r->max_jobs_pa, r->max_jobs_pu,
-			    r->max_jobs_accrue_pa, r->max_jobs_accrue_pu, r->max_submit_jobs_pa, r->max_submit_jobs_pu, r->max_wall_pj))
+		    ANY_LIMIT(r->grp_jobs, r->grp_jobs_accrue, r->grp_submit_jobs, r->grp_wall, r->max_jobs_pa, r->max_jobs_pu,
+			      r->max_jobs_accrue_pa, r->max_jobs_accrue_pu, r->max_submit_jobs_pa, r->max_submit_jobs_pu, r->max_wall_pj))
 			return arena_printf(mem, "QOS %s", r->name);
 	}
 	for (const struct assoc *a = set->assoc; a < set->assoc + set->assoc_count; a++) {
 		const struct slurmdb_assoc_rec *r = a->rec;
 
 		if (limits_tres(a->limit) ||
-		    ANY_SET(r->grp_jobs, r->grp_jobs_accrue, r->grp_submit_jobs, r->grp_wall, r->max_jobs, r->max_jobs_accrue,
-			    r->max_submit_jobs, r->max_wall_pj))
+		    ANY_LIMIT(r->grp_jobs, r->grp_jobs_accrue, r->grp_submit_jobs, r->grp_wall, r->max_jobs, r->max_jobs_accrue,
+			      r->max_submit_jobs, r->max_wall_pj))
 			return r->user && *r->user ? arena_printf(mem, "user %s in account %s", r->user, r->acct) :
 				arena_printf(mem, "account %s", r->acct);
 	}

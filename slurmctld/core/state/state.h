@@ -88,13 +88,6 @@ struct license_use {
 	bool listed;                    /* holder is right; else the next who asks goes through all jobs */
 };
 
-/* AccountingStorageEnforce */
-#define ENFORCE_ASSOCS 0x01u
-#define ENFORCE_LIMITS 0x02u
-#define ENFORCE_WCKEYS 0x04u
-#define ENFORCE_QOS 0x08u
-#define ENFORCE_SAFE 0x10u
-
 /* An account of the database, and the one above it (NULL: none). */
 struct account_link {
 	const char *name, *above;
