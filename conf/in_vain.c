@@ -9,9 +9,9 @@
 
 #include "conf/keys.h"
 #include "conf/names.h"
+#include "conf/needs.h"
 #include "conf/spared.h"
 #include "conf/spec_cores.h"
-#include "conf/suboptions.h"
 #include "conf/value.h"
 #include "wire/base/hostlist.h"
 #include "wire/base/words.h"
@@ -45,6 +45,12 @@ static void cgroup_check(const struct look *p)
 	}
 	if (g->cgroupplugin && !words_have("autodetect,cgroup/v1,cgroup/v2", g->cgroupplugin))
 		WARN_CGROUP(p, cgroupplugin, "CgroupPlugin=%s is none of autodetect, cgroup/v1, cgroup/v2 and disabled", g->cgroupplugin);
+}
+
+static void binding_check(const struct look *p)
+{
+	if (p->c->taskpluginparam & CONF_TASK_UNITS && !has(p->c->taskplugin, "affinity"))
+		WARN(p, taskpluginparam, "TaskPluginParam binds no task without TaskPlugin=task/affinity");
 }
 
 static void mcs_check(const struct look *p)
@@ -86,38 +92,6 @@ static void exit_codes_check(const struct look *p, const char *key, const struct
 	}
 }
 
-static void accounts_check(const struct look *p)
-{
-	if (!p->c->accountingstoragetype && p->c->accountingstorageenforce)
-		WARN(p, accountingstorageenforce, "AccountingStorageEnforce has no effect without AccountingStorageType");
-}
-
-static void weights_check(const struct look *p)
-{
-	const struct conf *c = p->c;
-	const struct {
-		const char *key;
-		int at;
-		bool set, of_accounts;
-	} all[] = {
-		{ "Age", CONF_KEY_priorityweightage, c->priorityweightage, false },
-		{ "JobSize", CONF_KEY_priorityweightjobsize, c->priorityweightjobsize, false },
-		{ "Partition", CONF_KEY_priorityweightpartition, c->priorityweightpartition, false },
-		{ "TRES", CONF_KEY_priorityweighttres, c->priorityweighttres, false },
-		{ "Assoc", CONF_KEY_priorityweightassoc, c->priorityweightassoc, true },
-		{ "Fairshare", CONF_KEY_priorityweightfairshare, c->priorityweightfairshare, true },
-		{ "QOS", CONF_KEY_priorityweightqos, c->priorityweightqos, true },
-	};
-
-	for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-		const char *lack = !has(c->prioritytype, "multifactor") ? "PriorityType=priority/multifactor" :
-			all[i].of_accounts && !c->accountingstoragetype ? "AccountingStorageType" : NULL;
-
-		if (all[i].set && lack)
-			WARN_AT(p, c->origin[all[i].at], "PriorityWeight%s has no effect without %s", all[i].key, lack);
-	}
-}
-
 static void preempt_check(const struct look *p)
 {
 	const struct conf *c = p->c;
@@ -127,12 +101,6 @@ static void preempt_check(const struct look *p)
 	for (const struct conf_part *k = c->parts; !c->preempttype && k < c->parts + c->part_count; k++)
 		if (k->preempt_mode != CONF_NO_VAL16 && k->preempt_mode & (CONF_PREEMPT_CANCEL | CONF_PREEMPT_REQUEUE))
 			WARN(p, preempttype, "PartitionName=%s: its PreemptMode preempts no job without PreemptType", k->name);
-}
-
-static void memory_check(const struct look *p)
-{
-	if (conf_sub_set(p->c, CONF_SUB(jobacctgatherparams, OverMemoryKill)) && !p->c->jobacctgathertype)
-		WARN(p, jobacctgatherparams, "OverMemoryKill has no effect without JobAcctGatherType");
 }
 
 /* ---- nodes -------------------------------------------------------------- */
@@ -145,8 +113,6 @@ static void health_check(const struct look *p)
 		WARN(p, healthchecknodestate, "HealthCheckNodeState: beside START_ONLY or REBOOT_ONLY the other words have no effect");
 	if (p->c->healthcheckprogram && !p->c->healthcheckinterval && !(states & once))
 		WARN(p, healthcheckprogram, "HealthCheckProgram never runs without HealthCheckInterval");
-	if (p->c->healthcheckinterval && !p->c->healthcheckprogram)
-		WARN(p, healthcheckinterval, "HealthCheckInterval has no effect without HealthCheckProgram");
 }
 
 static void power_check(const struct look *p)
@@ -251,15 +217,14 @@ void conf_in_vain_check(const struct conf *c, struct conf_problems *problems)
 {
 	const struct look look = { c, problems }, *p = &look;
 
+	conf_needs_check(c, problems);
 	cgroup_check(p);
+	binding_check(p);
 	mcs_check(p);
 	select_check(p);
 	exit_codes_check(p, "RequeueExit", &c->origin[CONF_KEY_requeueexit], c->requeueexit);
 	exit_codes_check(p, "RequeueExitHold", &c->origin[CONF_KEY_requeueexithold], c->requeueexithold);
-	accounts_check(p);
-	weights_check(p);
 	preempt_check(p);
-	memory_check(p);
 	health_check(p);
 	power_check(p);
 	spared_check(p);

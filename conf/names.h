@@ -90,6 +90,10 @@ enum conf_preempt {
 	CONF_PREEMPT_GANG = 0x8000,
 };
 
+enum { CONF_PRIORITY_FAIR_TREE = 1 << 5 };
+enum { CONF_PROLOG_CONTAIN = 0x04, CONF_PROLOG_X11 = 0x10 };
+enum { CONF_TASK_UNITS = 0x3400e };     /* sockets, cores and threads, also behind autobind= */
+
 enum conf_partition_state {
 	CONF_PART_INACTIVE = 0, CONF_PART_DOWN = 1, CONF_PART_DRAIN = 2,
 	CONF_PART_UP = 3,

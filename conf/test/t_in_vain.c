@@ -38,6 +38,8 @@ static const struct {
 	{ "no job is confined", { .slurm = "TaskPlugin=task/cgroup", .cgroup = "CgroupPlugin=disabled" },
 	  { .slurm = "ProctrackType=proctrack/pgid", .cgroup = "CgroupPlugin=disabled" } },
 	{ "is none of autodetect", { .cgroup = "CgroupPlugin=cgroupv2" }, { .cgroup = "CgroupPlugin=cgroup/v2" } },
+	{ "binds no task", { .slurm = "TaskPlugin=task/cgroup\nTaskPluginParam=autobind=cores" },
+	  { .slurm = "TaskPlugin=task/affinity\nTaskPluginParam=Cores" } },
 	{ "MCSParameters: ", { .slurm = "MCSPlugin=mcs/user\nMCSParameters=enforce,select" },
 	  { .slurm = "MCSPlugin=mcs/group\nMCSParameters=\"enforced; select, privatedata:a|b\"" } },
 	{ "memory is not counted", { .slurm = "SelectTypeParameters=CR_LLN" }, { .slurm = "SelectTypeParameters=CR_Core,CR_LLN" } },

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "conf/names.h"
 #include "slurmd/core/step_name.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/job/in_job.h"
@@ -23,7 +24,6 @@
 
 #define PROLOG_ALLOC   0x01u    /* PrologFlags */
 #define PROLOG_NO_HOLD 0x02u
-#define PROLOG_CONTAIN 0x04u
 #define PROLOG_SERIAL  0x08u
 
 #define JOB_STATE_PENDING   0u  /* a job that ends in this state is requeued */
@@ -69,7 +69,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 		/* namespaces, and the groups made for a Prolog, are cleared in the Epilog's turn */
 		.has_epilog = c->epilog.count > 0 || plugins_in_script(true) || d->site->ns.conf || in_job_wanted(d->site),
 		.prolog_alloc = c->prologflags & PROLOG_ALLOC,
-		.prolog_contain = c->prologflags & PROLOG_CONTAIN,
+		.prolog_contain = c->prologflags & CONF_PROLOG_CONTAIN,
 		.kill_wait_sec = stepd_grace_sec(c->killwait),
 		.prolog_wait_sec = 2u * c->messagetimeout,
 		.step_wait_sec = d->site->ns.conf ? 0 : (c->messagetimeout + 1u) / 2,   /* the extern step makes namespaces */

@@ -8,6 +8,7 @@
 #ifndef SLURMCTLD_CORE_ASSOC_H
 #define SLURMCTLD_CORE_ASSOC_H
 
+#include "conf/names.h"
 #include "slurmctld/core/state/state.h"
 
 struct slurmdb_assoc_rec;
@@ -33,7 +34,7 @@ struct slurmdb_wckey_rec;
 #define QOS_RELATIVE BIT(10)            /* its limits of resources are parts of a hundred */
 
 #define ACCRUE_ALWAYS BIT(0)            /* PriorityFlags: age counts from the submission */
-#define FAIR_TREE BIT(5)
+#define FAIR_TREE CONF_PRIORITY_FAIR_TREE
 
 enum admin_level { ADMIN_NOTSET, ADMIN_NONE, ADMIN_OPERATOR, ADMIN_SUPER };
 
