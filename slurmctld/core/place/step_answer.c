@@ -55,7 +55,9 @@ enum err step_place(struct core *c, const struct job *j, const struct job_step_c
 		return E_NODES_BUSY;
 	if (!step_try(c, j, req, STEP_BY_TASKS, out, NULL))
 		return E_OK;
+	if (!step_try(c, j, req, STEP_LARGEST, out, NULL))
+		return E_OK;
 	if (beside)
-		return probe(c, j, req, STEP_ALONE | STEP_BY_TASKS) ? e : E_NODES_BUSY;
+		return probe(c, j, req, STEP_ALONE | STEP_BY_TASKS) && probe(c, j, req, STEP_ALONE | STEP_LARGEST) ? e : E_NODES_BUSY;
 	return e == E_NODES_BUSY && !has_node_down(c, j) ? what_lacks(c, j, req) : e;
 }

@@ -13,6 +13,7 @@ enum step_way {
 	STEP_BY_TASKS = 1,              /* nodes count with the tasks that each can hold, not with their CPUs */
 	STEP_ALONE = 2,                 /* as if the job had no other step */
 	STEP_NO_MEMORY = 4,             /* as if memory were not counted */
+	STEP_LARGEST = 8,               /* the nodes with the most CPUs for it, whoever's turn it is; tasks share none */
 };
 /* One attempt of step_place(). */
 enum err step_try(struct core *c, const struct job *j, const struct job_step_create_request_msg *req, uint32_t way,
@@ -26,7 +27,7 @@ struct step_req {
 	const struct job_step_create_request_msg *msg;
 	struct arena *mem;
 	uint32_t flags;
-	bool overlap, external, whole, overcommit, by_tasks;
+	bool overlap, external, whole, overcommit, by_tasks, largest;
 	bool cores_taken;       /* a chosen node has the CPUs, but other steps have the cores that --ntasks-per-core takes */
 	uint32_t n;                     /* nodes of the job */
 	uint32_t min_nodes, max_nodes, tasks, cpus, cpt;

@@ -178,7 +178,7 @@ static uint32_t cpus_by_steps(struct step_req *q, uint32_t k)
 	uint32_t cpus = q->alloc->share[k].cpus, used = cpus_taken(q, k);
 
 	if (q->overlap)         /* Slurm counts all threads then */
-		return q->by_tasks ? threads_asked(q, k, cpus) : cpus;
+		return q->by_tasks || q->largest ? threads_asked(q, k, cpus) : cpus;
 	if (q->tasks < q->alloc->share[k].cores && step_meets_spread(q, k))
 		used = cpus;
 	q->job_blocked_cpus += used;
@@ -308,7 +308,7 @@ static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cp
 	uint32_t target = nodes ? (cpus + nodes - 1) / nodes : 0, got = 0, last = 0;
 	int64_t rem = cpus;
 
-	if (cpus <= nodes) {
+	if (cpus <= nodes && !q->largest) {
 		for (uint32_t i = 0; i < q->n && got < nodes; i++)
 			if (set[in_turn(q, i)]) {
 				take[in_turn(q, last = i)] = true;
@@ -316,7 +316,7 @@ static bool pick_from(struct step_req *q, bool *set, uint32_t nodes, uint32_t cp
 			}
 		rem = 0;
 	}
-	for (uint32_t i = 0; i < q->n && got < nodes; i++) {
+	for (uint32_t i = 0; i < q->n && got < nodes && !q->largest; i++) {
 		uint32_t k = in_turn(q, i);
 
 		if (!set[k] || q->usable[k] < target)
@@ -462,7 +462,7 @@ static enum err cpus_to_nodes(struct step_req *q)
 {
 	uint32_t each = q->alloc->share[0].cpus, nodes;
 
-	if (!q->cpus || !each)
+	if (!q->cpus || !each || q->largest)
 		return E_OK;
 	for (uint32_t k = 1; k < q->n; k++)
 		if (q->alloc->share[k].cpus != each)
@@ -486,7 +486,7 @@ static enum err pick_min(struct step_req *q, bool relative)
 	need = q->min_nodes > have ? q->min_nodes - have : 0;
 	if (!need)
 		return E_OK;
-	if (!relative && count(q, q->idle) >= need &&
+	if (!relative && !q->largest && count(q, q->idle) >= need &&
 	    pick_from(q, q->idle, nodes_wanted(q, count(q, q->idle), have), cpus_missing(q)))
 		return E_OK;
 	if (pick_from(q, q->avail, nodes_wanted(q, avail, have), cpus_missing(q)))
@@ -581,7 +581,7 @@ static enum err pick_nodes(struct step_req *q)
 	e = use_list(q);
 	if (e)
 		return e;
-	if (!count(q, q->picked))
+	if (!count(q, q->picked) && !q->largest)
 		step_gres_nodes(q);
 	if (relative) {
 		if (q->msg->relative > q->n)
@@ -838,7 +838,7 @@ static enum err fill_resources(struct step_req *q, struct step *out, const uint3
 			task_cpus_note(out, i, (uint16_t)(cpus / out->tasks[i]));
 		if (lacks_cores(q, k, out->tasks[i], cpus))
 			return E_TOO_MANY_REQUESTED_CPUS;
-		if (q->by_tasks && !has_room(q, k, cpus))
+		if ((q->by_tasks || q->largest) && !has_room(q, k, cpus))
 			return E_TOO_MANY_REQUESTED_CPUS;
 		if (q->whole || (all && !(by_core && cpus > s->cpus)))
 			cpus = s->cpus;
@@ -956,7 +956,7 @@ enum err step_try(struct core *c, const struct job *j, const struct job_step_cre
 		  struct step *out, struct err_text *why)
 {
 	struct step_req q = {.c = c, .job = j, .alloc = j->alloc, .msg = req,
-			     .mem = &c->placer->mem, .by_tasks = way & STEP_BY_TASKS};
+			     .mem = &c->placer->mem, .by_tasks = way & STEP_BY_TASKS, .largest = way & STEP_LARGEST};
 	enum err e;
 
 	arena_reset(q.mem);

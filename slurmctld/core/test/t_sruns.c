@@ -19,7 +19,7 @@ static const char *const law_text[LAWS] = {
 };
 static uint32_t tried[LAWS], broken[LAWS];
 
-/* The last two laws fail for one step in 100,000: nodes are chosen for their GPUs or for their CPUs, not for both. */
+/* The last two laws fail for a few steps in a million: not every choice of nodes is tried. */
 #define ONE_IN 20000u
 
 /* The options of an srun; 0 or NULL: not said. */
@@ -322,6 +322,27 @@ static void run(const char *select, bool near, uint32_t jobs)
 	world_end(&W);
 }
 
+/* The node whose turn it is has the GPU, but one CPU for two tasks. */
+static void larger_node(void)
+{
+	const struct srun o = { .nodes = 1, .tasks = 2, .job_gpus = "gres/gpu:1", .core_tasks = 1 };
+	struct step *s = step_new();
+	struct job_desc_msg *d;
+	const struct job *j;
+
+	begin("CR_Core_Memory", false, false);
+	d = desc(&W, true);
+	d->req_nodes = "n[2,4]";
+	d->tres_per_node = "gres/gpu:1";
+	d->min_nodes = d->max_nodes = 2;
+	d->min_cpus = d->num_tasks = 2;
+	j = job_find(W.c, submit(&W, d));
+	sched(&W);
+	ok(!step_place(W.c, j, request_of(&o, j), s, NULL) && streq(s->node_list, "n4"), "a step takes the node of its job that is large enough");
+	step_free(s);
+	world_end(&W);
+}
+
 int main(int argc, char **argv)
 {
 	uint32_t jobs = argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 5000;
@@ -331,6 +352,7 @@ int main(int argc, char **argv)
 	run("CR_Core_Memory", true, jobs);
 	run("CR_CPU_Memory", false, jobs);
 	run("CR_Core_Memory,CR_ONE_TASK_PER_CORE", true, jobs);
+	larger_node();
 	for (enum law law = 0; law < LAWS; law++)
 		ok(law < WAITS_ITS_TURN ? !broken[law] : broken[law] <= tried[law] / ONE_IN, "%u of %u times %s", broken[law], tried[law], law_text[law]);
 	return tap_done();
