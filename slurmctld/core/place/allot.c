@@ -657,9 +657,8 @@ static bool share_finish(struct core *c, struct requirements *r, enum fit_view v
 	return share_enough(c, r, of, out->cores, s, &v);
 }
 
-enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
-		  struct offers *of, const struct bitset *nodes, struct arena *mem,
-		  struct placement *out)
+static enum err allot(struct core *c, struct requirements *r, enum fit_view view, struct offers *of,
+		      const struct bitset *nodes, struct arena *mem, struct placement *out)
 {
 	uint32_t count = bitset_count(nodes), at = 0, off = 0;
 	struct job_share *share = arena_zalloc(mem, (count + 1) * sizeof(*share));
@@ -703,6 +702,21 @@ enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
 	out->part = c->part[r->part->index];
 	out->kept = view == FIT_LOAD ? kept_for(c, r, of, out, mem) : NULL;
 	return E_OK;
+}
+
+enum err place_on(struct core *c, struct requirements *r, enum fit_view view,
+		  struct offers *of, const struct bitset *nodes, struct arena *mem,
+		  struct placement *out)
+{
+	enum err e = allot(c, r, view, of, nodes, mem, out);
+
+	/* Cores in a block may all lie on one socket, and under enforce-binding the devices of the others are not to be had then. */
+	if (e && of && !r->cyclic && !r->whole && gres_bound(c, r->job)) {
+		r->cyclic = true;
+		e = allot(c, r, view, of, nodes, mem, out);
+		r->cyclic = false;
+	}
+	return e;
 }
 
 void placement_copy(struct core *c, struct arena *mem, const struct placement *p,

@@ -743,8 +743,8 @@ static bool fit_one(struct fitting *f, uint32_t t, struct offer_gres *x)
 		return true;
 	}
 	cores = cores_for_tasks(f, t, &units);
-	if (f->rest->first && r->tpn && !r->tasks_set && !r->overcommit && f->most < f->least)
-		return false;   /* too few cores near the devices: the next try has the others too */
+	if ((f->rest->first || r->whole) && r->tpn && !r->tasks_set && !r->overcommit && f->most < f->least)
+		return false;   /* too few cores: near the devices, and the next try has the others too; or on a whole node */
 	if (per) {
 		uint32_t more = cores_for_units(f, t, units, per, others, needed);
 
