@@ -153,7 +153,7 @@ uint32_t cores_idle(const struct requirements *r, const struct node *n, const st
 static uint32_t free_cores(const struct requirements *r, const struct node *n,
 			   const struct core_view *v, uint32_t tpc, uint32_t *task_limit)
 {
-	uint32_t total = 0, sockets = 0, tasks = 0, for_tasks = 0;
+	uint32_t total = 0, sockets = 0, tasks = 0, for_tasks = 0, room;
 
 	for (uint32_t s = 0; s < n->sockets; s++) {
 		uint32_t f = socket_free(v, n, s);
@@ -170,9 +170,8 @@ static uint32_t free_cores(const struct requirements *r, const struct node *n,
 	}
 	if (sockets < (r->cfg_sockets ? r->cfg_sockets : 1))
 		return 0;
-	if (r->tps && !r->overcommit && tasks > for_tasks * tpc / r->cpt)
-		tasks = for_tasks * tpc / r->cpt;
-	*task_limit = tasks;
+	room = for_tasks * tpc / cpus_offered(r, tpc, r->cpt);
+	*task_limit = r->tps && !r->overcommit && room < tasks ? room : tasks;
 	return total;
 }
 
