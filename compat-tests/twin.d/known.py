@@ -1415,8 +1415,9 @@ APART: tuple[Apart, ...] = (
           "stock takes the first node that has the CPUs of the GPUs, and waits until that has these, too"),
     Apart(ANY, r"(?=.*a100:\d,(gpu:)?v100)(?=.*(-p learn|--cpus-per-gpu|--ntasks-per-gpu))", "JobState", "PENDING|", "RUNNING",
           "stock wants the CPUs of the GPUs of both types and offers those of one: such a job never starts"),
-    Apart(ANY, r"--ntasks-per-core=1", "JobState", "PENDING", "RUNNING",
+    Apart(ANY, r"(?=.*(--cpus-per-gpu|-p \S*learn)).*--ntasks-per-core=1", "JobState", "PENDING", "RUNNING",
           "with fewer CPUs for its GPUs than tasks stock holds such a job as impossible, or runs it, by the number of GPUs"),
+    Apart(ANY, r"(?=.* (-G|--gpus|--gres)).*--ntasks-per-core=1", "JobState", "PENDING", "RUNNING", "the same", site="DefCpuPerGPU="),
     Apart(ANY, r" -a \S+%\d", "NodeList", ".+", ".+", "where its throttle lets a task begin because others go, stock does so at once: "
           "whether their nodes are clean by then is a matter of time", "^end|requeue|scancel"),
     Apart(ANY, r"(?=.* -p \w+,).*--time-min", "Partition", r"\w+", r"\w+", "stock's backfill takes the first partition, with "
