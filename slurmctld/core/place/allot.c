@@ -102,6 +102,14 @@ static bool devices_for_task(const struct offers *of, const struct job_share *s)
 	return true;
 }
 
+/* Has the whole node the memory for one more?  The choice has not counted that of CPUs beyond a partition's limit. */
+static bool memory_for_task(const struct spread *d, const struct job_share *s)
+{
+	const struct requirements *r = d->r;
+
+	return !r->mem_counts || !r->mem_per_cpu || r->mem_by_gres || r->mem * r->cpt * (s->tasks + 1u) <= node_memory(d->c->node[s->node]);
+}
+
 /* How many of these CPUs a job uses that has asked for fewer threads than a core has. */
 static uint16_t threads_used(const struct requirements *r, const struct node *n, uint16_t cpus)
 {
@@ -147,7 +155,7 @@ static void spread_whole(struct spread *d, const struct offers *of)
 		for (uint32_t i = 0; i < d->count && d->tid < d->max; i++) {
 			struct job_share *s = &d->share[i];
 
-			if ((uint32_t)(s->tasks + 1) * r->cpt > s->cpus || !devices_for_task(of, s))
+			if ((uint32_t)(s->tasks + 1) * r->cpt > s->cpus || !devices_for_task(of, s) || !memory_for_task(d, s))
 				continue;
 			s->tasks++;
 			d->tid++;

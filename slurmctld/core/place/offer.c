@@ -812,7 +812,7 @@ void offer_fit(const struct core *c, const struct offers *of, const struct requi
 	f.least_cores = f.least_cores == UINT32_MAX ? 0 : f.least_cores;
 	if ((r->whole && r->tps) || (!f.with_gres && (r->cpt > 1 || !(r->cr_type & CONF_SELECT_ONE_TASK_PER_CORE))))
 		o->cpus = (uint32_t)least64(o->cpus, most64((uint64_t)f.most * r->cpt,
-							    f.least_cores * f.per_core));
+							    r->whole && r->tpcore == 1 ? 0 : f.least_cores * f.per_core));
 	if (!f.with_gres && r->tpcore == 1 && !r->overcommit)
 		o->cpus = (uint32_t)least64(o->cpus, cpus_of_own_cores(&f));
 	o->tasks = f.most;

@@ -270,6 +270,8 @@ int main(int argc, char **argv)
 		site_run(sites % 2 ? 1 : RUNNING_MOST);
 	seed = 1425205550;      /* under enforce-binding, the last GPU of --gpus is free only on a socket without the job's cores */
 	site_run(RUNNING_MOST);
+	seed = 2080877016;      /* under MaxCPUsPerSocket a whole node has CPUs for more tasks than it has memory for */
+	site_run(1);
 	for (enum law law = 0; law < LAWS; law++)
 		ok(looked[law] && !broken[law], "%s: wrong %u times in %u", law_text[law], broken[law], looked[law]);
 	return tap_done();
