@@ -21,7 +21,7 @@ static const char *const law_text[LAWS] = {
 };
 static uint32_t looked[LAWS], broken[LAWS];
 static char site[256];
-static bool gpus_near;
+static bool gpus_near, dense;
 
 static void site_begin(void)
 {
@@ -66,6 +66,29 @@ static void draw_way(struct request *q)
 		break;
 	default:
 		break;
+	}
+}
+
+/* Options that seldom meet by chance, each of which keeps tasks apart or near their GPUs. */
+static void draw_dense(struct request *q)
+{
+	struct job_desc_msg *d = &q->d;
+
+	if (d->ntasks_per_core == NO_VAL16 && chance(30))
+		d->ntasks_per_core = option(q, "--ntasks-per-core=", 1);
+	if (d->ntasks_per_socket == NO_VAL16 && chance(20))
+		d->ntasks_per_socket = option(q, "--ntasks-per-socket=", 4);
+	if (*q->gpus && !(d->bitflags & GRES_ENFORCE_BIND) && chance(40)) {
+		d->bitflags |= GRES_ENFORCE_BIND;
+		strbuf_add(&q->words, " --gres-flags=enforce-binding");
+	}
+	if (d->task_dist != DIST_PLANE && chance(30)) {
+		d->task_dist = DIST_BLOCK | DIST_BLOCK << 4;
+		strbuf_add(&q->words, " -m block:block");
+	}
+	if (d->shared == NO_VAL16 && chance(15)) {
+		d->shared = JOB_SHARED_NONE;
+		strbuf_add(&q->words, " --exclusive");
 	}
 }
 
@@ -209,7 +232,7 @@ static void tasks_have_room(const struct job *j, uint32_t wanted, const struct r
 	}
 	if (per_core && !with_gpus && !(*q->gpus && W.conf->selecttypeparameters & CR_CPU))
 		holds(CORE_TASKS, by_cores >= wanted, q);
-	if (d->ntasks_per_socket != NO_VAL16)
+	if (d->ntasks_per_socket != NO_VAL16 && !(with_gpus && d->ntasks_per_core != NO_VAL16))        /* its GPUs decide the cores */
 		holds(SOCKET_TASKS, by_sockets >= wanted, q);
 }
 
@@ -251,6 +274,8 @@ static void site_run(uint32_t slots)
 
 		draw(&q);
 		draw_way(&q);
+		if (dense)
+			draw_dense(&q);
 		j = next_job(slot, &q);
 		if (j && slots == 1)
 			holds(STARTS, j->alloc || j->reason != WAIT_RESOURCES, &q);
@@ -266,8 +291,9 @@ static void site_run(uint32_t slots)
 int main(int argc, char **argv)
 {
 	seed = argc > 1 ? (uint32_t)atoi(argv[1]) : 1;
-	for (int sites = argc > 2 ? atoi(argv[2]) : 300; sites > 0; sites--)
-		site_run(sites % 2 ? 1 : RUNNING_MOST);
+	for (int round = 0; round < 2; round++, dense = !dense)
+		for (int sites = argc > 2 ? atoi(argv[2]) : 300; sites > 0; sites--)
+			site_run(sites % 2 ? 1 : RUNNING_MOST);
 	seed = 1425205550;      /* under enforce-binding, the last GPU of --gpus is free only on a socket without the job's cores */
 	site_run(RUNNING_MOST);
 	seed = 2080877016;      /* under MaxCPUsPerSocket a whole node has CPUs for more tasks than it has memory for */
