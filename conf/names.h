@@ -91,7 +91,6 @@ enum conf_preempt {
 };
 
 enum { CONF_PRIORITY_FAIR_TREE = 1 << 5 };
-enum { CONF_PROLOG_CONTAIN = 0x04, CONF_PROLOG_X11 = 0x10 };
 enum { CONF_TASK_UNITS = 0x3400e };     /* sockets, cores and threads, also behind autobind= */
 
 enum conf_partition_state {

@@ -7,9 +7,11 @@
 #include <strings.h>
 
 #include "conf/keys.h"
+#include "conf/names.h"
 #include "conf/suboptions.h"
 #include "conf/topo.h"
 #include "wire/base/words.h"
+#include "wire/states.h"
 
 enum need : uint8_t {
 	NOTHING, AGE, BACKFILL, BLOCKS, BOOKS, BUFFERS, CLASSIC, COMPLETION, CONFINED, CRON, DOCUMENTS, ELASTIC, ENERGY, EXPEDITED, EXTERN,
@@ -63,7 +65,7 @@ static void needs_look(const struct conf *c, struct met met[static NEEDS])
 		[ELASTIC] = { elastic, "JobCompType=jobcomp/elasticsearch" },
 		[ENERGY] = { c->acctgatherenergytype, "AcctGatherEnergyType" },
 		[EXPEDITED] = { WORD(slurmctldparameters, enable_expedited_requeue), "the word enable_expedited_requeue" },
-		[EXTERN] = { c->prologflags & CONF_PROLOG_CONTAIN, "PrologFlags=Contain" },
+		[EXTERN] = { c->prologflags & PROLOG_FLAG_CONTAIN, "PrologFlags=Contain" },
 		[FACTORS] = { names(c->prioritytype, "multifactor"), "PriorityType=priority/multifactor" },
 		[GANG] = { c->preemptmode & CONF_PREEMPT_GANG, "PreemptMode=GANG" },
 		[GATHER] = { c->jobacctgathertype, "JobAcctGatherType" },
@@ -87,7 +89,7 @@ static void needs_look(const struct conf *c, struct met met[static NEEDS])
 		[THROTTLE] = { names(c->jobsubmitplugins, "throttle"), "JobSubmitPlugins=throttle" },
 		[TOKENS] = { names(c->authalttypes, "jwt"), "AuthAltTypes=auth/jwt" },
 		[TREE] = { kinds & 1u << CONF_TOPO_TREE, "a topology of switches" },
-		[X11] = { c->prologflags & CONF_PROLOG_X11, "PrologFlags=X11" },
+		[X11] = { c->prologflags & PROLOG_FLAG_X11, "PrologFlags=X11" },
 	}, NEEDS * sizeof *met);
 #undef WORD
 }

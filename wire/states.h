@@ -215,6 +215,7 @@ enum node_base_state {
 #define PROLOG_FLAG_ALLOC    0x0001
 #define PROLOG_FLAG_NOHOLD   0x0002
 #define PROLOG_FLAG_CONTAIN  0x0004
+#define PROLOG_FLAG_X11      0x0010
 #define PROLOG_FLAG_DEFER_BATCH 0x0020
 #define PROLOG_FLAG_FORCE_REQUEUE 0x0040
 #define PROLOG_FLAG_RUN_IN_JOB 0x0080   /* the Prolog runs in the cgroups of the extern step */

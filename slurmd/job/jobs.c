@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "conf/names.h"
 #include "slurmd/core/step_name.h"
 #include "slurmd/net/ctld.h"
 #include "slurmd/job/in_job.h"
@@ -69,7 +68,7 @@ static struct node_job_policy jobs_policy(const struct daemon *d)
 		/* namespaces, and the groups made for a Prolog, are cleared in the Epilog's turn */
 		.has_epilog = c->epilog.count > 0 || plugins_in_script(true) || d->site->ns.conf || in_job_wanted(d->site),
 		.prolog_alloc = c->prologflags & PROLOG_ALLOC,
-		.prolog_contain = c->prologflags & CONF_PROLOG_CONTAIN,
+		.prolog_contain = c->prologflags & PROLOG_FLAG_CONTAIN,
 		.kill_wait_sec = stepd_grace_sec(c->killwait),
 		.prolog_wait_sec = 2u * c->messagetimeout,
 		.step_wait_sec = d->site->ns.conf ? 0 : (c->messagetimeout + 1u) / 2,   /* the extern step makes namespaces */

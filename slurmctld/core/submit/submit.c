@@ -213,7 +213,7 @@ static enum err check_request(struct core *c, struct draft *t)
 		if (conf_sub_set(c->conf, CONF_SUB(schedulerparameters, max_array_tasks)) && t->array->total > NUMBER(max_array_tasks))
 			return E_INVALID_ARRAY;
 	}
-	if (d->x11 && !(c->conf->prologflags & 0x0010))
+	if (d->x11 && !(c->conf->prologflags & PROLOG_FLAG_X11))
 		return E_X11_NOT_AVAIL;
 	if (d->wckey && *d->wckey == '*')       /* that marks a default */
 		return E_INVALID_WCKEY;
