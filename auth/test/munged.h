@@ -44,13 +44,13 @@ static inline void munged_write(const char *path, const char *text, size_t n)
 	(void)close(fd);
 }
 
-/* The clock of the process it is loaded into, shifted. */
+/* The clock of the process it is loaded into, shifted.  It is the coarse one, which time() reads: the fine one is a tick ahead. */
 static inline bool munged_clock_build(const char *dir)
 {
 	static const char source[] =
 		"#include <stdlib.h>\n#include <time.h>\n"
 		"time_t time(time_t *p)\n{\n\tstruct timespec t;\n\ttime_t r;\n"
-		"\tclock_gettime(CLOCK_REALTIME, &t);\n"
+		"\tclock_gettime(CLOCK_REALTIME_COARSE, &t);\n"
 		"\tr = t.tv_sec + atol(getenv(\"CLOCK_SHIFT\"));\n"
 		"\tif (p)\n\t\t*p = r;\n\treturn r;\n}\n";
 	char path[128], cmd[512];
