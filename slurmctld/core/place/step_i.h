@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * Between steps.c, step_answer.c, step_cores.c, step_gres.c, step_spread.c, ranks.c and layout.c. */
+ * Between steps.c, step_answer.c, step_cores.c, step_fill.c, step_gres.c, step_spread.c, ranks.c and layout.c. */
 #ifndef SLURMCTLD_CORE_SCHED_STEP_I_H
 #define SLURMCTLD_CORE_SCHED_STEP_I_H
 
@@ -62,6 +62,19 @@ uint32_t step_cores_used(const struct step_req *q, uint32_t k);
  * devices that it has there first.  E_NODES_BUSY, E_TOO_MANY_REQUESTED_CPUS. */
 enum err step_cores_pick(struct step_req *q, uint32_t k, uint32_t cpus, struct step *out,
 			 uint32_t i);
+/* ---- steps.c ---- */
+/* How many of these CPUs on the job's node k the step can use under --threads-per-core. */
+uint32_t step_threads_asked(const struct step_req *q, uint32_t k, uint32_t cpus);
+/* CPUs of the job's node k that other steps keep from this one. */
+uint32_t step_cpus_taken(const struct step_req *q, uint32_t k);
+/* CPUs under the memory asked for; idle: were no other step there. */
+uint32_t step_cpus_by_mem(const struct step_req *q, uint32_t k, uint32_t cpus, bool idle);
+/* CPUs that a task takes of the job's node k: with so many tasks to a core, whole parts of one. */
+uint32_t step_task_cpus(const struct step_req *q, uint32_t k, uint16_t per_core);
+uint32_t step_count_nodes(const struct step_req *q, const bool *set);
+/* ---- step_fill.c ---- */
+/* Give the step its tasks, cores, memory and gres on the nodes of q->picked.  After an error `out` holds none of them. */
+enum err step_fill(struct step_req *q, struct step *out);
 /* ---- step_spread.c ---- */
 /* Does another step run on all cores of the job's node k, also on those that it does not hold? */
 bool step_meets_spread(struct step_req *q, uint32_t k);
