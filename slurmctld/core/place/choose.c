@@ -853,6 +853,14 @@ static uint32_t *cpus_keep(const struct attempt *a)
 	return cpus;
 }
 
+/* --contiguous has no effect in blocks and tori, nor beside --spread-job. */
+static bool needs_neighbours(const struct requirements *r)
+{
+	if (r->topo && r->topo->kind != CONF_TOPO_TREE)
+		return r->topo->kind == CONF_TOPO_RING;
+	return r->contiguous && !r->spread;
+}
+
 struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_view view,
 			    struct offers *of)
 {
@@ -904,6 +912,8 @@ struct bitset *choose_among(struct core *c, struct requirements *r, enum fit_vie
 		if (kept)               /* nothing of a failed attempt is needed any more */
 			arena_back(&c->placer->mem, before);
 	}
+	if (cpus && needs_neighbours(r))
+		return choose_row(&a, cpus) ? a.taken : NULL;
 	for (enum largest by = MOST_CPUS; cpus && by <= (!of ? MOST_CPUS : of->feeds ? MOST_FED : MOST_GPUS); by++)
 		if (choose_largest(&a, cpus, by))
 			return a.taken;

@@ -107,6 +107,10 @@ bool largest_enough(const struct attempt *a, const uint32_t *cpus);
 enum largest { MOST_CPUS, MOST_GPUS, MOST_FED };
 /* A whole attempt with these nodes. */
 bool choose_largest(struct attempt *a, const uint32_t *cpus, enum largest by);
+/* Begin such an attempt: each node has those CPUs again. */
+bool largest_begin(struct attempt *a, const uint32_t *cpus);
+/* The same for a job whose nodes must be neighbours. */
+bool choose_row(struct attempt *a, const uint32_t *cpus);
 /* Leaf switches with nodes of the set. */
 uint32_t tree_leaves(const struct topo *t, const struct bitset *set);
 /* The most nodes that the attempt could have on so many leaf switches. */

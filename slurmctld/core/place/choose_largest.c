@@ -97,19 +97,22 @@ static uint32_t in_network(const struct attempt *a, const uint32_t *cpus, enum l
 	return UINT32_MAX;
 }
 
-bool choose_largest(struct attempt *a, const uint32_t *cpus, enum largest by)
+bool largest_begin(struct attempt *a, const uint32_t *cpus)
 {
-	struct weighed *v;
-	uint32_t n;
-
-	if (a->r->contiguous)
-		return false;
 	for (uint32_t i = 0; i < a->c->node_count; i++)
 		a->cand[i].cpus = cpus[i];
 	if (a->of)
 		bitset_clear_all(a->gone);
 	a->largest_first = true;
-	if (!attempt_begin(a) || (a->r->topo && a->r->feat_count))
+	return attempt_begin(a);
+}
+
+bool choose_largest(struct attempt *a, const uint32_t *cpus, enum largest by)
+{
+	struct weighed *v;
+	uint32_t n;
+
+	if (!largest_begin(a, cpus) || (a->r->topo && a->r->feat_count))
 		return false;
 	v = arena_alloc(&a->c->placer->mem, (a->c->node_count + 1) * sizeof(*v));
 	n = a->r->topo ? in_network(a, cpus, by, v) : by_size(a, NULL, cpus, by, v);

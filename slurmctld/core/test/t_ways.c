@@ -9,6 +9,7 @@
 
 #define RUNNING_MOST 6
 #define ONE_IN 2000                     /* the search is not exhaustive: fewer than this may be lost */
+#define ROW_ONE_IN 6000                 /* rows of neighbours are searched one after the other */
 #define WITH_FEATURE 0x22               /* n2 and n6 */
 
 enum way { TREE, TREES, BLOCK, RING, SWITCH, LLN, SPREAD, CONTIGUOUS, COUNTED, PREFER, FIRST, LAST, FEWEST, WAYS };
@@ -147,7 +148,8 @@ int main(int argc, char **argv)
 	for (uint32_t kind = 0; kind < 12; kind++)
 		run(kind, argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 1500);
 	for (enum way way = 0; way < WAYS; way++)
-		ok(lost[way] * ONE_IN < tried[way], "%s: %u of %u jobs are lost", way_name[way], lost[way], tried[way]);
+		ok(lost[way] * (way == RING || way == CONTIGUOUS ? ROW_ONE_IN : ONE_IN) < tried[way], "%s: %u of %u jobs are lost",
+		   way_name[way], lost[way], tried[way]);
 	spread_beside_contiguous();
 	return tap_done();
 }
