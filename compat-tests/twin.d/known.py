@@ -109,6 +109,7 @@ LAST_NODE_SHORT = "(" + "|".join(rf"(?=.*--ntasks-per-node={each} )(?=(.* )?-n({
 TABLE: tuple[Known, ...] = (
     Known(ANY, r"srun .*(-c1|--exact)", r"^sacct \S+ \S+\.\d+$", r".*\|cpus\.sh\|.*\|cpu=16,.*", r".*\|cpu=8,.*",
           "a step has a task for each core of the node, and its job fewer cores: stock counts more CPUs than the job has"),
+    Known(ANY, "(?i:certtoken=)", r"^node \S+ TLSCert(LastRenewal|TokenSet)$", "Unknown|Yes", "", "ours has no TLS, and keeps no token for it"),
     Known(ANY, "scontrol u?hold ", r"^job \S+ Reason$", "JobHeld(Admin|User)", "Prolog", "a hold is for the job's next run: ours goes on telling what this one waits for"),
     Known(ANY, "requeue", r"^job \S+ Preempt(Eligible)?Time$", "", f"None|{TIME}", "a job is cancelled while its last run is cleaned up: ours shows the times of that run",
           "COMPLETING|CANCELLED"),
@@ -266,7 +267,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"-d aftercorr|jobid=\{j\d+\}_\d", r"^sacct \S+ \S+_\d+$", "", r".*\|(PENDING|CANCELLED by \d+)\|.*", "tasks that wait have records of their own on both: stock tells the "
           "accounts later"),
     Known(ANY, "StartTime=now", r"^sacct ", r"\S+\|\S+\|CANCELLED[^|]*\|.*", "", "StartTime makes a held job eligible on stock, and sacct lists it"),
-    Known(ANY, "StartTime=now|requeue|state=down", r"^job \S+ Ages$", "no", "", "it waits for its time and for something else: ours tells the time"),
+    Known(ANY, "StartTime=now|requeue|RequeueExit=|state=down", r"^job \S+ Ages$", "no", "", "it waits for its time and for something else: ours tells the time"),
     Known(ANY, "create reservationname=", "^command err$", ".*nodes are busy", ".*Duplicate reservation name", "it is refused for two reasons: either is told"),
     Known(ANY, "create reservationname=", "^command out$", "If no partition is requested.*", "", "the same: scontrol adds this hint to one of them"),
     Known(ANY, r"create reservationname=.*gres/gpu.* flags=\S*overlap", r"^reservation \S+ CoreIDs$", r"[\d, -]+", r"[\d, -]+",
@@ -994,8 +995,6 @@ TABLE: tuple[Known, ...] = (
           "the node's CPUs are its sockets: stock tells a step of fewer than it has", site="NodeName=.* CPUs=4"),
     Known(ANY, r"sbatch.* -p \w+,|sacctmgr .*GrpTRES=node=", r"^job \S+ Reason$", r"(QOS|Assoc)GrpNodeLimit", "Resources",
           "it can wait for nodes that its group has already: stock counts new ones", "PENDING"),
-    Known(ANY, r"sacct .*Priority", "^command out$", r"PENDING\|[^\n]*\|(50|500|1000)(\|[^\n]*)?", r"PENDING\|[^\n]*\|5000(\|[^\n]*)?",
-          "stock does not tell the accounts of the priority that an administrator gives a waiting job"),
     Known(ANY, r"sbatch.* (-G|--gpus|--gres=gpu)", r"^job \S+ Reason$", r"ReqNodeNotAvail,_UnavailableNodes:[ab]\d", KEPT,
           "stock blames a node that is down, though that has no GPUs"),
     Known(ANY, SEVERAL, r"^step \S+\+\d+\.\d+ TRES$", r"cpu=\d+,mem=\w+,node=\d+", r"cpu=\d+,mem=\w+,node=\d+", LAST),
@@ -1135,7 +1134,7 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"sbatch -J (\w+) ", "Requested GRES option unsupported by configured SelectType", r"\1", "ours serves --gpus under select/linear, too"),
     Better(ANY, r"sbatch -J (\w+) -p short (?=.*-G[3-9])(?=.* -n1\d)", "Requested node configuration is not available", r"\1",
            "stock finds no way to share out so few GPUs among the nodes that MaxCPUsPerNode makes necessary"),
-    Better(ANY, r"sbatch -J (\w+) .*-n\d+ (?:--ntasks-per-core=1 )?-C '\[?\w+\*\d", "Requested nodes are busy", r"\1",
+    Better(ANY, r"sbatch -J (\w+) (?=.*-n\d).* -C '\[?\w+\*\d", "Requested nodes are busy", r"\1",
            "stock takes one CPU of each node that has a counted feature, and finds no more for a job that may not wait"),
     Better(ANY, rf"sbatch -J (\w+) (?=.*(-G ?|--gpus=)){LAST_NODE_SHORT}", "Requested node configuration is not available", r"\1",
            "with GPUs for the whole job the last node may not have fewer tasks on stock"),
@@ -1147,6 +1146,8 @@ BETTER: tuple[Better, ...] = (
            "the same: beside -N, --threads-per-core makes sbatch count the tasks"),
     Better(ANY, r"sbatch -J (\w+) .*-C '\w+\*\d' .*-n\d\d", "Requested node configuration is not available", r"\1",
            "stock takes the first nodes that have the feature, though only larger ones have room for the tasks"),
+    Better(ANY, r"sbatch -J (\w+) -C '\[ib\*1&big\*1\]' -w 'a\[1-3\]'", "Requested node configuration is not available", r"\1",
+           "the nodes that it names have the counted features: stock looks for these among the others"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ .*--gres=none", "cpus_per_gres also requires", r"\1",
            "stock refuses a step that wants no GPUs where the job has its CPUs by GPUs"),
     Better(ANY, r"sbatch -J (\w+) (?=.* -G1 )(?=.* -n\d).*enforce-binding", "Requested node configuration is not available", r"\1",
@@ -1194,6 +1195,8 @@ BETTER: tuple[Better, ...] = (
            "a choice of licenses came with 25.05"),
     Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*--prefer=", "Requested nodes are busy|Required node not available", r"\1",
            "the nodes that it prefers are busy, reserved or down: stock does not try the others for a job that may not wait"),
+    Better(ANY, r"sbatch -J (\w+) -p main,shared (?!.*job\.sh).*--prefer=big", "Requested node configuration is not available", r"\1",
+           "the same where they are in the partition that is closed to it", earlier="partitionname=main (allow|deny)"),
     Better(ANY, r"sbatch -J (\w+) (?=.* (-G|--gpus=\w+:)\d -n\d).*--mincpus=", "Requested node configuration is not available", r"\1",
            "--mincpus says which nodes will do: stock refuses where it is more than the tasks of a node need"),
     Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh)(?=.*a100:\d,(gpu:)?v100)(?=.*(-p learn|--cpus-per-gpu))", "Requested nodes are busy", r"\1",
@@ -1540,7 +1543,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r" -c(8|16) ", "NumCPUs", "4", "8|16", "after that update stock gives the job fewer CPUs than its task has asked for", updated="MinCPUsNode=4"),
     Apart(ANY, "sbatch", "JobState|NodeList", r"PENDING|[abg]\S+", r"RUNNING|[abg]\S+",
           "a partition has begun to share under running jobs: stock keeps other jobs from their nodes, ours only from their cores",
-          lately="oversubscribe=force:2"),
+          lately="(?i:oversubscribe=force:2)"),
     Apart(ANY, r"-p gpu.*(--gpus-per-task| -G)", "JobState", "RUNNING", "PENDING", "stock gives its GPUs CPUs beyond MaxCPUsPerSocket",
           site="MaxCPUsPerSocket", waits="Resources"),
     Apart(ANY, r"-p gpu.*--gres=gpu", "NodeList", "g[12]", "g[23]", "the same: here it takes the next node", site="DefCpuPerGPU=3 MaxCPUsPerSocket"),
@@ -2486,6 +2489,29 @@ def a_second_apart(spans: tuple[str, str]) -> bool:
     return len(seconds) == 2 and abs(seconds[0] - seconds[1]) <= 1
 
 
+def only_column(line: str, column: str, tables: tuple[str, str]) -> list[list[str]]:
+    """Stock's rows of an answer of `sacct -o` or `squeue -O` that ours has not, if they differ in that column alone."""
+    asked = re.search(r"(?:sacct .* -o|squeue .* -O) (\S+)$", line)
+    names = asked[1].replace(":0/", "").split(",") if asked else []
+    if column not in names:
+        return []
+    at, sign = names.index(column), "|" if "sacct " in line else "/"
+    # squeue's "N/A" has the sign that parts its columns
+    stock, ours = ([row.split(sign) for row in table.replace("N/A", "NA").splitlines()] for table in tables)
+    if sorted(row[:at] + row[at + 1:] for row in stock) != sorted(row[:at] + row[at + 1:] for row in ours):
+        return []
+    return [row for row in stock if row not in ours]
+
+
+def loose_column(typed: list[str], seen: Seen, tables: tuple[str, str]) -> str:
+    """Why one column of the last answer may differ."""
+    if (rows := only_column(typed[-1], "Priority", tables)) and \
+            (all(row[0] == "PENDING" for row in rows) or any(re.search(r"jobid=\S+ Priority=", line) for line in typed)):
+        return "stock's accounts keep the priority that they heard of first, or at the start; ours have that which scontrol shows"
+    waiting = sum(field == "JobState" and state == "PENDING" for (_, field), state in seen.items())
+    return GUESS if 0 < len(only_column(typed[-1], "MaxNodes", tables)) <= waiting else ""
+
+
 def without_shared_warnings(said: tuple[str, str]) -> tuple[str, str]:
     """Two answers without the warnings that the client gives by itself on both sides."""
     stock, ours = (text.split("\n") for text in said)
@@ -2505,6 +2531,8 @@ def reason(release: str, typed: list[str], seen: Seen, key: tuple[str, str], val
             if 1 in (len(alone), len(rest)):
                 return idle.reason
     if key == ("command", "err") and (bare := without_shared_warnings(values)) != values and (why := reason(release, typed, seen, key, bare)):
+        return why
+    if key == ("command", "out") and (why := loose_column(typed, seen, values)):
         return why
     if key[1] in ("Nice", "Priority", "order") and topped_together(typed, seen):
         return "tasks or components that come to the top together: stock gives them priorities in another order, and some the same"
