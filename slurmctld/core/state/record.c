@@ -321,13 +321,16 @@ static void record_job_start(struct core *c, struct job *j)
 	arena_reset(&c->record_mem);
 }
 
-/* Tells of a job that has waited since before a restart and now ends, in case the service has not heard of it. */
-static void record_job_unstarted(struct core *c, const struct job *j)
+/* Tells of a job that has waited since before a restart and now ends, in case the service has not heard of it.
+ * It is told as it has waited, with all its partitions: a restart changes nothing in the accounts. */
+static void record_job_unstarted(struct core *c, struct job *j)
 {
+	const uint32_t state = j->state;
 	struct dbd_job_start m;
 
+	j->state = JOB_PENDING;
 	start_fill(c, j, &m);
-	m.start_time = 0;
+	m.job_state = j->state = state;
 	record_put(c, DBD_JOB_START, &m);
 	arena_reset(&c->record_mem);
 }

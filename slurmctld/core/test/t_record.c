@@ -183,10 +183,14 @@ static void test_cancel_after_restart(void)
 {
 	const struct dbd_job_start *s;
 	struct world w;
+	struct job_desc_msg *d;
 	struct job *j;
+	char *text = mem_printf("%sPartitionName=other Nodes=c[1-4]\n", conf_text);
 
-	world_begin(&w, conf_text);
-	j = job_find(w.c, submit(&w, desc(&w, true)));
+	world_begin(&w, text);
+	d = desc(&w, true);
+	d->partition = "normal,other";
+	j = job_find(w.c, submit(&w, d));
 	j->assoc_id = 1;        /* a job without one is told anew at the start */
 	job_dirty(w.c, j);
 	tick(&w, 1);
@@ -194,7 +198,9 @@ static void test_cancel_after_restart(void)
 	world_cancel(&w, "1");
 	s = record(&w, DBD_JOB_START, 0);
 	ok(record(&w, DBD_JOB_COMPLETE, 0) && s && !s->start_time, "a waiting job that is cancelled after a restart has no start");
+	ok(s && streq(s->partition, "normal,other"), "and keeps all its partitions");
 	world_end(&w);
+	free(text);
 }
 
 /* Who waits for a reservation is not eligible before that begins. */
