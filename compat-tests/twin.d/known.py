@@ -1543,7 +1543,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r" -c(8|16) ", "NumCPUs", "4", "8|16", "after that update stock gives the job fewer CPUs than its task has asked for", updated="MinCPUsNode=4"),
     Apart(ANY, "sbatch", "JobState|NodeList", r"PENDING|[abg]\S+", r"RUNNING|[abg]\S+",
           "a partition has begun to share under running jobs: stock keeps other jobs from their nodes, ours only from their cores",
-          lately="(?i:oversubscribe=force:2)"),
+          lately="oversubscribe=force:2"),
     Apart(ANY, r"-p gpu.*(--gpus-per-task| -G)", "JobState", "RUNNING", "PENDING", "stock gives its GPUs CPUs beyond MaxCPUsPerSocket",
           site="MaxCPUsPerSocket", waits="Resources"),
     Apart(ANY, r"-p gpu.*--gres=gpu", "NodeList", "g[12]", "g[23]", "the same: here it takes the next node", site="DefCpuPerGPU=3 MaxCPUsPerSocket"),
