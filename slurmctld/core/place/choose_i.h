@@ -107,9 +107,9 @@ bool largest_enough(const struct attempt *a, const uint32_t *cpus);
 enum largest { MOST_CPUS, MOST_GPUS, MOST_FED };
 /* A whole attempt with these nodes. */
 bool choose_largest(struct attempt *a, const uint32_t *cpus, enum largest by);
-/* Begin such an attempt: each node has those CPUs again. */
+/* Begin an attempt of last resort: the nodes that were left out have their CPUs again. */
 bool largest_begin(struct attempt *a, const uint32_t *cpus);
-/* The same for a job whose nodes must be neighbours. */
+/* The last resort for a job whose nodes must be neighbours.  Not for one with required nodes, counted features or segments. */
 bool choose_row(struct attempt *a, const uint32_t *cpus);
 /* Leaf switches with nodes of the set. */
 uint32_t tree_leaves(const struct topo *t, const struct bitset *set);

@@ -30,7 +30,7 @@ static void tally_drop(const struct attempt *a, struct tally *t, uint32_t node)
 		t->units[k] -= a->of->now[node]->gres[k].units;
 }
 
-/* Take the nodes from..to.  If they do not do, the attempt is as it was. */
+/* Take the nodes at the places from..to.  If the job cannot start on them, they are given back. */
 static bool row_take(struct search *s, const struct line *l, uint32_t from, uint32_t to)
 {
 	uint32_t at = from;
@@ -44,7 +44,8 @@ static bool row_take(struct search *s, const struct line *l, uint32_t from, uint
 	return false;
 }
 
-/* Of the rows that end at one node the shortest that is enough is tried, so that each node is counted once. */
+/* Slide a window along the line.  Where its nodes are enough together, cut it to the shortest row that is, and try that.
+ * The time is linear in the line, for a node enters and leaves the window once. */
 static bool line_search(struct search *s, const struct line *l)
 {
 	struct attempt *a = s->a;

@@ -303,7 +303,8 @@ void alloc_charge(struct core *c, struct job *j)
 	if (!a->charged)
 		a->shares = job_shares(j);
 	a->charged = true;
-	/* Only under FORCE:1 does a job mix without sharing.  Any other has begun before its partition shared. */
+	/* A job that has its cores to itself may have sharers on its node under FORCE:1 only.  Under a higher count it has
+	 * started before its partition shared, and keeps them off. */
 	a->apart = !a->shares && !(job_mixes(j, j->part) && (j->part->max_share & ~SHARED_FORCE) <= 1);
 	a->counted = !job_is_completing(j);
 	alloc_share_cores(c, a, a->yields_cores && a->counted && job_base(j) == JOB_RUNNING);
