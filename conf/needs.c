@@ -14,9 +14,9 @@
 #include "wire/states.h"
 
 enum need : uint8_t {
-	NOTHING, AGE, BACKFILL, BLOCKS, BOOKS, BUFFERS, CLASSIC, COMPLETION, CONFINED, CRON, DOCUMENTS, ELASTIC, ENERGY, EXPEDITED, EXTERN,
-	FACTORS, GANG, GATHER, HEALTH, IMEX, KAFKA, LIMITS, MEMORY, MYSQL, POWER, PREEMPTION, RAM, RAM_OR_SWAP, RATE, RECORDS, REPLICAS,
-	SEGMENTS, SIZE, STARTS, SWAP, THROTTLE, TOKENS, TREE, X11, NEEDS
+	NOTHING, AGE, BACKFILL, BLOCKS, BOOKS, BUFFERS, CLASSIC, COMPLETE_WAIT, COMPLETION, CONFINED, CRON, DOCUMENTS, ELASTIC, ENERGY,
+	EXPEDITED, EXTERN, FACTORS, GANG, GATHER, GPUS, HEALTH, IMEX, KAFKA, LIMITS, MEMORY, MYSQL, POWER, PREEMPTION, RAM, RAM_OR_SWAP,
+	RATE, RECORDS, REPLICAS, SEGMENTS, SIZE, STARTS, SWAP, SWITCHING, THROTTLE, TOKENS, TREE, UNUSED, X11, NEEDS
 };
 
 struct met {
@@ -58,6 +58,7 @@ static void needs_look(const struct conf *c, struct met met[static NEEDS])
 		[BOOKS] = { c->accountingstoragetype, "AccountingStorageType" },
 		[BUFFERS] = { c->burstbuffertype, "BurstBufferType" },
 		[CLASSIC] = { !(c->priorityflags & CONF_PRIORITY_FAIR_TREE), "PriorityFlags=NO_FAIR_TREE" },
+		[COMPLETE_WAIT] = { c->completewait, "CompleteWait" },
 		[COMPLETION] = { c->jobcomptype, "JobCompType" },
 		[CONFINED] = { names(c->taskplugin, "cgroup"), "TaskPlugin=task/cgroup" },
 		[CRON] = { WORD(scronparameters, enable), "the word enable" },
@@ -69,6 +70,7 @@ static void needs_look(const struct conf *c, struct met met[static NEEDS])
 		[FACTORS] = { names(c->prioritytype, "multifactor"), "PriorityType=priority/multifactor" },
 		[GANG] = { c->preemptmode & CONF_PREEMPT_GANG, "PreemptMode=GANG" },
 		[GATHER] = { c->jobacctgathertype, "JobAcctGatherType" },
+		[GPUS] = { words_have_nocase(c->grestypes, "gpu"), "GresTypes=gpu" },
 		[HEALTH] = { c->healthcheckprogram, "HealthCheckProgram" },
 		[IMEX] = { conf_has_imex(c), "SwitchType=switch/nvidia_imex" },
 		[KAFKA] = { kafka, "JobCompType=jobcomp/kafka" },
@@ -86,9 +88,11 @@ static void needs_look(const struct conf *c, struct met met[static NEEDS])
 		[SIZE] = { c->priorityweightjobsize, "PriorityWeightJobSize" },
 		[STARTS] = { WORD(jobcompparams, enable_job_start), "the word enable_job_start" },
 		[SWAP] = { g->constrainswapspace, "ConstrainSwapSpace" },
+		[SWITCHING] = { c->suspendprogram || c->resumeprogram || c->power_action_count, "SuspendProgram, ResumeProgram or PowerAction" },
 		[THROTTLE] = { names(c->jobsubmitplugins, "throttle"), "JobSubmitPlugins=throttle" },
 		[TOKENS] = { names(c->authalttypes, "jwt"), "AuthAltTypes=auth/jwt" },
 		[TREE] = { kinds & 1u << CONF_TOPO_TREE, "a topology of switches" },
+		[UNUSED] = { WORD(slurmctldparameters, unused_gpus), "the word unused_gpus" },
 		[X11] = { c->prologflags & PROLOG_FLAG_X11, "PrologFlags=X11" },
 	}, NEEDS * sizeof *met);
 #undef WORD

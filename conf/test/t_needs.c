@@ -51,7 +51,12 @@ static const struct {
 	{ 3, "jobcomp/elasticsearch", { .slurm = "JobCompParams=ca_file=/x,send_comment,send_script" }, { .slurm = "JobCompType=jobcomp/elasticsearch" } },
 	{ 2, "jobcomp/kafka", { .slurm = "JobCompParams=enable_job_start,topic=t" }, { .slurm = "JobCompType=jobcomp/kafka" } },
 	{ 1, "enable_job_start", { .slurm = "JobCompType=jobcomp/kafka\nJobCompParams=topic_job_start=t" }, { .slurm = "JobCompParams=topic_job_start=t,enable_job_start" } },
-	{ 3, "HealthCheckProgram", { .slurm = "HealthCheckInterval=5\nHealthCheckNodeState=IDLE\nHealthCheckTimeout=5" }, { .slurm = "HealthCheckProgram=/bin/true" } },
+	{ 1, "CompleteWait", { .slurm = "SchedulerParameters=reduce_completing_frag" }, { .slurm = "CompleteWait=32" } },
+	{ 3, "GresTypes=gpu", { .slurm = "GresTypes=qpu\nDefCpuPerGPU=2\nDefMemPerGPU=900\nGpuFreqDef=high" }, { .slurm = "GresTypes=qpu,gpu" } },
+	{ 1, "word unused_gpus", { .slurm = "SlurmctldParameters=unused_gpus_percent=9" }, { .slurm = "SlurmctldParameters=unused_gpus_percent=9,unused_gpus=5" } },
+	{ 3, "ResumeProgram", { .slurm = "ResumeRate=5\nSuspendRate=5\nSlurmctldParameters=idle_on_node_suspend" }, { .slurm = "ResumeProgram=/bin/true" } },
+	{ 4, "HealthCheckProgram", { .slurm = "HealthCheckInterval=5\nHealthCheckNodeState=IDLE\nHealthCheckTimeout=5\n"
+		"SlurmctldParameters=health_check_report" }, { .slurm = "HealthCheckProgram=/bin/true" } },
 	{ 3, "SuspendProgram", { .slurm = "SuspendExcNodes=n1\nSuspendExcParts=p\nSuspendExcStates=down" }, { .slurm = "SuspendProgram=/bin/true" } },
 	{ 1, "auth/jwt", { .slurm = "AuthAltParameters=jwt_key=/x" }, { .slurm = "AuthAltTypes=jwt" } },
 	{ 1, "word enable", { .slurm = "ScronParameters=explicit_scancel" }, { .slurm = "ScronParameters=explicit_scancel,enable" } },
