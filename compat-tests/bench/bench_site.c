@@ -8,6 +8,7 @@
  *   bench_site [NODES [SECONDS [flat|tree|blocks [LINES]]]]      LINES are added to slurm.conf */
 #include "compat-tests/bench/cluster.h"
 #include "slurmctld/core/node/nodes.h"
+#include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/test/network.h"
 
 #define USERS 2000
@@ -212,6 +213,14 @@ int main(int argc, char **argv)
 	for (uint32_t i = 0; i < seconds; i++)
 		one_second(1 + nodes / 1000);
 	tell("later");
+	world_reserve(&W, "urgent", "ALL", NULL, RESV_MAINT | RESV_IGN_JOBS, W.now + 1800);
+	for (uint32_t i = 0; i < 5; i++)
+		one_second(1 + nodes / 1000);
+	tell("half an hour before a maintenance");
+	tick(&W, 1800);
+	for (uint32_t i = 0; i < 5; i++)
+		one_second(1 + nodes / 1000);
+	tell("in the maintenance");
 	world_end(&W);
 	return 0;
 }

@@ -39,16 +39,26 @@ static const struct bitset *sample_of(struct core *c, const struct requirements 
 	return sample;
 }
 
+static bool sample_fits(struct core *c, const struct requirements *r, const struct bitset *nodes)
+{
+	const struct bitset *sample = sample_of(c, r, nodes);
+
+	return sample && fits_on(c, r, sample);
+}
+
+bool fit_on_few(struct core *c, const struct requirements *r)
+{
+	return sample_fits(c, r, r->cand);
+}
+
 bool fit_up_possible(struct core *c, const struct requirements *r, const struct bitset *without)
 {
 	struct bitset *nodes = set_new(c);
-	const struct bitset *sample;
 
 	bitset_copy(nodes, r->cand);
 	if (without)
 		bitset_and_not(nodes, without);
-	sample = sample_of(c, r, nodes);
-	return (sample && fits_on(c, r, sample)) || fits_on(c, r, nodes);
+	return sample_fits(c, r, nodes) || fits_on(c, r, nodes);
 }
 
 bool fit_alone(struct core *c, const struct requirements *r)

@@ -374,6 +374,8 @@ const struct bitset *alone_closed(struct core *c, const struct requirements *r, 
 bool fit_alone(struct core *c, const struct requirements *r);
 /* Were it alone, without these nodes (NULL: none): would it fit? */
 bool fit_up_possible(struct core *c, const struct requirements *r, const struct bitset *without);
+/* The same on a few of its nodes, which is quick.  False says nothing. */
+bool fit_on_few(struct core *c, const struct requirements *r);
 /* What a node alone has too little of for a job, in stock's words; NULL: nothing. */
 const char *node_lacks(const struct job *j, const struct node *n);
 

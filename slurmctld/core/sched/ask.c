@@ -63,10 +63,12 @@ static bool own_fits(struct core *c, struct requirements *r)
 	return false;
 }
 
+/* pl: NULL if it does not matter where. */
 static enum err place_when_empty(struct core *c, const struct job *j, const struct part *p, struct placement *pl,
 				 struct err_text *why)
 {
 	struct requirements r;
+	struct placement anywhere;
 	enum err e;
 
 	sched_follow(c);
@@ -82,8 +84,10 @@ static enum err place_when_empty(struct core *c, const struct job *j, const stru
 		request_prefer(&r);
 	if (r.max_nodes < r.min_nodes || cand_count(&r) < r.min_nodes)
 		return too_large(c, &r, why);
-	c->placer->topo_never = false;
-	e = fit_request(c, &r, FIT_EMPTY, &c->placer->mem, pl);
+	if (pl || !fit_on_few(c, &r)) {
+		c->placer->topo_never = false;
+		e = fit_request(c, &r, FIT_EMPTY, &c->placer->mem, pl ? pl : &anywhere);
+	}
 	if (e && c->placer->topo_never)
 		return err_set(why, E_REQUESTED_TOPO_CONFIG_UNAVAILABLE, "%s",
 			       err_str(E_REQUESTED_TOPO_CONFIG_UNAVAILABLE));
@@ -95,9 +99,7 @@ static enum err place_when_empty(struct core *c, const struct job *j, const stru
 enum err sched_possible(struct core *c, const struct job *j, const struct part *p,
 			struct err_text *why)
 {
-	struct placement pl;
-
-	return place_when_empty(c, j, p, &pl, why);
+	return place_when_empty(c, j, p, NULL, why);
 }
 
 struct job_size sched_size_when_empty(struct core *c, const struct job *j)
