@@ -221,6 +221,9 @@ int main(int argc, char **argv)
 	for (uint32_t i = 0; i < 5; i++)
 		one_second(1 + nodes / 1000);
 	tell("in the maintenance");
+	tick(&W, 3600);
+	schedule(1e9);
+	tell("at its end");
 	world_end(&W);
 	return 0;
 }

@@ -173,6 +173,9 @@ struct sched {
 	struct tree_node *timed;        /* by begin time */
 	uint32_t ready;
 	uint32_t node_gen, noted_gen;   /* core->node_gen as last seen; told up to */
+	uint32_t noted_at, noted_left, noted_size;      /* reasons.c: the next bucket of `hash`, how many remain, and of what size */
+	uint32_t checks;                /* reasons.c: groups that were asked in this slice */
+	bool notes_left;                /* some that the last pass has not come to are still to be told why they wait */
 	uint32_t parts_gen;             /* sum of part->gen and of the rights of QOS, as last seen */
 	uint32_t heap_seed;
 	uint32_t cpus, nodes, cpus_gen; /* of all nodes, when core->node_gen was that */
@@ -281,6 +284,9 @@ void behind_note(struct sched *s, struct sched_group *g);
 void behind_forget(struct sched *s, struct sched_group *g);
 void behind_tell(struct core *c, const struct sched_ops *ops);
 
+/* maintenance.c.  Is it certain that the group cannot start for a maintenance, and not its turn to be asked for other reasons? */
+bool maintenance_spares_asking(const struct core *c, const struct sched_group *g);
+
 /* The job's priority in the best of these partitions, and `most` at most. */
 uint32_t sched_priority_among(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts,
 			      uint32_t most);
@@ -372,6 +378,15 @@ bool preempt_go_on(struct core *c, const struct sched_ops *ops, struct effects *
 		   const struct job *before, uint32_t tier);
 void preempt_free(struct sched *s);
 
+/* ---- reasons.c --------------------------------------------------------- */
+/* Tell the reason of a group's best job; the one that had it before is
+ * now behind.  by_node: it waits for nodes that it named, and so are all of its group kept from
+ * those. */
+void note_head(struct core *c, const struct sched_ops *ops, struct sched_entry *e, uint32_t reason, const char *desc, bool by_node);
+/* Tells some of the jobs that the main pass has not come to: new ones, and those that wait for nodes.  False: more are left. */
+bool note_unreached(struct core *c, const struct sched_ops *ops);
+/* Has reason_beside_licenses() told the group of nodes that are down, and does that still hold? */
+bool group_lacks_nodes(const struct core *c, const struct sched_group *g);
 /* Backfill has looked for a start of the group's best job.  limit: what refuses it the nodes that were found, or 0. */
 void group_note_refused(struct core *c, const struct sched_ops *ops, struct sched_group *g, uint32_t limit);
 /* The main pass did not come to the group: all of its jobs wait for this, or (0) for their turn. */

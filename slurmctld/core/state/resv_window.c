@@ -139,6 +139,17 @@ static bool takes_all(const struct resv *r, const struct part *p)
 	return r->flags & RESV_MAINT && bitset_subset(p->nodes, r->nodes);
 }
 
+int64_t resv_all_taken_from(const struct core *c, const struct part *p, int64_t from)
+{
+	int64_t first = INT64_MAX;
+
+	for (const struct resv *r = c->resv_first; r; r = r->next)
+		if (r->flags & (RESV_ALL_NODES | RESV_PART_NODES | RESV_MAINT) && resv_overlaps(c, r, from, first) && resv_start(c, r) < first &&
+		    !r->max_start_delay && !is_of_devices(r) && takes_all(r, p))
+			first = resv_start(c, r);
+	return first;
+}
+
 enum resv_answer resv_window(const struct core *c, const struct job *j, const struct part *p,
 			     const struct resv *own, int64_t from, int64_t to,
 			     struct resv_blocked *s)
