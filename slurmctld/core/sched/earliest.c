@@ -229,40 +229,14 @@ static int64_t change_after(const struct core *c, const struct plan *p, int64_t 
 
 /* The first end at which there may be enough CPUs, on whatever nodes: a sum is cheaper than to look
  * at the nodes. */
-static uint32_t first_chance(const struct core *c, const struct plan *p, const struct ask *k)
+static uint32_t first_chance(const struct core *c, struct plan *p, const struct ask *k)
 {
-	const struct profile *f = &p->prof;
 	const struct requirements *r = k->r;
-	uint64_t cpus = 0, *more;
-	uint32_t i;
 
-	if (k->het || !f->time_count || r->overcommit || r->share || r->rows > 1 ||
+	if (k->het || !p->prof.time_count || r->overcommit || r->share || r->rows > 1 ||
 	    c->placer->alone_jobs)
 		return 0;
-	for (i = 0; i < c->node_count; i++)
-		if (c->node[i]->cpus > f->base[i].cpus)
-			cpus += c->node[i]->cpus - f->base[i].cpus;
-	more = arena_zalloc(&c->placer->mem, f->time_count * sizeof(*more));
-	for (i = 0; i < f->end_count; i++) {
-		const struct profile_end *e = &f->end[i];
-		uint32_t lo = 0, hi = f->time_count - 1;
-
-		while (lo < hi) {
-			uint32_t mid = lo + (hi - lo) / 2;
-
-			if (f->time[mid] < e->at)
-				lo = mid + 1;
-			else
-				hi = mid;
-		}
-		more[lo] += e->cpus;
-	}
-	for (i = 0; i < f->time_count; i++) {
-		cpus += more[i];
-		if (cpus >= r->min_cpus)
-			break;
-	}
-	return i;
+	return profile_first_with(c, &p->prof, r->min_cpus);
 }
 
 static int64_t horizon_of(const struct core *c, const struct plan *p, const struct ask *k)

@@ -163,6 +163,7 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 {
 	const struct job_alloc *a = j->alloc;
 
+	p->free_cpus = NULL;
 	if (all)
 		alone_weigh(c, p, j, there);
 
@@ -187,6 +188,7 @@ void profile_weigh(struct core *c, struct profile *p, const struct job *j, bool 
 
 void profile_weigh_anew(struct core *c, struct profile *p)
 {
+	p->free_cpus = NULL;
 	for (uint32_t i = 0; i < p->node_count; i++)
 		p->base[i].cpus = p->base[i].jobs = 0;
 	for (const struct holder *e = c->placer->holders; e; e = e->next) {
@@ -404,6 +406,7 @@ bool profile_started(struct core *c, struct profile *p, int64_t resolution_sec)
 		job_ends(c, p, h->job, resolution_sec);
 		time_settle(p, times);
 	}
+	p->free_cpus = NULL;
 	p->holder_count += come;
 	p->holders_gen += come;
 	return true;
@@ -423,6 +426,7 @@ void profile_build(struct core *c, struct profile *p, int64_t resolution_sec)
 	}
 	memset(p->head, 0, (c->node_count + 1) * sizeof(*p->head));
 	p->ev_count = p->time_count = p->end_count = 0;
+	p->free_cpus = NULL;
 	p->owners = false;
 	gres = arena_alloc(&p->mem, (size_t)c->node_count * types * sizeof(*gres) + 1);
 	p->sharers = arena_zalloc(&p->mem, (c->node_count + 1) * sizeof(*p->sharers));
@@ -453,6 +457,35 @@ void profile_forget_ends(struct profile *p)
 {
 	memset(p->head, 0, (p->node_count + 1) * sizeof(*p->head));
 	p->ev_count = p->time_count = p->end_count = 0;
+	p->free_cpus = NULL;
+}
+
+static void free_cpus_sum(const struct core *c, struct profile *p)
+{
+	uint64_t cpus = 0;
+
+	p->free_cpus = arena_zalloc(&p->mem, (p->time_count + 1) * sizeof(*p->free_cpus));
+	for (uint32_t i = 0; i < c->node_count; i++)
+		if (c->node[i]->cpus > p->base[i].cpus)
+			cpus += c->node[i]->cpus - p->base[i].cpus;
+	for (const struct profile_end *e = p->end; e < p->end + p->end_count; e++) {
+		const int64_t *at = bsearch(&e->at, p->time, p->time_count, sizeof(*p->time), time_cmp);
+
+		p->free_cpus[at - p->time] += e->cpus;
+	}
+	for (uint32_t i = 0; i < p->time_count; i++)
+		cpus = p->free_cpus[i] += cpus;
+}
+
+uint32_t profile_first_with(const struct core *c, struct profile *p, uint64_t cpus)
+{
+	uint32_t i = 0;
+
+	if (!p->free_cpus)
+		free_cpus_sum(c, p);
+	while (i < p->time_count && p->free_cpus[i] < cpus)
+		i++;
+	return i;
 }
 
 void profile_fini(struct profile *p)
@@ -611,14 +644,23 @@ static bool cores_follow_devices(const struct core *c, const struct requirements
 	return false;
 }
 
+static void *scratch_copy(struct core *c, const void *from, size_t size)
+{
+	return memcpy(arena_alloc(&c->placer->mem, size), from, size);
+}
+
 struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at)
 {
 	bool by_socket = value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->tps;
-	struct bitset **used = NULL;
+	struct bitset **used = NULL, *asked;
 
 	if (!by_socket && !r->blocked_cores && !c->gres_type_count)
 		return NULL;
-	bitset_foreach(n, r->cand) {
+	asked = scratch_copy(c, r->cand, bitset_sizeof(r->cand->bits));
+	fit_prepare(c);
+	if (!by_socket && !r->blocked_cores)
+		bitset_and_not(asked, c->placer->no_gres);
+	bitset_foreach(n, asked) {
 		bool partly = p->load[n].cpus && p->load[n].cpus < c->node[n]->cpus;
 		const struct bitset *now = c->node[n]->cores_used;
 
@@ -626,17 +668,12 @@ struct bitset **profile_cores_at(struct core *c, const struct profile *p, const 
 			continue;
 		if (!used)
 			used = arena_zalloc(&c->placer->mem, (c->node_count + 1) * sizeof(*used));
-		used[n] = memcpy(arena_alloc(&c->placer->mem, bitset_sizeof(now->bits)), now, bitset_sizeof(now->bits));
+		used[n] = scratch_copy(c, now, bitset_sizeof(now->bits));
 		for (uint32_t i = p->head[n]; i; i = p->ev[i].next)     /* by time: those that stay come last */
 			if (p->ev[i].job)
 				cores_mark(used[n], p->ev[i].job->alloc, n, p->ev[i].at > at);
 	}
 	return used;
-}
-
-static void *scratch_copy(struct core *c, const void *from, size_t size)
-{
-	return memcpy(arena_alloc(&c->placer->mem, size), from, size);
 }
 
 /* Counts say neither that a GPU and its shards exclude each other, nor on how many GPUs the free shards lie. */

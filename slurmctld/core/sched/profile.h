@@ -59,6 +59,7 @@ struct profile {
 	struct profile_return *returns; /* in mem */
 	struct profile_end *end;        /* in no order */
 	uint32_t end_count, end_cap;
+	uint64_t *free_cpus;            /* of all nodes, at each of `time`; in mem.  NULL: not summed up since the last change */
 	struct load *load;              /* answer of profile_loads */
 	uint32_t holder_count, holders_gen;     /* of the placer, as they were */
 };
@@ -93,6 +94,8 @@ bool profile_started(struct core *c, struct profile *p, int64_t resolution_sec);
 void profile_fini(struct profile *p);
 /* As if none of the running jobs ever ended; promises are forgotten too. */
 void profile_forget_ends(struct profile *p);
+/* The first of p->time at which so many CPUs are free on all nodes together, or p->time_count. */
+uint32_t profile_first_with(const struct core *c, struct profile *p, uint64_t cpus);
 void profile_add(struct core *c, struct profile *p, const struct promise *pr);
 /* All nodes of the blocks that a job has to itself; in scratch space.  NULL: it has none. */
 struct bitset *profile_alone_nodes(struct core *c, const struct job *j, const struct part *p, const struct bitset *nodes);
