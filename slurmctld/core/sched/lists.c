@@ -41,50 +41,65 @@ void lists_withhold(const struct core *c, const struct sched_entry *e, uint32_t 
 }
 
 /* ---- the main pass ----------------------------------------------------- */
+void queue_turn_due(struct part_queue *q, uint32_t turn)
+{
+	if (turn >= q->turn_count)
+		q->turns = mem_realloc(q->turns, (turn + 1) * sizeof(*q->turns));
+	while (q->turn_count <= turn)
+		q->turns[q->turn_count++] = (struct queue_turn){ };
+	q->turns[turn].due = true;
+}
+
 void queue_rewind(struct sched *s)
 {
 	for (uint32_t i = 0; i < s->queue_count; i++) {
 		struct part_queue *q = s->queue[i];
 
-		q->cursor_set = q->closed = false;
-		q->turn = q->next_turn = 0;
+		q->turn = q->turn_count = 0;
+		queue_turn_due(q, 0);
 	}
 }
 
-static struct tree_node *behind_cursor(const struct part_queue *q)
+static struct tree_node *behind_cursor(const struct part_queue *q, const struct queue_turn *t)
 {
-	if (q->closed)
+	if (!t->due || t->closed)
 		return NULL;
-	return q->cursor_set ? tree_node_above(q->groups, &q->cursor) : tree_node_first(q->groups);
+	return t->cursor_set ? tree_node_above(q->groups, &t->cursor) : tree_node_first(q->groups);
 }
 
-/* The group of a queue that comes next, and its place in the pass.  A queue begins again for the partitions
- * that were withheld when it is done with the others. */
+/* The group of a queue that comes next in any of its turns, and its place in the pass. */
 static struct sched_group *next_of(const struct core *c, struct part_queue *q, struct sched_key *key)
 {
-	struct tree_node *n = behind_cursor(q);
+	struct sched_group *best = NULL;
 
-	if (q->next_turn && q->next_turn < q->part_all && (!n || n->key.tier < q->part[q->turn]->priority_tier)) {
-		q->turn = q->next_turn;
-		q->next_turn = 0;
-		q->cursor_set = q->closed = false;
-		n = behind_cursor(q);
+	for (uint32_t i = 0; i < q->turn_count && (!i || i < q->part_all); i++) {
+		struct tree_node *n = behind_cursor(q, &q->turns[i]);
+		struct sched_key k;
+
+		if (!n)
+			continue;
+		k = i ? lists_key_in(c, group_head(group_of(n)), q->part[i]) : n->key;
+		if (!best || sched_key_compare(&k, key) < 0) {
+			best = group_of(n);
+			*key = k;
+			q->turn = i;
+		}
 	}
-	if (!n)
-		return NULL;
-	*key = q->turn && q->turn < q->part_all ? lists_key_in(c, group_head(group_of(n)), q->part[q->turn]) : n->key;
-	return group_of(n);
+	return best;
 }
 
-void queue_close_siblings(struct sched *s, const struct part_queue *q)
+void queue_turn_close(struct sched *s, struct part_queue *q)
 {
+	q->turns[q->turn].closed = true;
 	for (uint32_t i = 0; i < s->queue_count; i++) {
 		struct part_queue *o = s->queue[i];
 
-		if (o->rights == q->rights || o->turn != q->turn || o->of_resvs != q->of_resvs || !streq(o->text, q->text))
+		if (o->rights == q->rights || o->of_resvs != q->of_resvs || !streq(o->text, q->text))
 			continue;
-		o->closed = true;
-		o->next_turn = o->next_turn ? o->next_turn : q->next_turn;
+		for (uint32_t k = q->turn; k < q->turn_count; k++)
+			if (q->turns[k].due)
+				queue_turn_due(o, k);
+		o->turns[q->turn].closed = true;
 	}
 }
 

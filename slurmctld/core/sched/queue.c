@@ -176,6 +176,7 @@ static struct part_queue *part_queue_get(struct core *c, const struct job *j)
 	s->queue = mem_realloc(s->queue, (s->queue_count + 1) * sizeof(struct part_queue *));
 	s->queue[s->queue_count++] = q;
 	part_queue_resolve(c, q);
+	queue_turn_due(q, 0);
 	return q;
 }
 
@@ -530,6 +531,7 @@ void queue_fini(struct sched *s)
 	for (uint32_t i = 0; i < s->queue_count; i++) {
 		free(s->queue[i]->text);
 		free(s->queue[i]->part);
+		free(s->queue[i]->turns);
 		free(s->queue[i]);
 	}
 	free(s->queue);

@@ -484,15 +484,16 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	struct gate_ask t = { .desc = &desc };
 	enum err err;
 
-	q->cursor = g->tree.key;
-	q->cursor_set = true;
+	q->turns[q->turn].cursor = g->tree.key;
+	q->turns[q->turn].cursor_set = true;
 	if (sched_is_het(j))
 		return main_try_het(c, ops, out, q, j);
 	if (job_str(j, JS_QOS_LIST) && ops->choose_qos && ops->choose_qos(c, j)) {
 		struct sched_key now = sched_job_key(c, j);
 
 		q = group_of_job(j) ? group_of_job(j)->queue : q;
-		q->cursor_set &= sched_key_compare(&now, &q->cursor) > 0;       /* else it comes before again */
+		for (struct queue_turn *k = q->turns; k < q->turns + q->turn_count; k++)
+			k->cursor_set &= sched_key_compare(&now, &k->cursor) > 0;       /* else it comes before again */
 		return true;
 	}
 	if (maintenance_spares_asking(c, g)) {
@@ -545,12 +546,13 @@ static bool main_try_turn(struct core *c, const struct sched_ops *ops, struct ef
 
 	if (q->part_all > 1 && queue_next(c, q, &rival))
 		lists_withhold(c, group_head(g), q->turn, &rival);
+	q->closed = false;
 	left = main_try_open(c, ops, out, g);
-	if (!left && queue_is_withheld(q) && (!q->next_turn || q->part_count < q->next_turn))
-		q->next_turn = q->part_count;
+	if (!left && queue_is_withheld(q))
+		queue_turn_due(q, q->part_count);
 	q->part_count = q->part_all;
 	if (q->closed)
-		queue_close_siblings(c->sched, q);
+		queue_turn_close(c->sched, q);
 	return left;
 }
 
@@ -602,8 +604,8 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	preempt_pass_begin(s);
 	while ((g = queue_next(c, NULL, &key)) != NULL) {
 		struct part_queue *q = g->queue;
-		struct sched_key before = q->cursor;
-		bool set = q->cursor_set, waits;
+		struct queue_turn before = q->turns[q->turn];
+		bool waits;
 		struct job *j = group_head(g)->job;
 		uint32_t left = j->array ? j->array->left : 0;
 		uint64_t work = c->placer->work;
@@ -617,10 +619,8 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 		if (waits && !q->turn && has_other_qos(j) && group_of_job(j))
 			qos_turns_add(c, &turns, j);
 		/* an array's record stays while tasks are left: it is next again */
-		if (!waits && left > 1 && q->cursor_set) {
-			q->cursor = before;
-			q->cursor_set = set;
-		}
+		if (!waits && left > 1 && q->turns[q->turn].cursor_set)
+			q->turns[q->turn] = before;
 		/* a job that starts in another QOS holds nobody back any more: the pass begins anew */
 		s->main_left = turns.count && main_try_other_qos(c, ops, out, &turns, queue_next(c, NULL, &key) ? &key : NULL);
 		/* Thousands that start at once keep others waiting: the next slice goes

@@ -117,6 +117,14 @@ struct sched_group {
 	struct sched_key passed_from;   /* ... from this one on */
 };
 
+/* How far the main pass has come in a queue, with the place that one of its partitions gives the jobs. */
+struct queue_turn {
+	struct sched_key cursor;
+	bool cursor_set;
+	bool due;               /* the first always is; a later one when its partition was withheld from a job */
+	bool closed;
+};
+
 /* Jobs of one partition (or of one list of partitions) that may preempt the same QOS. */
 struct part_queue {
 	char *text;             /* as the jobs name it */
@@ -128,10 +136,11 @@ struct part_queue {
 	uint32_t pulled_in;     /* the round of backfill in which its first job was taken out of turn */
 	struct tree_node *groups;
 	/* of the pass: */
-	struct sched_key cursor;
-	bool cursor_set, closed;
+	struct queue_turn *turns;       /* by partition; the first turn_count are in use */
+	uint32_t turn_count;
+	uint32_t turn;                  /* that of the group which queue_next() has named last */
+	bool closed;                    /* the job that is tried holds back the rest of that turn */
 	uint32_t spared, spared_in;     /* waiting jobs that have not closed it, and in which pass */
-	uint32_t turn, next_turn;       /* the partition that gives its jobs their place; and after that, or 0 */
 };
 
 static inline bool queue_is_withheld(const struct part_queue *q)
@@ -269,8 +278,10 @@ enum err place_job(struct core *c, const struct job *j, struct part *const *part
  * NULL when the pass is done. */
 struct sched_group *queue_next(const struct core *c, const struct part_queue *but, struct sched_key *key);
 void queue_rewind(struct sched *s);
+/* The partitions from this one on were withheld from a job: the queue has another turn for them. */
+void queue_turn_due(struct part_queue *q, uint32_t turn);
 /* The main pass is done with q for this turn, and so with the other queues for the same partitions. */
-void queue_close_siblings(struct sched *s, const struct part_queue *q);
+void queue_turn_close(struct sched *s, struct part_queue *q);
 /* The first job of another queue that stands behind e and may preempt it, of those not yet pulled in that round; or NULL. */
 struct sched_entry *queue_preemptor_of(const struct core *c, const struct sched_entry *e, uint32_t round);
 /* The job's place in the queue, were p its only partition; never before the place that it has. */

@@ -103,8 +103,8 @@ static void test_possible_many(void)
 
 	begin("");
 	first = looks_for(300);
-	ok(first >= 300 * NODES, "all nodes are looked at for a new request");
-	ok(looks_for(300) < first / 20, "but for hardly any that was there before");
+	ok(first >= 300 * 16 && first < 300 * NODES / 4, "a few nodes are looked at for a new request");
+	ok(looks_for(300) < first / 20, "and for hardly any that was there before");
 	world_end(&w);
 }
 

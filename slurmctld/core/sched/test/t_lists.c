@@ -115,8 +115,33 @@ static void in_backfill(const char *name, const char *text)
 	world_free();
 }
 
+static struct job *submit_nice(const char *parts, const char *args, uint32_t nice)
+{
+	struct job *j = submit_to(parts, args);
+
+	j->nice = NICE_OFFSET + nice;
+	j->priority = sched_priority(W.c, j);
+	sched_job_changed(W.c, j);
+	return j;
+}
+
+/* The first job holds nobody back in `own`, where it cannot run, and a job of `mid` comes between its turns. */
+static void ahead_of_own_list(void)
+{
+	struct job *rest = fill(WORLD_HEAD FACTORS), *listed = submit_to("own,low", "-w n3 -n2 -t 60");
+	struct job *less = submit_nice("low", "-w n3 -n2 -t 60", 10), *least = submit_nice("own,low", "-n2 -t 60", 950);
+
+	world_submit("-p mid -n2 -t 60");
+	world_end(rest);
+	world_pass();
+	ok(runs_in(listed, "low") && !less->alloc, "its second turn does not wait for less important jobs with the same list");
+	ok(runs_in(least, "low"), "and these have theirs, too");
+	world_free();
+}
+
 int main(void)
 {
+	ahead_of_own_list();
 	for (size_t i = 0; i < sizeof(sites) / sizeof(*sites); i++) {
 		behind_older(sites[i].name, sites[i].text);
 		ahead_of_younger(sites[i].name, sites[i].text);

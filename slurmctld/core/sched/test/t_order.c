@@ -173,8 +173,8 @@ static void many(void)
 	for (struct sched_group *g, *last = NULL; (g = queue_next(W.c, NULL, &(struct sched_key){ 0 })); last = g) {
 		if (last && sched_key_compare(&last->tree.key, &g->tree.key) >= 0)
 			sorted = false;
-		g->queue->cursor = g->tree.key;
-		g->queue->cursor_set = true;
+		g->queue->turns[0].cursor = g->tree.key;
+		g->queue->turns[0].cursor_set = true;
 	}
 	ok(sorted, "groups come in order after many changes");
 	ok(W.c->sched->ready == N - N / 5, "%u are left", W.c->sched->ready);
