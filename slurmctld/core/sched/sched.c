@@ -82,6 +82,7 @@ void sched_free(struct core *c)
 	license_claims_free(s);
 	free(s->first);
 	free(s->cleaning);
+	free(s->covers);
 	history_free(s->history);
 	for (uint32_t i = 0; i < s->queue_count; i++)
 		groups_free(s->queue[i]->groups);
@@ -496,12 +497,8 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 			k->cursor_set &= sched_key_compare(&now, &k->cursor) > 0;       /* else it comes before again */
 		return true;
 	}
-	if (maintenance_spares_asking(c, g)) {
-		bool keeps = g->common && g->common != WAIT_NODE_NOT_AVAIL;
-
-		note_head(c, ops, j->queued, keeps ? g->common : WAIT_NODE_NOT_AVAIL, keeps ? g->desc : NODES_MAINTAINED_TEXT, false);
+	if (maintenance_passes_over(c, ops, g))
 		return false;
-	}
 	err = main_start(c, ops, out, q, j, j, &t);
 	if (err == E_OK || !group_of_job(j))
 		return true;

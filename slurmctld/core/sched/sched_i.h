@@ -218,6 +218,8 @@ struct sched {
 	uint32_t part_tres_gen, part_tres_count;
 	uint32_t why_job;               /* explain.c: the job last asked about, and the answer */
 	char why[480];
+	struct part_cover *covers;      /* maintenance.c: by partition */
+	uint32_t cover_count;
 	struct widths widths;
 	struct down_texts down_texts;
 	struct outlook *outlook;        /* outlook.c */
@@ -295,8 +297,8 @@ void behind_note(struct sched *s, struct sched_group *g);
 void behind_forget(struct sched *s, struct sched_group *g);
 void behind_tell(struct core *c, const struct sched_ops *ops);
 
-/* maintenance.c.  Is it certain that the group cannot start for a maintenance, and not its turn to be asked for other reasons? */
-bool maintenance_spares_asking(const struct core *c, const struct sched_group *g);
+/* maintenance.c.  True: all nodes are reserved for the group, which has been told a reason and needs no asking in this pass. */
+bool maintenance_passes_over(struct core *c, const struct sched_ops *ops, struct sched_group *g);
 
 /* The job's priority in the best of these partitions, and `most` at most. */
 uint32_t sched_priority_among(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts,

@@ -186,9 +186,12 @@ struct resv_blocked {
 enum resv_answer resv_window(const struct core *c, const struct job *j, const struct part *p,
 			     const struct resv *own, int64_t from, int64_t to,
 			     struct resv_blocked *s);
-/* The start of the first reservation, not over at `from`, that keeps the whole partition from every job outside of
- * reservations; INT64_MAX: there is none. */
-int64_t resv_all_taken_from(const struct core *c, const struct part *p, int64_t from);
+/* A job outside of reservations that starts now and runs past these times gets no node of the partition; INT64_MAX: never. */
+struct resv_cover {
+	int64_t by_any;                 /* each node is in some reservation */
+	int64_t by_one;                 /* one has them all: RESV_MAINTAINED */
+};
+struct resv_cover resv_cover_of(const struct core *c, const struct part *p);
 /* Reservations to try the job in, in turn; NULL for outside.  At least one.  False: there is no more. */
 struct resv_choice {
 	int64_t when, length_sec;       /* the job's start, and its time */

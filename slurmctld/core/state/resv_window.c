@@ -139,15 +139,43 @@ static bool takes_all(const struct resv *r, const struct part *p)
 	return r->flags & RESV_MAINT && bitset_subset(p->nodes, r->nodes);
 }
 
-int64_t resv_all_taken_from(const struct core *c, const struct part *p, int64_t from)
+struct closing {
+	int64_t start;
+	const struct resv *resv;
+};
+
+static int closing_cmp(const void *a, const void *b)
 {
-	int64_t first = INT64_MAX;
+	int64_t x = ((const struct closing *)a)->start, y = ((const struct closing *)b)->start;
+
+	return (x > y) - (x < y);
+}
+
+struct resv_cover resv_cover_of(const struct core *c, const struct part *p)
+{
+	struct resv_cover cover = { INT64_MAX, INT64_MAX };
+	struct bitset *left = bitset_dup(p->nodes);
+	struct closing *v;
+	size_t n = 1;
 
 	for (const struct resv *r = c->resv_first; r; r = r->next)
-		if (r->flags & (RESV_ALL_NODES | RESV_PART_NODES | RESV_MAINT) && resv_overlaps(c, r, from, first) && resv_start(c, r) < first &&
-		    !r->max_start_delay && !is_of_devices(r) && takes_all(r, p))
-			first = resv_start(c, r);
-	return first;
+		n++;
+	v = mem_alloc(n * sizeof(*v));
+	n = 0;
+	for (const struct resv *r = c->resv_first; r; r = r->next)
+		if (r->nodes && resv_end(c, r) > c->now && !r->max_start_delay && !r->core_text)
+			v[n++] = (struct closing){ resv_start(c, r), r };
+	qsort(v, n, sizeof(*v), closing_cmp);
+	for (const struct closing *k = v; k < v + n && cover.by_one == INT64_MAX; k++) {
+		bitset_and_not(left, k->resv->nodes);
+		if (takes_all(k->resv, p))
+			cover.by_one = k->start;
+		if (cover.by_any == INT64_MAX && (cover.by_one != INT64_MAX || bitset_next(left, 0) == UINT32_MAX))
+			cover.by_any = k->start;
+	}
+	bitset_free(left);
+	free(v);
+	return cover;
 }
 
 enum resv_answer resv_window(const struct core *c, const struct job *j, const struct part *p,

@@ -3,6 +3,7 @@
  * Thousands of unlike jobs around a maintenance: no event asks them all, none that can start is overlooked, and all learn why
  * they wait. */
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/sched.h"
 #include "slurmctld/core/state/resv.h"
 #include "slurmctld/core/test/world.h"
@@ -54,20 +55,22 @@ static uint32_t waiting_for(uint32_t reason, const char *words)
 	return n;
 }
 
-static uint32_t for_maintenance(void)
+static uint32_t for_reservations(bool at_once)
 {
-	return waiting_for(WAIT_NODE_NOT_AVAIL, NODES_MAINTAINED_TEXT);
+	return waiting_for(WAIT_NODE_NOT_AVAIL, at_once ? NODES_MAINTAINED_TEXT : NODES_KEPT_TEXT);
 }
 
-/* The nodes of p are reserved from ten minutes on; q has others. */
-static void begin(void)
+/* The nodes of p are reserved from ten minutes on, by one reservation or by two; q has others. */
+static void begin(bool at_once)
 {
 	world_begin(&W, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSelectType=select/cons_tres\nSlurmdTimeout=0\n"
 		"SelectTypeParameters=CR_Core_Memory\nSchedulerType=sched/builtin\nNodeName=n[1-10] CPUs=1 RealMemory=80000\n"
 		"PartitionName=p Nodes=n[1-9] Default=YES\nPartitionName=q Nodes=n10\n");
 	W.rowless = true;
 	register_all(&W);
-	world_reserve(&W, "r", "n[1-9]", NULL, RESV_MAINT, W.now + 600);
+	world_reserve(&W, "r", at_once ? "n[1-9]" : "n[1-4]", NULL, RESV_MAINT, W.now + 600);
+	if (!at_once)
+		world_reserve(&W, "s", "n[5-9]", NULL, 0, W.now + 600);
 	for (uint32_t i = 0; i < JOBS; i++)
 		comes(wish(120, 1000 + i, 1001));
 }
@@ -82,21 +85,21 @@ static void state_of_p(uint16_t state)
 	rpc_as(&W, 0, REQUEST_UPDATE_PARTITION, &m);
 }
 
-static void few_are_asked(void)
+static void few_are_asked(bool at_once)
 {
 	uint64_t all, some;
 	bool steady = true;
 
-	begin();
+	begin(at_once);
 	all = W.c->placer->work;
 	pass_and_slices();
 	all = W.c->placer->work - all;
-	ok(for_maintenance() == JOBS, "new jobs are told of the maintenance at once");
+	ok(for_reservations(at_once) == JOBS, "new jobs are told of the maintenance at once");
 	drain("n9");
 	some = W.c->placer->work;
 	pass_and_slices();
 	some = W.c->placer->work - some;
-	ok(some < all / 4 && for_maintenance() == JOBS, "the next pass asks few, and all keep that reason: work %llu after %llu",
+	ok(some < all / 4 && for_reservations(at_once) == JOBS, "the next pass asks few, and all keep that reason: work %llu after %llu",
 	   (unsigned long long)some, (unsigned long long)all);
 	state_of_p(PARTITION_SUBMIT);
 	for (uint32_t i = 0; i < TURN; i++)
@@ -109,15 +112,15 @@ static void few_are_asked(void)
 	state_of_p(PARTITION_SUBMIT | PARTITION_SCHED);
 	for (uint32_t i = 0; i < TURN; i++)
 		pass_and_slices();
-	ok(for_maintenance() == JOBS, "and it goes again");
+	ok(for_reservations(at_once) == JOBS, "and it goes again");
 	world_end(&W);
 }
 
-static void none_is_overlooked(void)
+static void none_is_overlooked(bool at_once)
 {
 	const struct job *brief[2], *elsewhere[2], *drawn;
 
-	begin();
+	begin(at_once);
 	for (uint32_t i = 0; i < 2; i++) {
 		struct job_desc_msg *d = wish(5, 500 + i, 1001);
 
@@ -145,22 +148,38 @@ static void none_is_overlooked(void)
 	world_end(&W);
 }
 
+static void one_is_reserved_later(void)
+{
+	struct update_partition_msg m;
+
+	begin(false);
+	world_reserve(&W, "t", "n10", NULL, 0, W.now + 3 * 3600);
+	pass_and_slices();
+	part_unchanged(&m);
+	m.name = "p";
+	m.nodes = "ALL";
+	rpc_as(&W, 0, REQUEST_UPDATE_PARTITION, &m);
+	sched(&W);
+	ok(job_is_running(W.c->job_first), "the first job gets a node that is reserved only after its end");
+	world_end(&W);
+}
+
 static void afterwards(void)
 {
 	uint32_t events;
 
-	begin();
+	begin(true);
 	pass_and_slices();
 	tick(&W, 600 + 3600 + 1);
 	drain("n9");
 	sched(&W);
 	ok(W.c->placer->holder_count == 8, "when it is over, the first pass fills the nodes");
-	ok(W.c->stats.bf_active && for_maintenance() > JOBS / 2, "it leaves most of those that wait on to further slices");
+	ok(W.c->stats.bf_active && for_reservations(true) > JOBS / 2, "it leaves most of those that wait on to further slices");
 	for (uint32_t i = 0; i < TURN; i++) {
 		sched_nodes_changed(W.c);
 		sched(&W);
 	}
-	ok(!for_maintenance() && waiting_for(WAIT_PRIORITY, NULL) == JOBS - 9, "all are told, also while nodes keep changing");
+	ok(!for_reservations(true) && waiting_for(WAIT_PRIORITY, NULL) == JOBS - 9, "all are told, also while nodes keep changing");
 	for (uint32_t i = 0; i < JOBS / 25; i++)
 		comes(wish(120, 20000 + i, 1001));
 	events = pass_and_slices();
@@ -170,7 +189,7 @@ static void afterwards(void)
 
 static void many_new_ones(void)
 {
-	begin();
+	begin(true);
 	tick(&W, 600 + 3600 + 1);
 	ok(pass_and_slices() > 2 && waiting_for(WAIT_PRIORITY, NULL) == JOBS - 10, "thousands are told in several");
 	world_end(&W);
@@ -178,8 +197,11 @@ static void many_new_ones(void)
 
 int main(void)
 {
-	few_are_asked();
-	none_is_overlooked();
+	for (int at_once = 0; at_once < 2; at_once++) {
+		few_are_asked(at_once);
+		none_is_overlooked(at_once);
+	}
+	one_is_reserved_later();
 	afterwards();
 	many_new_ones();
 	return tap_done();
