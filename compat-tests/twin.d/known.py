@@ -663,6 +663,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"--prefer=", r"^job \S+ Features$", r"\S+", r"\S+", "ours shows what was asked for, not what was looked for last", "UNPLACED"),
     Known(ANY, r"sbatch.* :", r"^job \S+\+\d+ Reason$", "Resources", r"Priority|None|Licenses|Partition(TimeLimit|NodeLimit|Config|Down)|Nodes_required_for_job\S*|ReqNodeNotAvail\S*",
           "stock says so of each such job, whoever comes before it, and also where it waits for what another component lacks"),
+    Known(ANY, r"sbatch.*--reservation=.* :", r"^job \S+\+\d+ Reason$", "Resources", "Reservation",
+          "the reservation has no nodes for all components together: stock looks at each alone, and never starts the job either"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ [^+]+$", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "", "stock tells the accounts of a leader that waits "
           "before it knows that it is one"),
     Known(ANY, r"sbatch.* :", r"^sacct \S+ \S+\+0$", "", r"\S+\|\S+\|(PENDING|CANCELLED[^|]*)\|.*", "the same"),
@@ -1098,6 +1100,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) (?=.*--reservation=).*-w ", "Required nodes outside of the reservation", r"\1",
+           "a job for reserved licenses names a node that is in another reservation now: here it waits for that", earlier="flags=license_only"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(-G|--gpus)).*--spread-job", "Requested node configuration is not available", r"\1",
            "with --spread-job stock finds no way to share out GPUs that do not divide by the nodes"),
     Better(ANY, r"in \{(j\d+)\}: srun -n2 --gpus-per-task", "Unspecified error", r"\1", "stock fails on a step that has fewer tasks than its job has nodes", " -N3 "),
@@ -1612,6 +1616,8 @@ PARTED: tuple[Known, ...] = (
           "when stock starts anew it forgets why a node that is powered down has failed"),
     Known(ANY, "^restart slurmctld| away", r"^partition \S+ (State|PriorityTier)$", "UP|10?", "DOWN|DRAIN|INACTIVE|5|",
           "what scontrol has done to a partition outlives a start of ours, as one of stock with -R"),
+    Known(ANY, "^restart slurmctld| away", r"^partition \S+ MaxNodes$", "UNLIMITED", r"\d+", "so does a limit of nodes",
+          site=r"(?i)update partitionname=\S+ maxnodes="),
     Known(ANY, "^pass ", r"^reservation \S+ Flags$", r".*PURGE_COMP.*", "", "stock counts its idle time from the next scan, which the clock has jumped over"),
     Known(ANY, "reconfigure|^set |^restart slurmctld", r"^node \S+ State$", r"(?!.*POWER_DOWN)\S+", r"\S+POWER_DOWN\S*",
           "when stock starts anew it forgets that a node is to be powered down after its jobs"),
