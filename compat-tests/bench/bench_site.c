@@ -3,7 +3,7 @@
  * Not a test: a large site on an ordinary day, with everything at once.  Nodes of three kinds, some of them drained; limits,
  * fair share, reservations and licenses; jobs of which no two are alike.  Each second some jobs end, as many come, and somebody
  * looks at the queue.  Every three seconds a node is drained or reserved, or its slurmd restarts.  The scheduler has a third of
- * each second, as in slurmctld.  Prints the processor time of each kind of event.
+ * each second, as in slurmctld.  At last all nodes are maintained for an hour.  Prints the processor time of each kind of event.
  *
  *   bench_site [NODES [SECONDS [flat|tree|blocks [LINES]]]]      LINES are added to slurm.conf */
 #include "compat-tests/bench/cluster.h"

@@ -1100,6 +1100,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} (QOS=\w+ )?TimeLimit=\d+$", "Access/permission denied", r"\1",
+           "a waiting job may have the longest MaxTime among its partitions; stock goes by one of them", r" -p \w+,"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--reservation=).*-w ", "Required nodes outside of the reservation", r"\1",
            "a job for reserved licenses names a node that is in another reservation now: here it waits for that", earlier="flags=license_only"),
     Better(ANY, r"sbatch -J (\w+) (?=.*(-G|--gpus)).*--spread-job", "Requested node configuration is not available", r"\1",

@@ -6,7 +6,7 @@
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/resv.h"
 
-#define ASKED_IN_A_PASS 1000    /* groups, about */
+#define ASKED_IN_A_PASS 1000    /* groups, about; and as many that are new */
 
 struct part_cover {
 	struct resv_cover from;
@@ -49,10 +49,10 @@ bool maintenance_passes_over(struct core *c, const struct sched_ops *ops, struct
 {
 	struct sched_entry *e = group_head(g);
 	uint32_t passes = c->sched->group_count / ASKED_IN_A_PASS + 1;
+	bool has_turn = (e->fresh && c->sched->fresh.count <= ASKED_IN_A_PASS) || (g->hash + c->sched->pass) % passes == 0;
 	const char *words = NULL;
 
-	if (!c->resv_first || e->fresh || (g->hash + c->sched->pass) % passes == 0 || job_str(e->job, JS_RESERVATION) ||
-	    !waits_quietly(c, e->job))
+	if (!c->resv_first || has_turn || job_str(e->job, JS_RESERVATION) || !waits_quietly(c, e->job))
 		return false;
 	for (uint32_t i = 0; i < g->queue->part_count && (words || !i); i++)
 		words = all_reserved(c, e->job, g->queue->part[i]);

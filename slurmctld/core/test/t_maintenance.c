@@ -38,6 +38,15 @@ static uint32_t pass_and_slices(void)
 	return events;
 }
 
+static uint64_t pass_work(void)
+{
+	uint64_t before = W.c->placer->work;
+
+	sched_nodes_changed(W.c);       /* nothing is remembered of the submissions */
+	pass_and_slices();
+	return W.c->placer->work - before;
+}
+
 static void drain(const char *name)
 {
 	struct node *n = node_find(W.c, name);
@@ -87,20 +96,16 @@ static void state_of_p(uint16_t state)
 
 static void few_are_asked(bool at_once)
 {
-	uint64_t all, some;
+	uint64_t work, all = JOBS * (at_once ? 25 : 75);        /* the work of asking each */
 	bool steady = true;
 
 	begin(at_once);
-	all = W.c->placer->work;
-	pass_and_slices();
-	all = W.c->placer->work - all;
-	ok(for_reservations(at_once) == JOBS, "new jobs are told of the maintenance at once");
+	work = pass_work();
+	ok(work < all / 3 && for_reservations(at_once) == JOBS, "few new jobs are asked, and all are told: work %llu", (unsigned long long)work);
 	drain("n9");
-	some = W.c->placer->work;
-	pass_and_slices();
-	some = W.c->placer->work - some;
-	ok(some < all / 4 && for_reservations(at_once) == JOBS, "the next pass asks few, and all keep that reason: work %llu after %llu",
-	   (unsigned long long)some, (unsigned long long)all);
+	work = pass_work();
+	ok(work < all / 6 && for_reservations(at_once) == JOBS, "the next pass asks fewer, and all keep that reason: work %llu",
+	   (unsigned long long)work);
 	state_of_p(PARTITION_SUBMIT);
 	for (uint32_t i = 0; i < TURN; i++)
 		pass_and_slices();
