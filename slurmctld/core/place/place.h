@@ -374,7 +374,7 @@ const struct bitset *alone_closed(struct core *c, const struct requirements *r, 
 bool fit_alone(struct core *c, const struct requirements *r);
 /* Were it alone, without these nodes (NULL: none): would it fit? */
 bool fit_up_possible(struct core *c, const struct requirements *r, const struct bitset *without);
-/* The same on a few of its nodes, which is quick.  False says nothing. */
+/* Would the request fit on a small sample of its nodes, were they empty?  If not, it may still fit on all of them. */
 bool fit_on_few(struct core *c, const struct requirements *r);
 /* What a node alone has too little of for a job, in stock's words; NULL: nothing. */
 const char *node_lacks(const struct job *j, const struct node *n);

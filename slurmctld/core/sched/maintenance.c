@@ -6,11 +6,11 @@
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/resv.h"
 
-#define ASKED_IN_A_PASS 1000    /* groups, about; and as many that are new */
+#define ASKED_IN_A_PASS 1000    /* about so many groups are asked in turn, and up to so many new ones */
 
 struct part_cover {
 	struct resv_cover from;
-	uint32_t pass;          /* for which that holds */
+	uint32_t pass;          /* the main pass that has worked it out */
 };
 
 static struct resv_cover cover_of(struct core *c, const struct part *p)
@@ -32,7 +32,7 @@ static bool waits_quietly(const struct core *c, const struct job *j)
 	return !job_str(j, JS_LICENSES) && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop));
 }
 
-/* The words for it, or NULL if the job may get nodes there. */
+/* The text of the job's reason if reservations leave it no node of the partition, else NULL. */
 static const char *all_reserved(struct core *c, const struct job *j, struct part *p)
 {
 	const struct requirements r = { .job = j, .part = p };

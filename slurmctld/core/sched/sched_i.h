@@ -182,9 +182,9 @@ struct sched {
 	struct tree_node *timed;        /* by begin time */
 	uint32_t ready;
 	uint32_t node_gen, noted_gen;   /* core->node_gen as last seen; told up to */
-	uint32_t noted_at, noted_left, noted_size;      /* reasons.c: the next bucket of `hash`, how many remain, and of what size */
+	uint32_t noted_at, noted_left, noted_size;      /* reasons.c: the next bucket of `hash`, the buckets left, and hash_size then */
 	uint32_t checks;                /* reasons.c: groups that were asked in this slice */
-	bool notes_left;                /* some that the last pass has not come to are still to be told why they wait */
+	bool notes_left;                /* jobs that the last pass has not come to are still to be told why they wait */
 	uint32_t parts_gen;             /* sum of part->gen and of the rights of QOS, as last seen */
 	uint32_t heap_seed;
 	uint32_t cpus, nodes, cpus_gen; /* of all nodes, when core->node_gen was that */
