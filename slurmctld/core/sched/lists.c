@@ -134,7 +134,7 @@ static struct sched_group *best_next(const struct core *c, const struct part_que
 
 	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
 		struct part_queue *q = c->sched->queue[i];
-		struct sched_key k;
+		struct sched_key k = { };
 		struct sched_group *g = q == but || (over && !q->rights) ? NULL : next_of(c, q, &k);
 
 		if (g && (!best || sched_key_compare(&k, key) < 0) && (!over || goes_before(c, group_head(g)->job, over))) {
