@@ -106,41 +106,6 @@ static uint32_t heap_next(struct sched *s)
 	return s->heap_seed = x;
 }
 
-/* ---- lists ------------------------------------------------------------- */
-static void list_add(struct list_head *l, struct sched_entry *e)
-{
-	e->prev = l->last;
-	e->next = NULL;
-	if (l->last)
-		l->last->next = e;
-	else
-		l->first = e;
-	l->last = e;
-	l->count++;
-}
-
-static void list_del(struct list_head *l, struct sched_entry *e)
-{
-	if (e->prev)
-		e->prev->next = e->next;
-	else
-		l->first = e->next;
-	if (e->next)
-		e->next->prev = e->prev;
-	else
-		l->last = e->prev;
-	e->prev = e->next = NULL;
-	l->count--;
-}
-
-void queue_fresh_done(struct sched *s, struct sched_entry *e)
-{
-	if (e->fresh) {
-		e->fresh = false;
-		list_del(&s->fresh, e);
-	}
-}
-
 /* ---- partitions -------------------------------------------------------- */
 static void part_queue_resolve(struct core *c, struct part_queue *q)
 {
@@ -270,7 +235,7 @@ static void ready_add(struct core *c, struct sched_entry *e)
 	e->where = Q_READY;
 	group_refile(g, filed);
 	e->fresh = true;
-	list_add(&s->fresh, e);
+	entry_list_add(&s->fresh, e);
 	s->ready++;
 }
 
@@ -335,7 +300,7 @@ static void entry_out(struct core *c, struct sched_entry *e)
 		holder_remove(c->placer, &e->holder);
 		break;
 	case Q_ASIDE:
-		list_del(&s->aside, e);
+		entry_list_del(&s->aside, e);
 		break;
 	case Q_READY:
 		ready_del(s, e);
@@ -368,7 +333,7 @@ static void entry_in(struct core *c, struct sched_entry *e, enum sched_where whe
 		holder_add(c->placer, &e->holder);
 		break;
 	case Q_ASIDE:
-		list_add(&c->sched->aside, e);
+		entry_list_add(&c->sched->aside, e);
 		break;
 	case Q_READY:
 		ready_add(c, e);

@@ -250,8 +250,13 @@ static inline struct tree_node *tree_node_first(struct tree_node *t)
 /* Lowest key above *after. */
 struct tree_node *tree_node_above(struct tree_node *root, const struct sched_key *after);
 
-void queue_fini(struct sched *s);
+/* entry_list.c */
+void entry_list_add(struct list_head *l, struct sched_entry *e);
+void entry_list_del(struct list_head *l, struct sched_entry *e);
 void queue_fresh_done(struct sched *s, struct sched_entry *e);
+
+/* queue.c */
+void queue_fini(struct sched *s);
 /* Begin times that have come. */
 void queue_wake(struct core *c);
 static inline struct sched_entry *group_head(const struct sched_group *g)
