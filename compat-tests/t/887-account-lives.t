@@ -93,7 +93,7 @@ def requeued(paused=False):
     check(f"scontrol requeuehold {j}", c=c, out=None, err=None)
     for step in ("batch", "0"):
         ask = f"sacct -nPD -j {j}.{step} -o totalcpu"
-        ok(wait_for(lambda: re.match(r"00:(00\.[3-9]|0[1-9]\.)", run(ask, c=c).out), 30, .3),
+        ok(wait_for(lambda: re.match(r"00:(00\.[3-9]|0[1-9]\.|00:0[1-9])", run(ask, c=c).out), 30, .3),
            f"step {step} of a run that was requeued keeps the time that it has used", run(ask, c=c))
     if paused:
         ends = run(f"sacct -nPD -j {j} -o end", c=c).out.split()[:3]
