@@ -174,8 +174,8 @@ static void note_fresh(struct core *c, const struct sched_ops *ops)
 	}
 }
 
-/* Nodes went or came: those who wait for them, or need them, are told.  After a further change it goes on where it is,
- * once around, so that all have their turn. */
+/* Nodes went or came: those who wait for them, or need them, are told.  After a further change the walk through the groups
+ * does not begin anew: it goes on from where it is, once around, so that the last ones are reached, too. */
 static void note_nodes(struct core *c, const struct sched_ops *ops)
 {
 	struct sched *s = c->sched;
@@ -203,7 +203,7 @@ bool note_unreached(struct core *c, const struct sched_ops *ops)
 	c->placer->usable_valid = false;
 	s->checks = 0;
 	note_nodes(c, ops);
-	s->checks = 0;
+	s->checks = 0;          /* new jobs have their own budget, so nodes that keep changing do not put them off */
 	note_fresh(c, ops);
 	return !s->noted_left && !s->fresh.first;
 }

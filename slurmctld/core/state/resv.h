@@ -189,7 +189,7 @@ enum resv_answer resv_window(const struct core *c, const struct job *j, const st
 /* A job outside of reservations that starts now and runs past these times gets no node of the partition; INT64_MAX: never. */
 struct resv_cover {
 	int64_t by_any;                 /* each node is in some reservation */
-	int64_t by_one;                 /* one has them all: RESV_MAINTAINED */
+	int64_t by_one;                 /* a single reservation has all nodes, for which resv_window() says RESV_MAINTAINED */
 };
 struct resv_cover resv_cover_of(const struct core *c, const struct part *p);
 /* Reservations to try the job in, in turn; NULL for outside.  At least one.  False: there is no more. */
