@@ -127,8 +127,21 @@ static const char *down_names(struct core *c, const struct bitset *down)
 	return k->text;
 }
 
-static uint32_t not_available(struct core *c, const struct bitset *down, struct err_text *desc)
+/* Nodes of the FUTURE are hidden elsewhere, so they are named only where no others are missing. */
+static void leave_out_future(const struct core *c, struct bitset *down)
 {
+	bool others = false;
+
+	bitset_foreach(i, down)
+		others |= (c->node[i]->state & NODE_STATE_BASE) != NODE_STATE_FUTURE;
+	bitset_foreach(i, down)
+		if (others && (c->node[i]->state & NODE_STATE_BASE) == NODE_STATE_FUTURE)
+			bitset_clear(down, i);
+}
+
+static uint32_t not_available(struct core *c, struct bitset *down, struct err_text *desc)
+{
+	leave_out_future(c, down);
 	if (desc)
 		err_set(desc, E_OK, "ReqNodeNotAvail, UnavailableNodes:%.*s", (int)sizeof(desc->text), down_names(c, down));
 	return WAIT_NODE_NOT_AVAIL;
@@ -140,6 +153,17 @@ static bool part_awaits_reboot(const struct core *c, const struct part *p)
 		return false;
 	bitset_foreach(i, p->nodes)
 		if (node_resumes_after_reboot(c->node[i]))
+			return true;
+	return false;
+}
+
+/* Also those that the job excludes count: where they are enough, it holds nobody back. */
+static bool part_has_enough_up(const struct core *c, const struct requirements *r)
+{
+	uint32_t up = 0;
+
+	bitset_foreach(i, r->part->nodes)
+		if (!node_down(c->node[i]) && ++up >= r->min_nodes)
 			return true;
 	return false;
 }
@@ -215,7 +239,7 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 	if (r->must)
 		return not_available(c, down, desc);
 	if (up < r->min_nodes)
-		return first ? too_few_nodes(c, r, desc) : not_available(c, down, desc);
+		return first && !part_has_enough_up(c, r) ? too_few_nodes(c, r, desc) : not_available(c, down, desc);
 	/* Nodes that would not help are not blamed, nor are those outside the job's reservation. */
 	if (fit_up_possible(c, r, down) || !fit_alone(c, r))
 		return 0;
