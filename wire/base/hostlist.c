@@ -164,6 +164,16 @@ static bool groups_step(struct group *g, uint32_t count)
 	return true;
 }
 
+/* printf would take most of the time of a long list. */
+static void add_padded(struct strbuf *b, uint64_t value, int width)
+{
+	for (uint64_t rest = value / 10; rest; rest /= 10)
+		width--;
+	while (--width > 0)
+		strbuf_addc(b, '0');
+	strbuf_addu(b, value);
+}
+
 static enum err token_expand(const char *s, const char *end, struct arena *mem,
 			     struct names *out, struct err_text *why)
 {
@@ -221,8 +231,7 @@ static enum err token_expand(const char *s, const char *end, struct arena *mem,
 			strbuf_addn(&b, g->lit, (size_t)g->lit_len);
 			if (g->spans[g->at].width > NAME_MAX_LEN)
 				goto too_long;
-			strbuf_printf(&b, "%0*" PRIu64, g->spans[g->at].width,
-				      g->value);
+			add_padded(&b, g->value, g->spans[g->at].width);
 		}
 		strbuf_addn(&b, lit, (size_t)(end - lit));
 		if (b.len > NAME_MAX_LEN)

@@ -169,6 +169,7 @@ static enum err request_must(struct core *c, struct requirements *r, struct err_
 	e = nodes_named(c, job_str(j, JS_REQ_NODES), &r->must, &names, &count, why);
 	if (e)
 		return e;
+	c->placer->work += count;
 	if (j->rare->contiguous == 1)
 		fill_gaps(r->must);
 	if (bitset_count(r->must) > requirements_set32(j->min_nodes)) {
@@ -229,6 +230,7 @@ static enum err request_cand(struct core *c, struct requirements *r, struct err_
 		if (r->must && bitset_overlap(exc, r->must))
 			return j->id ? E_INVALID_NODE_NAME : err_set(why, E_INVALID_NODE_NAME, "%s", err_str(E_INVALID_NODE_NAME));
 		bitset_and_not(cand, exc);
+		c->placer->work += bitset_count(exc);   /* a name costs about as much as a look at a node */
 	}
 	if (c->had_external_nodes && !(j->bitflags & EXTERNAL_JOB))     /* no slurmd is there */
 		bitset_foreach(i, r->part->nodes)

@@ -17,6 +17,7 @@
 #define OUTLOOK_JOBS  100
 #define ARRAY_TASKS   50        /* of an array that are planned */
 #define OUTLOOK_WORK  500000    /* nodes looked at, about 50 ms: for such tasks, and for all of a probable outlook */
+#define OUTLOOK_WORK_MOST (8 * OUTLOOK_WORK)    /* for all of one by time limits */
 /* of a probable outlook: */
 #define PROBABLE_JOBS 1000
 #define NOTED_SEC     30        /* so often without anybody asking */
@@ -215,9 +216,9 @@ static void outlook_by_limits(struct core *c, struct plan *p, const struct sched
 {
 	struct sched_entry *e;
 	struct walk w = {0};
-	uint64_t work_most = c->placer->work + OUTLOOK_WORK;
+	uint64_t work = c->placer->work;
 
-	for (uint32_t n = 0; n < OUTLOOK_JOBS && (e = walk_next(c->sched, &w)) != NULL; n++) {
+	for (uint32_t n = 0; n < OUTLOOK_JOBS && c->placer->work - work < OUTLOOK_WORK_MOST && (e = walk_next(c->sched, &w)) != NULL; n++) {
 		w.last = e->tree.key;
 		w.last_set = true;
 		p->preempts = !n;
@@ -226,7 +227,7 @@ static void outlook_by_limits(struct core *c, struct plan *p, const struct sched
 			continue;
 		}
 		walk_ahead(&w, e->group);
-		outlook_tasks(c, p, e, work_most);
+		outlook_tasks(c, p, e, work + OUTLOOK_WORK);
 	}
 }
 
