@@ -5,7 +5,9 @@
  * looks at the queue.  Every three seconds a node is drained or reserved, or its slurmd restarts.  The scheduler has a third of
  * each second, as in slurmctld.  At last all nodes are maintained for an hour.  Prints the processor time of each kind of event.
  *
- *   bench_site [NODES [SECONDS [flat|tree|blocks [LINES]]]]      LINES are added to slurm.conf */
+ *   bench_site [NODES [SECONDS [flat|tree|blocks [LINES [GRPTRES]]]]]
+ *
+ * LINES are added to slurm.conf.  GRPTRES is the limit of each user: with cpu=100 most jobs wait for it beside idle nodes. */
 #include "compat-tests/bench/cluster.h"
 #include "slurmctld/core/node/nodes.h"
 #include "slurmctld/core/state/resv.h"
@@ -14,14 +16,14 @@
 #define USERS 2000
 #define SCHED_MS 333            /* of each second */
 
-enum { SUBMIT, END, TICK, CHANGE, PASS, SLICE, LOOK, KINDS };
+enum { SUBMIT, END, TICK, CHANGE, PEOPLE, PASS, SLICE, LOOK, KINDS };
 
 static struct cost {
 	const char *name;
 	uint32_t count;
 	double sum, longest;
 } cost[KINDS] = { { .name = "submission" }, { .name = "end of a job" }, { .name = "tick" }, { .name = "change of a node" },
-		  { .name = "pass" }, { .name = "further slice" }, { .name = "look at the queue" } };
+		  { .name = "change of accounts" }, { .name = "pass" }, { .name = "further slice" }, { .name = "look at the queue" } };
 
 static double charge(uint32_t kind, double began)
 {
@@ -43,7 +45,7 @@ static uint32_t below(uint32_t n)
 }
 
 /* A tenth of the nodes have GPUs, another tenth much memory. */
-static void site_begin(uint32_t nodes, const char *more)
+static void site_begin(uint32_t nodes, const char *more, const char *limits)
 {
 	uint32_t small = nodes / 10 * 8, plain = nodes / 10 * 9;
 	char *text = mem_printf("ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nSlurmdTimeout=0\n"
@@ -61,7 +63,7 @@ static void site_begin(uint32_t nodes, const char *more)
 	free(text);
 	W.rowless = true;
 	register_all(&W);
-	people(USERS, "cpu=20000", 500, INFINITE);
+	people(USERS, limits, 500, INFINITE);
 	for (uint32_t i = 0; i < nodes / 100; i++)
 		drain(W.c->node[below(nodes)]->name);
 	reserve("maintenance", "ALL", W.now + 30 * 3600);
@@ -158,6 +160,14 @@ static void something_changes(uint32_t turn)
 	charge(CHANGE, began);
 }
 
+static void accounts_change(const char *limits)
+{
+	double began = cpu_ms();
+
+	people(USERS, limits, 500, INFINITE);
+	charge(PEOPLE, began);
+}
+
 static void one_second(uint32_t jobs)
 {
 	double began = cpu_ms();
@@ -196,14 +206,14 @@ static void tell(const char *when)
 int main(int argc, char **argv)
 {
 	uint32_t nodes = argc > 1 ? (uint32_t)atoi(argv[1]) : 2000, seconds = argc > 2 ? (uint32_t)atoi(argv[2]) : 60;
-	const char *net = argc > 3 ? argv[3] : "flat";
+	const char *net = argc > 3 ? argv[3] : "flat", *limits = argc > 5 ? argv[5] : "cpu=20000";
 
 	if (nodes < 200 || (strcmp(net, "flat") && strcmp(net, "tree") && strcmp(net, "blocks"))) {
-		fprintf(stderr, "usage: bench_site [NODES [SECONDS [flat|tree|blocks [LINES]]]], with 200 nodes or more\n");
+		fprintf(stderr, "usage: bench_site [NODES [SECONDS [flat|tree|blocks [LINES [GRPTRES]]]]], with 200 nodes or more\n");
 		return 2;
 	}
 	setvbuf(stdout, NULL, _IONBF, 0);
-	site_begin(nodes, argc > 4 ? argv[4] : "");
+	site_begin(nodes, argc > 4 ? argv[4] : "", limits);
 	if (strcmp(net, "flat"))
 		network(W.c, strcmp(net, "tree") ? CONF_TOPO_BLOCK : CONF_TOPO_TREE);
 	for (uint32_t i = 0; i < 5 * nodes; i++)
@@ -212,6 +222,8 @@ int main(int argc, char **argv)
 	tell("filled");
 	for (uint32_t i = 0; i < seconds; i++)
 		one_second(1 + nodes / 1000);
+	for (uint32_t i = 0; i < 3; i++)
+		accounts_change(limits);
 	tell("later");
 	world_reserve(&W, "urgent", "ALL", NULL, RESV_MAINT | RESV_IGN_JOBS, W.now + 1800);
 	for (uint32_t i = 0; i < 5; i++)

@@ -276,6 +276,9 @@ struct qos *qos_next_named(const struct core *c, const char **names);
 uint32_t qos_ranked(const struct core *c, const char *names, const struct qos *v[JOB_QOS_MAX]);
 /* The nodes that already count against the node limits of the job's user, account and QOS, in mem; NULL: none. */
 const struct bitset *assoc_nodes_counted(const struct core *c, const struct job *j, const struct part *p, struct arena *mem);
+/* The reason of a limit that lets the job have no node but those in *held, which count against it already; or 0. */
+uint32_t assoc_nodes_used_up(const struct core *c, const struct job *j, const struct part *p, struct arena *mem,
+			     const struct bitset **held);
 /* The time limit with which a job starts: its own, or with --time-min as many minutes as limits such as
  * GrpTRESRunMins leave.  The job has its nodes, and is not counted against the limits yet. */
 uint32_t assoc_minutes_left(const struct core *c, const struct job *j);

@@ -366,13 +366,18 @@ static bool may_get_more(const struct gate *g, const struct want *w, uint32_t t)
 	return t < TRES_FIXED || w->tres[t] || strchr(g->c->tres[t], ':') || part_gives_whole_nodes(g->p, g->j);
 }
 
+static bool is_of_group(enum limit kind)
+{
+	return kind == LIMIT_GRP || kind == LIMIT_ACCT || kind == LIMIT_USER;
+}
+
 uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 		      const struct used *u, const struct usage_sum *s, const struct want *w, bool of_qos)
 {
 	/* the limit of a QOS is what it says */
 	double factor = of_qos || (kind != LIMIT_GRP && kind != LIMIT_JOB) ? 1 : g->factor;
 
-	if (g->minutes_only && !is_of_minutes(kind))
+	if ((g->minutes_only && !is_of_minutes(kind)) || (g->new_node_only && !is_of_group(kind)))
 		return NO_VAL;
 	for (uint32_t t = 0; limit && t < g->c->tres_count; t++) {
 		uint64_t use;
@@ -386,13 +391,13 @@ uint32_t limit_broken(struct gate *g, enum limit kind, const uint64_t *limit,
 		/* who does not want any of it is not stopped by those who did */
 		if (kind != LIMIT_MIN && !w->tres[t])
 			continue;
-		if (t == TRES_NODE && (kind == LIMIT_GRP || kind == LIMIT_ACCT || kind == LIMIT_USER) &&
-		    !g->alone && !new_nodes(g, u, w))
+		if (t == TRES_NODE && is_of_group(kind) && !g->alone && !new_nodes(g, u, w))
 			continue;
 		use = would_use(g, kind, u, s, w, t);
 		if (kind == LIMIT_MIN ? use < limit[t] : factor == 1 ? use > limit[t] :
 		    (double)use > (double)limit[t] * factor) {
 			limit_note(g, kind, t, limit[t]);
+			g->full = u;
 			return t;
 		}
 	}
@@ -494,6 +499,22 @@ const struct bitset *assoc_nodes_counted(const struct core *c, const struct job 
 	if (a)
 		counted_add(&a->used, &set, mem);
 	return set;
+}
+
+uint32_t assoc_nodes_used_up(const struct core *c, const struct job *j, const struct part *p, struct arena *mem,
+			     const struct bitset **held)
+{
+	uint64_t *one = arena_zalloc(mem, c->tres_count * sizeof(*one));
+	uint32_t reason;
+	struct gate g;
+
+	if (!gate_open(&g, c, j, p))
+		return 0;
+	g.new_node_only = true;
+	one[TRES_NODE] = 1;
+	reason = gate_have(&g, &(struct want){ .tres = one });
+	*held = reason ? g.full->nodes : NULL;
+	return *held ? reason : 0;
 }
 
 static bool takes_less_time(const struct job *j)

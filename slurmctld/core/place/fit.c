@@ -125,7 +125,7 @@ static void leave_out_useless(struct core *c, const struct requirements *r, enum
 	}
 	if (!any)
 		return;
-	if (view != FIT_EMPTY)  /* these nodes still count as work: the caller may have summed up their loads */
+	if (view == FIT_LOAD || (view == FIT_NOW && s->extra))  /* these nodes still count as work: the caller has summed up their loads */
 		s->work += bitset_count_and(set, useless);
 	bitset_and_not(set, useless);
 }

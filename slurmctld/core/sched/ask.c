@@ -130,6 +130,8 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 		struct err_text own = { "" };
 		struct requirements r;
 
+		if (!wait && gate_limits_first(c, j))
+			wait = assoc_may_ask(c, j, part[i]);
 		part[i]->shut_to = j->id;
 		if (wait) {
 			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : job_wait_among(t->reason, wait);
@@ -151,6 +153,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			continue;
 		}
 		t->looked = true;
+		c->sched->bystanders.now.searches++;
 		if (t->desc)
 			t->desc->text[0] = '\0';
 		e = gate_place(c, &r, t);

@@ -441,7 +441,7 @@ static enum outcome bf_try_plain(struct core *c, struct backfill *b, const struc
 		return BF_SKIPPED;
 	promise = may_promise(c, b, q, j, &must) && !((b->later_sorted || q->rights) && promises_of(&b->plan, j, 1));
 	if ((wait && !job_wait_is_planned(wait)) ||
-	    (!promise && misses_cover(c, &b->misses, e->group, j))) {
+	    (!promise && ((assoc_is_limit(told) && gate_limits_first(c, j)) || misses_cover(c, &b->misses, e->group, j)))) {
 		group_note_wait(c, ops, e->group, told);
 		return wait && !job_wait_is_planned(wait) ? BF_SKIPPED : BF_WAITS;
 	}

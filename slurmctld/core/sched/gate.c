@@ -19,6 +19,7 @@
 #include "slurmctld/core/sched/earliest.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/preempt.h"
+#include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/burst.h"
 #include "slurmctld/core/state/license.h"
 #include "slurmctld/core/state/part_access.h"
@@ -283,6 +284,33 @@ static bool place_has_ports(struct core *c, const struct requirements *r, struct
 	return fit_request(c, &elsewhere, FIT_NOW, t->mem, t->place) == E_OK && ports_free_for(c, r->job, t->place);
 }
 
+bool gate_limits_first(const struct core *c, const struct job *j)
+{
+	return c->sched->in_pass && bystanders_need_haste(&c->sched->bystanders) && !c->placer->limits_aside && !c->placer->trial &&
+		!job_str(j, JS_RESERVATION) && !conf_sub_set(c->conf, CONF_SUB(schedulerparameters, assoc_limit_stop));
+}
+
+/* The reason of a limit of nodes that is used up, if the nodes that count against it have no room for the job; or 0. */
+static uint32_t no_room_on_counted(struct core *c, const struct requirements *r)
+{
+	const struct bitset *held;
+	uint32_t reason = r->counted ? assoc_nodes_used_up(c, r->job, r->part, &c->placer->mem, &held) : 0;
+	struct requirements there = *r;
+	struct placement unused;
+	struct bitset *closed;
+
+	if (!reason)
+		return 0;
+	closed = arena_alloc(&c->placer->mem, bitset_sizeof(c->node_count));
+	bitset_init(closed, c->node_count);
+	bitset_set_all(closed);
+	bitset_and_not(closed, held);
+	if (r->closed)
+		bitset_or(closed, r->closed);
+	there.closed = closed;
+	return fit_request(c, &there, FIT_NOW, &c->placer->mem, &unused) == E_OK ? 0 : reason;
+}
+
 /* In one reservation, or outside of all. */
 static enum err gate_place_in(struct core *c, struct requirements *r, struct gate_ask *t)
 {
@@ -296,6 +324,9 @@ static enum err gate_place_in(struct core *c, struct requirements *r, struct gat
 		t->reason = WAIT_LICENSES;
 		return E_RESERVATION_BUSY;
 	}
+	t->reason = gate_limits_first(c, r->job) ? no_room_on_counted(c, r) : 0;
+	if (t->reason)
+		return E_ACCOUNTING_POLICY;
 	stopped_keep_cores(c, r);
 	if (promised)
 		plan_loads(c, t->plan, r, t->limit_sec);

@@ -41,6 +41,8 @@ struct gate_ask {
 	bool busy;                      /* the job waits for nodes in one of its partitions */
 	bool busy_in_resv;              /* or in a reservation that it names or that draws it */
 };
+/* Is a limit that stops the job whatever nodes it gets told without a search for them?  The search might name another. */
+bool gate_limits_first(const struct core *c, const struct job *j);
 /* E_RESERVATION_BUSY, E_ACCOUNTING_POLICY, E_PORTS_BUSY, E_NODES_BUSY: not now. */
 enum err gate_place(struct core *c, struct requirements *r, struct gate_ask *t);
 

@@ -215,6 +215,7 @@ static void hold_back(struct core *c, struct part_queue *q, const struct job *j,
 
 	if (!sched_holds_place(c, j))
 		return;
+	c->sched->bystanders.now.in_line = true;
 	c->placer->blocked = c->placer->closed_nodes;
 	if (by_node) {
 		struct part *p = q->part_count ? q->part[0] : NULL;
@@ -488,7 +489,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	q->turns[q->turn].cursor = g->tree.key;
 	q->turns[q->turn].cursor_set = true;
 	if (sched_is_het(j))
-		return main_try_het(c, ops, out, q, j);
+		return !bystander_rests(c, ops, g) && main_try_het(c, ops, out, q, j);
 	if (job_str(j, JS_QOS_LIST) && ops->choose_qos && ops->choose_qos(c, j)) {
 		struct sched_key now = sched_job_key(c, j);
 
@@ -497,7 +498,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 			k->cursor_set &= sched_key_compare(&now, &k->cursor) > 0;       /* else it comes before again */
 		return true;
 	}
-	if (maintenance_passes_over(c, ops, g))
+	if (maintenance_passes_over(c, ops, g) || bystander_rests(c, ops, g))
 		return false;
 	err = main_start(c, ops, out, q, j, j, &t);
 	if (err == E_OK || !group_of_job(j))
@@ -538,6 +539,7 @@ static bool main_try_open(struct core *c, const struct sched_ops *ops, struct ef
 static bool main_try_turn(struct core *c, const struct sched_ops *ops, struct effects *out, struct sched_group *g)
 {
 	struct part_queue *q = g->queue;
+	const struct job *j = group_head(g)->job;
 	struct sched_key rival;
 	bool left;
 
@@ -545,6 +547,7 @@ static bool main_try_turn(struct core *c, const struct sched_ops *ops, struct ef
 		lists_withhold(c, group_head(g), q->turn, &rival);
 	q->closed = false;
 	left = main_try_open(c, ops, out, g);
+	bystander_note(c, left ? NULL : j);
 	if (!left && queue_is_withheld(q))
 		queue_turn_due(q, q->part_count);
 	q->part_count = q->part_all;
@@ -599,7 +602,7 @@ static void main_pass(struct core *c, const struct sched_ops *ops, struct effect
 	c->placer->switches_at = INT64_MAX;
 	s->preempt_at = INT64_MAX;
 	preempt_pass_begin(s);
-	while ((g = queue_next(c, NULL, &key)) != NULL) {
+	while (!bystanders_cut(c) && (g = queue_next(c, NULL, &key)) != NULL) {
 		struct part_queue *q = g->queue;
 		struct queue_turn before = q->turns[q->turn];
 		bool waits;
@@ -659,11 +662,13 @@ static bool pass_run(struct core *c, const struct sched_ops *ops, struct effects
 		backfill_dirty(s);
 		s->again_at = c->now + pass_period(c);
 	}
-	if (!slice || s->main_left) {
+	if (!slice || s->main_left || s->bystanders.left) {
 		queue_wake(c);
+		bystanders_begin(c, slice);
 		main_pass(c, ops, out);
 		if (s->main_left)
 			return true;
+		bystanders_end(c);
 		behind_tell(c, ops);
 		s->notes_left = true;
 		slice = false;
@@ -695,7 +700,9 @@ bool sched_pass(struct core *c, const struct sched_ops *ops, struct effects *out
 	stopped_take_back(c);
 	fit_scratch(c);
 	cleaning_keep_nodes(c);
-	more = pass_run(c, ops, out, slice);
+	c->sched->in_pass = true;
+	more = pass_run(c, ops, out, slice) || c->sched->bystanders.left;
+	c->sched->in_pass = false;
 	bitset_free(c->placer->paused);
 	c->placer->paused = NULL;
 	tell_blocked(c, ops);

@@ -8,6 +8,7 @@
 
 #include "conf/suboptions.h"
 #include "slurmctld/core/place/place.h"
+#include "slurmctld/core/sched/bystanders.h"
 #include "slurmctld/core/sched/gate.h"
 #include "slurmctld/core/sched/sched.h"
 
@@ -111,6 +112,7 @@ struct sched_group {
 	uint32_t refused_gen;           /* placer->holders_gen when `refused` was set */
 	uint32_t pass;                  /* the main pass that told its reason last */
 	uint32_t starts;                /* how many jobs had been started then */
+	struct bystander bystander[2];  /* asked in all its partitions, and in some */
 	uint32_t first_at;              /* its place in sched->first and 1, or 0 */
 	uint32_t later;                 /* its place among those put aside (backfill.c), or 0 */
 	bool passed_over;               /* turns.c: a round that gives turns has none for its jobs ... */
@@ -140,6 +142,7 @@ struct part_queue {
 	uint32_t turn_count;
 	uint32_t turn;                  /* that of the group which queue_next() has named last */
 	bool closed;                    /* the job that is tried holds back the rest of that turn */
+	uint64_t bystander_work;        /* what its bystanders have cost */
 	uint32_t spared, spared_in;     /* waiting jobs that have not closed it, and in which pass */
 };
 
@@ -197,6 +200,7 @@ struct sched {
 	bool named_left;                /* some of those jobs had no turn in this pass */
 	struct sched_group **first;     /* behind.c: whose best job has its turn; NULL: gone */
 	uint32_t first_count, first_told, first_size;   /* first_told: before this pass */
+	bool in_pass;                   /* of the main pass or backfill: the question is not a client's */
 	bool main_left;                 /* the main pass was cut short: there may be more to start */
 	struct arena out_mem;           /* placement handed to start() */
 	struct backfill *bf;
@@ -220,6 +224,7 @@ struct sched {
 	char why[480];
 	struct part_cover *covers;      /* maintenance.c: by partition */
 	uint32_t cover_count;
+	struct bystanders bystanders;
 	struct widths widths;
 	struct down_texts down_texts;
 	struct outlook *outlook;        /* outlook.c */
