@@ -85,7 +85,7 @@ class Half(slcluster.Cluster):
             self.libraries(self.release)
         self.sight = sight.Sight(self.dir, self.environment)
         self.processes = traces.Processes(self.path("shared"))
-        self.refused: set[str] = set()
+        self.refused: dict[str, set[str]] = {}          # a name, and the jobs that were there before it was refused
         self.moves = False              # its slurmctld is swapped where others are only restarted
         self.others = False             # the accounts may have other people than at first
 
@@ -192,12 +192,12 @@ class Half(slcluster.Cluster):
             self.others |= bool(re.match(r"sacctmgr -i (add|delete)|sacctmgr .*AdminLevel", command))
             name = re.search(r"-J (\w+)", command)
             if name and name[1] in self.refused and "--test-only" not in command:       # the name is free again on both sides
-                self.refused.remove(name[1])
-                self.sight.old |= {i for i, base in self.sight.bases.items() if base == name[1]}
+                before = self.refused.pop(name[1])
+                self.sight.old |= {i for i, base in self.sight.bases.items() if re.fullmatch(name[1] + r"(x\d+)?", base)} - before
             said = self.run(self.clients, ["sh", "-c", self.put(command)], timeout=30,
                             user=None if who == "root#" else who.rstrip("$"))
             if said.returncode and name:            # of some of those stock keeps a record
-                self.refused.add(name[1])
+                self.refused.setdefault(name[1], set(self.sight.bases))
             return Said(said.returncode, said.stdout, said.stderr)
         what, rest = line.split(None, 1)
         if what == "end":

@@ -1008,6 +1008,10 @@ TABLE: tuple[Known, ...] = (
           "stock goes on counting the memory of two nodes"),
     Known(ANY, r"call get_job_steps", "^command out$", r"(?s)(?=.*\.-3 on ).*", r"(?s)(?!.*\.-3 on ).*",
           "stock goes on listing a step that waited, though its srun has given up"),
+    Known(ANY, r"jobid=\S+ Partition=short", r"^job \S+ Priority$", r"25\d{4}", r"12\d{4}",
+          "under NO_NORMAL_ALL stock weighs the default memory of the job's former partition until its scheduler looks at the job", "UNPLACED"),
+    Known(ANY, "^set .*MaxMemPerCPU=800", r"^job \S+ Priority$", r"5\d\d|600", "639",
+          "a new MaxMemPerCPU has given the job more CPUs: stock weighs them only after its scheduler has looked at it", "UNPLACED"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1100,6 +1104,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"sbatch -J (\w+) .*--gpus=a100:1,v100:1 ", "node configuration is not available", r"\1",
+           "stock refuses GPUs of two types beside DefCpuPerGPU, though a node has room", earlier="DefCpuPerGPU="),
     Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} (QOS=\w+ )?TimeLimit=\d+$", "Access/permission denied", r"\1",
            "a waiting job may have the longest MaxTime among its partitions; stock goes by one of them", r" -p \w+,"),
     Better(ANY, r"sbatch -J (\w+) (?=.*--reservation=).*-w ", "Required nodes outside of the reservation", r"\1",
@@ -1606,6 +1612,8 @@ APART: tuple[Apart, ...] = (
           "for a later node that has more free CPUs than both, and is one node too few", site="NodeName=a1 Weight=1"),
     Apart(ANY, "prolog_slurmctld", "JobState", "RUNNING", "CONFIGURING", "it was suspended and resumed while its PrologSlurmctld runs: stock "
           "forgets that it waits for that", "scontrol resume"),
+    Apart(ANY, r"(?!.* --mem)", "AllocTRES", r"cpu=1,mem=500M,.*", r"cpu=1,mem=250M,.*", "it was moved while it could not start: stock's backfill "
+          "gives it the default memory of its former partition", earlier=r"jobid=\S+ Partition=short"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
