@@ -1012,6 +1012,8 @@ TABLE: tuple[Known, ...] = (
           "under NO_NORMAL_ALL stock weighs the default memory of the job's former partition until its scheduler looks at the job", "UNPLACED"),
     Known(ANY, "^set .*MaxMemPerCPU=800", r"^job \S+ Priority$", r"5\d\d|600", "639",
           "a new MaxMemPerCPU has given the job more CPUs: stock weighs them only after its scheduler has looked at it", "UNPLACED"),
+    Known(ANY, "srun --external-launcher .*--gpu-bind=", "^command out$", r"(?s).* gpus=:: cuda= .*", r"(?s).* cuda=\d.*",
+          "a launcher has all that its job has on the node: stock hides the GPUs from it when a binding is named"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1073,6 +1075,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct ", r"(?<=\|)(high|normal|small)(?=(\|\w+){2}$)", "of a job's several QOS stock tells the one that it has tried last", r" -q \w+,"),
     Idle(r"^sacct ", r"(?<=\|main),main", "ours names a partition once", "-p main,main"),
     Idle(r"^sacct ", r"(?<=\|0:)(9|15)(?=\|)", "stock kills a suspended job at once, ours lets it end itself"),
+    Idle("^command out$", r"(?<= )(0|1000M)(?= (N/A|gres/\S+) )", "stock shows DefMemPerGPU only when it has looked for nodes", "-p learn"),
     Idle("^command out$", r"\b(OK|NO)(?=/)", "OverSubscribe is compared job by job, where the table can tell why it differs", "squeue.*OverSubscribe"),
     Idle("^command out$", r"(?<=_GROUP_\d=)(main|short|shared|gpu)(,\w+)*", "stock names all partitions that were asked for, not the one where it runs", r" -p \w+,.* : "),
     Idle("^command out$", r"C = linux A = \w+ U = (alice|carol)\n", "stock also lists a user whose own limit hides the change", "modify account .*TRES"),
@@ -1104,6 +1107,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
+    Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} TresPerTask=gres/gpu:1$", "Access/permission denied", r"\1",
+           "stock refuses the owner GPUs for each task beside those for each node", "--gres=gpu:"),
     Better(ANY, r"sbatch -J (\w+) .*--gpus=a100:1,v100:1 ", "node configuration is not available", r"\1",
            "stock refuses GPUs of two types beside DefCpuPerGPU, though a node has room", earlier="DefCpuPerGPU="),
     Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} (QOS=\w+ )?TimeLimit=\d+$", "Access/permission denied", r"\1",
@@ -1614,6 +1619,8 @@ APART: tuple[Apart, ...] = (
           "forgets that it waits for that", "scontrol resume"),
     Apart(ANY, r"(?!.* --mem)", "AllocTRES", r"cpu=1,mem=500M,.*", r"cpu=1,mem=250M,.*", "it was moved while it could not start: stock's backfill "
           "gives it the default memory of its former partition", earlier=r"jobid=\S+ Partition=short"),
+    Apart(ANY, " -a .*--bb=", "StdOut", r"\S+_\d+\.out", r"\S+_4294967294\.out",
+          "stock gives a waiting task a record of its own for a burst buffer, also where there is none"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
