@@ -1314,6 +1314,8 @@ APART: tuple[Apart, ...] = (
           lately=r"(alice|bob)\$ scontrol update .*TasksPerNode=", updated="TasksPerNode="),
     Apart(ANY, r"-p short .*-t ", "TimeLimit", "00:30:00", r"[\d:-]+", "an administrator's deadline lets a job pass MaxTime: stock cuts its "
           "time if backfill starts it, and else does not", updated="Deadline="),
+    Apart(ANY, "-t UNLIMITED", "TimeLimit", "00:30:00", "02:00:00", "an administrator's deadline lets a job without a limit start: stock's backfill "
+          "gives it MaxTime, as ours, and its other scheduler DefaultTime", updated="Deadline="),
     Apart(ANY, " -k ", "JobState", "RUNNING|STOPPED", "FAILED", "the node of its script was set down and has registered again: both kill "
           "the script, and on stock the job keeps its other nodes until its time is over", "reconfigure|^set |^restart |state=resume"),
     Apart(ANY, "-p short|^conf PartitionName=main MaxCPUsPerNode=", "NumCPUs", r"\d+", r"\d+",

@@ -372,9 +372,10 @@ static void start_times(struct core *c, struct job *j, uint32_t limit_min, bool 
 			j->part->default_time_min : j->part->max_time_min;
 	if (backfill && j->time_limit_min == INFINITE && j->part->default_time_min == NO_VAL)
 		j->time_limit_min = NO_LIMIT_SEC / 60;
-	/* --time-min, or naming no time, lets it into a partition whose MaxTime is below its limit */
+	/* --time-min, naming no time, or a deadline in place of a limit, lets it into a partition whose MaxTime is below its limit */
 	if (j->part->max_time_min != NO_VAL && j->part->max_time_min < j->time_limit_min &&
-	    (j->bitflags & JOB_TIME_USUAL || (j->rare->time_min_min && j->rare->time_min_min != NO_VAL)) &&
+	    (j->bitflags & JOB_TIME_USUAL || (j->rare->time_min_min && j->rare->time_min_min != NO_VAL) ||
+	     (j->rare->deadline && j->time_limit_min == INFINITE)) &&
 	    !assoc_lifts(c, j, QOS_PART_TIME))
 		j->time_limit_min = j->part->max_time_min;
 	j->time_limit_min = assoc_minutes_left(c, j);

@@ -589,6 +589,26 @@ static void requeue_by_exit(void)
 	world_end(&w);
 }
 
+static void deadline_without_limit(void)
+{
+	struct world w;
+	struct job_desc_msg *d;
+	const struct job *j;
+
+	world_begin(&w, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=a CPUs=4 RealMemory=4000\n"
+		    "PartitionName=p Nodes=a Default=YES MaxTime=120\n");
+	register_all(&w);
+	d = desc(&w, true);
+	d->time_limit = INFINITE;
+	j = job_find(w.c, submit(&w, d));
+	d = update_desc(&w, j->id);
+	d->deadline = w.now + 86400;
+	rpc_as(&w, 0, REQUEST_UPDATE_JOB, d);
+	sched(&w);
+	ok(job_is_running(j) && j->time_limit_min == 120, "an administrator's deadline gives a job without a limit MaxTime, not a day");
+	world_end(&w);
+}
+
 int main(void)
 {
 	resumed_beside();
@@ -605,5 +625,6 @@ int main(void)
 	nodes_typed();
 	groups();
 	requeue_by_exit();
+	deadline_without_limit();
 	return tap_done();
 }
