@@ -29,8 +29,8 @@ struct gate {
 	bool safe;                      /* only what can run to its end starts */
 	bool alone;                     /* what other jobs use, and have used, is left out */
 	bool minutes_only;              /* of the limits of resources only those count that a shorter time can meet */
-	bool new_node_only;             /* only those count that one more node can break; `full` has met the last that it does */
-	const struct used *full;
+	bool new_node_only;             /* only limits of groups count, which one more node can break */
+	const struct used *full;        /* the group whose limit was broken last, or NULL */
 	double factor;                  /* LimitFactor of a QOS: for resources of associations */
 	uint32_t minutes;               /* the job's limit, by the usage factor */
 	struct limit_hit hit;           /* the last limit that was broken */

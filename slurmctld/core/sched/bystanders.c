@@ -51,15 +51,16 @@ static bool reservations_are_closed(const struct core *c, const struct job *j)
 	return true;
 }
 
-/* The share that pays for asking the group, or SHARE_COUNT.  Two rules keep the order when a wait ends.  The first of a queue are
- * asked whatever other queues have cost: their nodes may be back.  The jobs of an association are all asked when one has ended. */
+/* The share that pays for asking the group, or SHARE_COUNT.  Two rules keep the order when a wait ends.  The first groups of a queue
+ * are asked whatever other queues have cost: their nodes may be back.  All groups of an association are asked when one of its jobs
+ * has ended. */
 static enum bystander_share share_for(const struct core *c, struct sched_group *g)
 {
 	const struct bystanders *b = &c->sched->bystanders;
 	const struct bystander *last = last_answer(g);
 	const struct job *j = group_head(g)->job;
 
-	if (!bystanders_are_many(b) || g->queue->bystander_work < SHARE_WORK / c->sched->queue_count || rooms_kept_for(c, j))
+	if (!bystanders_are_many(b) || g->queue->bystander_work < SHARE_WORK / c->sched->queue_count)
 		return SHARE_FIRST;
 	if (last->pass >= b->changed_in)
 		return SHARE_COUNT;
@@ -74,17 +75,17 @@ static bool keeps_reason(struct core *c, const struct sched_ops *ops, struct sch
 	return true;
 }
 
-bool bystander_rests(struct core *c, const struct sched_ops *ops, struct sched_group *g)
+bool bystander_rests(struct core *c, const struct sched_ops *ops, struct sched_group *g, bool urgent)
 {
 	struct bystanders *b = &c->sched->bystanders;
 	struct bystander *last = last_answer(g);
 	bool outdated = last->pass < b->changed_in;
-	bool in_line = reservations_are_closed(c, group_head(g)->job) && !rooms_kept_for(c, group_head(g)->job);
+	bool in_line = reservations_are_closed(c, group_head(g)->job) && !urgent;
 	enum bystander_share share;
 
 	if (in_line && bystanders_are_many(b))
 		return keeps_reason(c, ops, g);
-	share = share_for(c, g);
+	share = urgent ? SHARE_FIRST : share_for(c, g);
 	if (share != SHARE_COUNT) {
 		b->now = (struct bystander_ask){ .share = share, .work_before = c->placer->work, .asked = true, .in_line = in_line };
 		if (outdated)           /* else it stays: no group is new twice while nothing happens, so the slices end */

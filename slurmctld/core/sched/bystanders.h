@@ -18,7 +18,7 @@ struct sched_ops;
 
 enum bystander_share { SHARE_FIRST, SHARE_TURNS, SHARE_NEW, SHARE_COUNT };
 
-/* When a group was last found to be one. */
+/* What the last pass that asked a bystander found. */
 struct bystander {
 	uint64_t pass;
 	uint32_t running;               /* jobs of its association then */
@@ -46,7 +46,7 @@ static inline bool bystanders_are_many(const struct bystanders *b)
 	return b->spent[SHARE_FIRST] >= SHARE_WORK;
 }
 
-/* The first of each queue, and all of a short one, get the whole search. */
+/* May a search be cut short?  Not for the first groups of a queue, nor while there are few bystanders. */
 static inline bool bystanders_need_haste(const struct bystanders *b)
 {
 	return bystanders_are_many(b) && !(b->now.asked && b->now.share == SHARE_FIRST);
@@ -54,8 +54,8 @@ static inline bool bystanders_need_haste(const struct bystanders *b)
 
 /* slice: nothing has happened since the last pass. */
 void bystanders_begin(struct core *c, bool slice);
-/* True: the group keeps its reason, and is not to be asked in this pass. */
-bool bystander_rests(struct core *c, const struct sched_ops *ops, struct sched_group *g);
+/* True: the group keeps its reason, and is not to be asked in this pass.  urgent: others have made room for it. */
+bool bystander_rests(struct core *c, const struct sched_ops *ops, struct sched_group *g, bool urgent);
 /* A group has had its turn.  waits: its best job, or NULL if that has left it. */
 void bystander_note(struct core *c, const struct job *waits);
 /* True: the pass has to end here, and a further slice goes on. */

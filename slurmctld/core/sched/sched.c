@@ -489,7 +489,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 	q->turns[q->turn].cursor = g->tree.key;
 	q->turns[q->turn].cursor_set = true;
 	if (sched_is_het(j))
-		return !bystander_rests(c, ops, g) && main_try_het(c, ops, out, q, j);
+		return !bystander_rests(c, ops, g, rooms_kept_for(c, j)) && main_try_het(c, ops, out, q, j);
 	if (job_str(j, JS_QOS_LIST) && ops->choose_qos && ops->choose_qos(c, j)) {
 		struct sched_key now = sched_job_key(c, j);
 
@@ -498,7 +498,7 @@ static bool main_try(struct core *c, const struct sched_ops *ops, struct effects
 			k->cursor_set &= sched_key_compare(&now, &k->cursor) > 0;       /* else it comes before again */
 		return true;
 	}
-	if (maintenance_passes_over(c, ops, g) || bystander_rests(c, ops, g))
+	if (maintenance_passes_over(c, ops, g) || bystander_rests(c, ops, g, rooms_kept_for(c, j)))
 		return false;
 	err = main_start(c, ops, out, q, j, j, &t);
 	if (err == E_OK || !group_of_job(j))

@@ -200,7 +200,7 @@ struct sched {
 	bool named_left;                /* some of those jobs had no turn in this pass */
 	struct sched_group **first;     /* behind.c: whose best job has its turn; NULL: gone */
 	uint32_t first_count, first_told, first_size;   /* first_told: before this pass */
-	bool in_pass;                   /* of the main pass or backfill: the question is not a client's */
+	bool in_pass;                   /* the main pass or backfill runs, so no client is asking */
 	bool main_left;                 /* the main pass was cut short: there may be more to start */
 	struct arena out_mem;           /* placement handed to start() */
 	struct backfill *bf;
