@@ -86,6 +86,7 @@ struct assoc {
 	uint64_t *limit[LIMIT_COUNT];
 	struct used used;
 	struct usage_sum sum;
+	uint32_t releases;              /* how often a running job of its own has given something back; 0 in a new set */
 	/* fair share: share.c */
 	double shares_norm, usage_norm, usage_efctv, level_fs, fs_factor;
 	uint32_t level_shares;

@@ -405,6 +405,10 @@ void assoc_job_follow(struct core *c, struct job *j)
 		return;
 	}
 	if (j->charge) {
+		struct assoc *own = j->charge->running ? assoc_find(c, j->charge->assoc_id) : NULL;
+
+		if (own)
+			own->releases++;
 		share_count_job(c, j);
 		counted = j->charge->counted;
 		charge_count(c, j, false);

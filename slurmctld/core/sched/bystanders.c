@@ -33,11 +33,11 @@ static struct bystander *last_answer(struct sched_group *g)
 	return &g->bystander[queue_is_withheld(g->queue)];
 }
 
-static uint32_t running_beside(const struct core *c, const struct job *j)
+static uint32_t releases_of(const struct core *c, const struct job *j)
 {
 	const struct assoc *a = c->accounts ? assoc_find(c, j->assoc_id) : NULL;
 
-	return a ? a->used.jobs : 0;
+	return a ? a->releases : 0;
 }
 
 /* Does a job ahead hold back each reservation that the job names, and has it no nodes outside of them? */
@@ -64,7 +64,7 @@ static enum bystander_share share_for(const struct core *c, struct sched_group *
 		return SHARE_FIRST;
 	if (last->pass >= b->changed_in)
 		return SHARE_COUNT;
-	if (!last->searched || running_beside(c, j) < last->running)
+	if (!last->searched || releases_of(c, j) > last->releases)
 		return SHARE_NEW;
 	return last->pass < b->sweep_from && !is_spent(c->sched, SHARE_TURNS) ? SHARE_TURNS : SHARE_COUNT;
 }
@@ -110,7 +110,7 @@ void bystander_note(struct core *c, const struct job *waits)
 		b->spent[SHARE_FIRST] += job_str(waits, JS_RESERVATION) ? work : 0;
 		return;
 	}
-	*last_answer(g) = (struct bystander){ b->pass, b->now.searches ? running_beside(c, waits) : 0, b->now.searches };
+	*last_answer(g) = (struct bystander){ b->pass, b->now.searches ? releases_of(c, waits) : 0, b->now.searches };
 	b->spent[b->now.share] += work;
 	g->queue->bystander_work += work;
 }

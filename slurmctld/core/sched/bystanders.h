@@ -21,7 +21,7 @@ enum bystander_share { SHARE_FIRST, SHARE_TURNS, SHARE_NEW, SHARE_COUNT };
 /* What the last pass that asked a bystander found. */
 struct bystander {
 	uint64_t pass;
-	uint32_t running;               /* jobs of its association then */
+	uint32_t releases;              /* of its association then */
 	bool searched;                  /* nodes were sought for it */
 };
 

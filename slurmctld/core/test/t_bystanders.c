@@ -202,6 +202,23 @@ static void order_deep_in_the_queue(void)
 	world_end(&W);
 }
 
+/* As above, but the job that ends makes room for several. */
+static void several_for_one(void)
+{
+	bool in_order = without_nodes("builtin", JOBS, "p");
+	uint32_t large = submit(&W, wish(ANN, 2, 3)), own[JOBS / 4];
+
+	for (uint32_t i = 0; i < JOBS / 4; i++)
+		own[i] = submit(&W, wish(ANN, 1, 2));
+	in_order &= settles();
+	ends(large);
+	event(EV_SCHED);
+	for (uint32_t i = 0; i < 4; i++)
+		in_order &= runs(own[i]);
+	ok(in_order, "the end of a large job lets the next four start in the first pass");
+	world_end(&W);
+}
+
 /* Ann has two reservations, which her first job in each fills.  Nearly all her jobs wait for the first. */
 static void in_reservations(void)
 {
@@ -240,6 +257,7 @@ int main(void)
 	}
 	on_a_counted_node();
 	order_deep_in_the_queue();
+	several_for_one();
 	in_reservations();
 	return tap_done();
 }
