@@ -56,7 +56,7 @@ static bool change_allowed(const struct core *c, const struct node *n, const str
 		return !inval && !(n->state & NODE_STATE_REBOOT_ISSUED) &&
 		       (base == NODE_STATE_DOWN || base == NODE_STATE_IDLE);
 	case NODE_STATE_FUTURE:
-		return base == NODE_STATE_DOWN || base == NODE_STATE_IDLE || n->state == want;
+		return base == NODE_STATE_DOWN || base == NODE_STATE_IDLE || (base == want && !(n->state & (NODE_STATE_DRAIN | NODE_STATE_FAIL)));
 	case NODE_STATE_REBOOT_CANCEL:
 		return n->state & NODE_STATE_REBOOT_REQUESTED;
 	default:
