@@ -214,6 +214,8 @@ bool assoc_opens_job(const struct core *c, const struct job *j, uint32_t uid, co
 bool assoc_opens_resv(const struct core *c, const struct resv *r, uint32_t uid);
 /* Are there these QOS ("high,normal"; NULL: the usual one), or does the site not care? */
 bool assoc_knows_qos(const struct core *c, const char *names);
+/* Could the caller give these QOS to the job, if it still waited? */
+bool assoc_grants_qos(const struct core *c, const struct core_event *ev, const struct job *j, const char *names);
 /* Is one of these names no QOS, at a site that keeps accounts and does not enforce QOS? */
 bool assoc_ignores_qos(const struct core *c, const char *names);
 /* Does QOS=name stand for the QOS that the job has?  The empty name stands for its user's default. */

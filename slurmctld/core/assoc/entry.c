@@ -337,6 +337,18 @@ bool assoc_knows_qos(const struct core *c, const char *names)
 	return !enforces(c, ENFORCE_QOS) || !lacks_qos(c, names);
 }
 
+bool assoc_grants_qos(const struct core *c, const struct core_event *ev, const struct job *j, const char *names)
+{
+	bool granted = true;
+
+	if (!c->accounts || lacks_qos(c, names))
+		return assoc_knows_qos(c, names);
+	while (*names)
+		if (!qos_is_open(c, ev, j, assoc_find(c, j->assoc_id), qos_next_named(c, &names), &granted))
+			return false;
+	return true;
+}
+
 bool assoc_ignores_qos(const struct core *c, const char *names)
 {
 	return !enforces(c, ENFORCE_QOS) && lacks_qos(c, names);

@@ -424,12 +424,13 @@ static enum err not_now_code(struct core *c, const struct job *j, enum wire_vers
 	case WAIT_PART_DOWN:
 		return E_PARTITION_DOWN;
 	case WAIT_PART_NODE_LIMIT:
-	case WAIT_PART_TIME_LIMIT:
 	case WAIT_PART_CONFIG:
+		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
+	case WAIT_PART_TIME_LIMIT:
 	case WAIT_PN_MEM_LIMIT:
 	case WAIT_ACCOUNT:
 	case WAIT_QOS:
-		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
+		return assoc_may_try(c, j, j->part) ? E_ACCOUNTING_POLICY : E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	case WAIT_NODE_NOT_AVAIL:
 		if (waits_for_maintenance(j))
 			return E_RESERVATION_BUSY;

@@ -489,7 +489,7 @@ static enum err change_account(struct core *c, struct job *j, struct change *k, 
 		return E_INVALID_ACCOUNT;
 	/* (the account of one that runs: change_strings says no) */
 	if (c->records && d->qos && !job_is_pending(j) && !assoc_is_own_qos(c, j, d->qos))
-		rc = assoc_knows_qos(c, d->qos) ? E_JOB_NOT_PENDING : E_INVALID_QOS;
+		rc = assoc_grants_qos(c, k->ev, j, d->qos) ? E_JOB_NOT_PENDING : E_INVALID_QOS;
 	else if (c->records && (d->account || d->qos || d->partition) && job_is_pending(j)) {
 		if (d->account)
 			job_str_set(j, JS_ACCOUNT, d->account);
