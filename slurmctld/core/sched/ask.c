@@ -120,6 +120,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 {
 	enum err e = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	bool busy = false;              /* it waits for nodes in one of them */
+	bool few = false;               /* or for its reservation to have more */
 
 	t->looked = false;
 	t->reason = WAIT_PART_DOWN;
@@ -164,8 +165,11 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			e = E_NODES_BUSY;
 			if (t->desc)
 				t->desc->text[0] = '\0';
-		} else if (e == E_NODES_BUSY && t->reason == WAIT_RESOURCES) {
-			busy = true;
+		} else if (e && t->reason == FAIL_BAD_CONSTRAINTS && few) {
+			t->reason = WAIT_RESOURCES;
+		} else if (e && t->reason == WAIT_RESOURCES) {
+			busy |= e == E_NODES_BUSY;
+			few |= job_str(j, JS_RESERVATION) != NULL;
 		}
 	}
 	t->busy = e != E_OK && busy;

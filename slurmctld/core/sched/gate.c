@@ -356,6 +356,7 @@ static enum err gate_place_any(struct core *c, struct requirements *r, struct ga
 {
 	const struct resv *first = r->own;
 	enum err e = E_RESERVATION_BUSY;        /* where none lets it in, it keeps no nodes from others */
+	uint32_t beyond;
 
 	t->reason = WAIT_RESERVATION;
 	for (struct resv_choice at = { .when = c->now, .magnets = true }; e != E_OK && window_next_own(c, r, &at);) {
@@ -368,6 +369,12 @@ static enum err gate_place_any(struct core *c, struct requirements *r, struct ga
 	if (e == E_RESERVATION_BUSY && t->reason == WAIT_NODE_NOT_AVAIL && t->desc && !t->plan &&
 	    (streq(t->desc->text, NODES_MAINTAINED_TEXT) || streq(t->desc->text, NODES_KEPT_TEXT)) && fit_is_hopeless(c, r)) {
 		t->reason = FAIL_BAD_CONSTRAINTS;
+		t->desc->text[0] = '\0';
+	}
+	/* Nor does it wait for its own, or for a maintenance, if that has the wrong nodes or too few. */
+	if (e == E_RESERVATION_BUSY && (t->reason == WAIT_RESERVATION || t->reason == WAIT_NODE_NOT_AVAIL) && t->desc && !t->plan &&
+	    (beyond = fit_beyond_own(c, r))) {
+		t->reason = beyond;
 		t->desc->text[0] = '\0';
 	}
 	return e;

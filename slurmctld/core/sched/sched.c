@@ -432,19 +432,6 @@ static enum err heed_refusal(const struct core *c, const struct sched_group *g, 
 	return g->refused_gen == c->placer->holders_gen ? E_ACCOUNTING_POLICY : err;
 }
 
-static bool no_node_suits(const struct core *c, const struct requirements *r)
-{
-	bitset_foreach(i, r->cand) {
-		bool has_features = !r->alt_count;
-
-		for (uint32_t a = 0; a < r->alt_count && !has_features; a++)
-			has_features = bitset_test(r->alt[a], i);
-		if (has_features && !node_lacks(r->job, c->node[i]))
-			return false;
-	}
-	return true;
-}
-
 /* The group waits for licenses.  Its reason is another one if no node is as it wants them anyway, or if nodes that it names
  * are down.  Asked once until nodes change, and of a few groups in each pass: the question may look at all nodes. */
 static uint32_t reason_beside_licenses(struct core *c, struct sched_group *g, struct err_text *desc)
@@ -470,7 +457,7 @@ static uint32_t reason_beside_licenses(struct core *c, struct sched_group *g, st
 		return reason;
 	}
 	desc->text[0] = '\0';
-	if (!reason && no_node_suits(c, &r) && fit_is_hopeless(c, &r))
+	if (!reason && no_node_suits(c, &r, NULL) && fit_is_hopeless(c, &r))
 		return FAIL_BAD_CONSTRAINTS;
 	g->fits_gen = c->sched->node_gen;
 	return WAIT_LICENSES;

@@ -322,6 +322,10 @@ uint32_t fit_reason(struct core *c, struct requirements *r, struct err_text *des
 bool fit_without_network(struct core *c, struct requirements *r);
 /* Would the request have the reason FAIL_BAD_CONSTRAINTS even if no node were reserved? */
 bool fit_is_hopeless(struct core *c, const struct requirements *r);
+/* Is none of the request's nodes as it wants each to be?  among: only these count; NULL: all. */
+bool no_node_suits(const struct core *c, const struct requirements *r, const struct bitset *among);
+/* The reason of a job whose reservation has begun and could not hold it even if it were empty; or 0. */
+uint32_t fit_beyond_own(struct core *c, const struct requirements *r);
 /* Does it wait for nodes or devices that are not there?  first: it would be its turn. */
 uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 			   struct err_text *desc, bool *by_device);

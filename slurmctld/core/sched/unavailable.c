@@ -7,6 +7,7 @@
 #include "conf/topo.h"
 #include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
+#include "slurmctld/core/state/resv.h"
 #include "wire/base/strbuf.h"
 
 static bool node_down(const struct node *n)
@@ -291,6 +292,33 @@ static bool is_to_blame(const struct core *c, const struct requirements *r)
 		if (!node_lacks(r->job, c->node[i]))
 			return false;
 	return true;
+}
+
+bool no_node_suits(const struct core *c, const struct requirements *r, const struct bitset *among)
+{
+	bitset_foreach(i, r->cand) {
+		bool has_features = !r->alt_count;
+
+		for (uint32_t a = 0; a < r->alt_count && !has_features; a++)
+			has_features = bitset_test(r->alt[a], i);
+		if (has_features && (!among || bitset_test(among, i)) && !node_lacks(r->job, c->node[i]))
+			return false;
+	}
+	return true;
+}
+
+uint32_t fit_beyond_own(struct core *c, const struct requirements *r)
+{
+	const char *names = job_str(r->job, JS_RESERVATION);
+	struct requirements alone = *r;
+
+	if (!names || strchr(names, ',') || !r->own || !r->own->nodes || (r->must && !bitset_subset(r->must, r->own->nodes)))
+		return 0;
+	alone.blocked_cores = NULL;
+	alone.blocked_gres = NULL;
+	if (features_may_come(c) || window_own_fits(c, &alone))
+		return 0;
+	return no_node_suits(c, r, r->own->nodes) ? FAIL_BAD_CONSTRAINTS : WAIT_RESOURCES;
 }
 
 bool fit_is_hopeless(struct core *c, const struct requirements *r)
