@@ -361,10 +361,23 @@ void rpc_update_part(struct core *c, const struct core_event *ev, struct effects
 	effect_reply_rc_msg(out, ev, rc, why.text);
 }
 
+/* The partition that a job keeps from being deleted.  Of several it is, as in Slurm, the last in which the job is
+ * tried, or the first while it is held.  Until the job is eligible, tiers alone order them. */
+static const struct part *part_kept_by(const struct core *c, const struct job *j)
+{
+	struct part *part[JOB_PARTS_MAX];
+	bool early = !j->priority || j->bitflags & JOB_DEPENDENT || j->rare->begin_time > c->now;
+	uint32_t parts = 0;
+
+	if (job_is_pending(j) && !job_is_completing(j))
+		parts = parts_of_text(c, job_str(j, JS_PARTITION), early, part, JOB_PARTS_MAX);
+	return parts > 1 ? part[j->priority ? parts - 1 : 0] : j->part;
+}
+
 static bool in_use(const struct core *c, const struct part *p)
 {
 	for (const struct job *j = c->job_first; j; j = j->next)
-		if ((!job_is_finished(j) || (job_is_completing(j) && j->bitflags & CRON_JOB)) && j->part == p)
+		if ((!job_is_finished(j) || (job_is_completing(j) && j->bitflags & CRON_JOB)) && part_kept_by(c, j) == p)
 			return true;
 	for (const struct resv *v = c->resv_first; v; v = v->next)
 		if (streq(v->partition, p->name))
@@ -398,9 +411,17 @@ void rpc_delete_part(struct core *c, const struct core_event *ev, struct effects
 		settings_touch(c);
 	}
 	part_nodes_index(c);
-	for (struct job *j = c->job_first; j; j = j->next)
-		if (job_drop_gone_parts(c, j) && j->listed)
+	for (struct job *j = c->job_first; j; j = j->next) {
+		if (!job_drop_gone_parts(c, j))
+			continue;
+		if (job_is_pending(j) && j->part == p) {
+			job_part_first(c, j);
+			job_memory_follow(c, j);
+			job_tres_complete(c, j);
+		}
+		if (j->listed)
 			sched_job_changed(c, j);
+	}
 	c->parts_changed = true;
 	sched_nodes_changed(c);
 	effect_reply_rc(out, ev, E_OK);

@@ -28,10 +28,10 @@ static int by_tier(const struct core *c, const struct part *a, const struct part
 	return tier_cmp(a, b);
 }
 
-uint32_t parts_of_text(const struct core *c, const char *text, bool of_resvs, struct part **part, uint32_t max)
+uint32_t parts_of_text(const struct core *c, const char *text, bool tiers_alone, struct part **part, uint32_t max)
 {
 	int (*cmp)(const struct core *, const struct part *, const struct part *) =
-		of_resvs ? by_tier : part_cmp;
+		tiers_alone ? by_tier : part_cmp;
 	uint32_t n = 0;
 	char name[256];
 

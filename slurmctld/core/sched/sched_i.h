@@ -278,10 +278,9 @@ void queue_resolve(struct core *c);
 /* Partitions were changed: those who wait for several may have another rank. */
 void queue_rank_again(struct core *c);
 
-/* part_order.c: the two halves of job_parts(). */
+/* part_order.c: with parts_of_text(), the two halves of job_parts(). */
 #define PARTS_TEXT 4096         /* names of a job's partitions */
 const char *text_of_resvs(const struct core *c, const struct job *j, char *text, size_t size);
-uint32_t parts_of_text(const struct core *c, const char *text, bool of_resvs, struct part **part, uint32_t max);
 
 /* ask.c.  Where could the job start now, in one of these partitions? */
 enum err place_job(struct core *c, const struct job *j, struct part *const *part, uint32_t parts, struct gate_ask *t);
