@@ -1014,6 +1014,12 @@ TABLE: tuple[Known, ...] = (
           "a new MaxMemPerCPU has given the job more CPUs: stock weighs them only after its scheduler has looked at it", "UNPLACED"),
     Known(ANY, "srun --external-launcher .*--gpu-bind=", "^command out$", r"(?s).* gpus=:: cuda= .*", r"(?s).* cuda=\d.*",
           "a launcher has all that its job has on the node: stock hides the GPUs from it when a binding is named"),
+    Known(ANY, r"^root# scontrol update jobid=\S+ QOS=\w+ TimeLimit=", "^command (err|status)$", "0?", "Requested partition configuration not available.*|1",
+          "its partition denies that QOS: beside a time beyond MaxTime stock does not say so", site="DenyQos="),
+    Known(ANY, ANEW, r"^job \S+ AllocTRES$", r"cpu=.*", r"\(null\)", "after a start stock shows resources of a job that never had any",
+          "(DEADLINE|TIMEOUT) UNPLACED"),
+    Known(ANY, r"sbatch (?=.*--gpus=).* -L ", "^command err$", ".*Licenses currently unavailable", ".*node configuration is not available",
+          "its licenses are in use and no nodes will ever do: ours tells the latter"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1100,6 +1106,10 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|)\d(?=(\|[\w,]+){4}$)", GUESS, "update jobid=|release |^set |reconfigure"),
     Idle("^command (out|err)$", ":Coordinator='sub'", "stock dumps who coordinates by UsersAreCoords only after a restart of slurmdbd", "(?i)UsersAreCoords"),
     Idle("^command out$", r"((?<=\|cat\|)|(?<=\|true\|))(CANCELLED\|0:53|FAILED\|1:0)", "stock notes the number of an error as a signal", "srun .*/proc/nosuch"),
+    Idle(r"^sacct \S+ [^.]+$", r"(?<=\|\|\d\|)[\w,]+", "stock's accounts keep a deleted partition in a waiting job's list; scontrol's is compared",
+         "delete partitionname="),
+    Idle(r"^job \S+ ReqTRES$|^sacct \S+ [^.]+$", r"mem=\d+M(?=[^|]*((\|[^|]*){6})?$)", "stock goes on showing the default memory of a job's partition that is gone",
+         "delete partitionname="),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -1292,6 +1302,10 @@ BETTER: tuple[Better, ...] = (
            "stock chooses a node that has the CPUs and not the cores, and tries the next when srun asks again", r"-N[2-9] .*--ntasks-per-core=1"),
     Better(ANY, r"sbatch -J (\w+) (?=.*-G3 )(?=.*-N2 ).*--segment=1", "Requested topology configuration is not available", r"\1",
            "stock finds no way to share out GPUs that do not divide by the segments"),
+    Better(ANY, r"sbatch -J (\w+) -p shared (?=.*-G2)(?=.* -n\d).* -c\d", "Requested node configuration is not available", r"\1",
+           "the tasks need cores far from the GPUs, too: stock offers only the near ones", "gres.conf=near"),
+    Better(ANY, r"sbatch -J (\w+) -p learn (?=.*-G2)(?=.* -n\d).*-C '\[amd\*1&intel\*1\]'", "Requested node configuration is not available", r"\1",
+           "with counted features stock finds no CPUs beyond those of DefCpuPerGPU"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1623,6 +1637,10 @@ APART: tuple[Apart, ...] = (
           "gives it the default memory of its former partition", earlier=r"jobid=\S+ Partition=short"),
     Apart(ANY, " -a .*--bb=", "StdOut", r"\S+_\d+\.out", r"\S+_4294967294\.out",
           "stock gives a waiting task a record of its own for a burst buffer, also where there is none"),
+    Apart(ANY, "--time-min=", "JobState", "RUNNING", "TIMEOUT", "stock has given it more time than MaxTRESMinsPerJob allows", earlier="MaxTRESMinsPerJob="),
+    Apart(ANY, r"-C '\[amd\*1&intel\*1\]' -N1 ", "JobState", "PENDING", "", "no one node has both features: stock takes the job, and lets it wait for ever"),
+    Apart(ANY, r"-q high(,normal)? --reservation=res2? ", "JobState", "PENDING", "", "no QOS of the job is open in both its partition and its "
+          "reservation: stock takes the job, and lets it wait for ever", site="AllowQos=high,small|conf .*DenyQos=high"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
