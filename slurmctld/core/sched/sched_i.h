@@ -323,7 +323,7 @@ bool fit_without_network(struct core *c, struct requirements *r);
 bool fit_is_hopeless(struct core *c, const struct requirements *r);
 /* Is none of the request's nodes as it wants each to be?  among: only these count; NULL: all. */
 bool no_node_suits(const struct core *c, const struct requirements *r, const struct bitset *among);
-/* The reason of a job whose reservation has begun and could not hold it even if it were empty; or 0. */
+/* The reason of a job whose reservations have begun, and could not hold it even if they were empty; or 0. */
 uint32_t fit_beyond_own(struct core *c, const struct requirements *r);
 /* Does it wait for nodes or devices that are not there?  first: it would be its turn. */
 uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,

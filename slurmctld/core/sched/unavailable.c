@@ -270,22 +270,27 @@ bool sched_lacks_nodes(struct core *c, const struct job *j)
  * it was submitted may. */
 static bool never_fits(struct core *c, const struct requirements *r)
 {
+	bool reserved = job_str(r->job, JS_RESERVATION);        /* no answer is kept for such a job */
 	uint32_t reason;
 
-	if (job_str(r->job, JS_RESERVATION) || r->job->rare->het_job_id || possible_known(c, r->job, r->part) ||
+	if (r->job->rare->het_job_id || (!reserved && possible_known(c, r->job, r->part)) ||
 	    (assoc_most_nodes(c, r->job, r->part, &reason) <= r->max_nodes && reason))
 		return false;
 	if (!fit_alone(c, r))
 		return true;
-	possible_note(c, r->job, r->part);
+	if (!reserved)
+		possible_note(c, r->job, r->part);
 	return false;
 }
 
-/* The request never fits.  Is that the job's fault?  One for several partitions is blamed if no node is as it wants it. */
+/* The request never fits.  Is that the job's fault?  One for a reservation or for several partitions is blamed if
+ * no node is as it wants it. */
 static bool is_to_blame(const struct core *c, const struct requirements *r)
 {
 	struct part *part[JOB_PARTS_MAX];
 
+	if (job_str(r->job, JS_RESERVATION))
+		return no_node_suits(c, r, NULL);
 	if (job_parts(c, r->job, part, JOB_PARTS_MAX) == 1)
 		return true;
 	bitset_foreach(i, r->cand)
@@ -311,14 +316,22 @@ uint32_t fit_beyond_own(struct core *c, const struct requirements *r)
 {
 	const char *names = job_str(r->job, JS_RESERVATION);
 	struct requirements alone = *r;
+	uint32_t reason = 0;
 
-	if (!names || strchr(names, ',') || !r->own || !r->own->nodes || (r->must && !bitset_subset(r->must, r->own->nodes)))
+	if (!names || features_may_come(c))
 		return 0;
 	alone.blocked_cores = NULL;
 	alone.blocked_gres = NULL;
-	if (features_may_come(c) || window_own_fits(c, &alone))
-		return 0;
-	return no_node_suits(c, r, r->own->nodes) ? FAIL_BAD_CONSTRAINTS : WAIT_RESOURCES;
+	for (const struct resv *v = c->resv_first; v; v = v->next) {
+		if (!resv_listed(names, v->name) || !resv_leads_to(c, r->job, v, r->part))
+			continue;
+		alone.own = v;
+		if (window_own_fits(c, &alone) || (r->must && !bitset_subset(r->must, v->nodes)))
+			return 0;
+		if (reason != WAIT_RESOURCES)
+			reason = no_node_suits(c, r, v->nodes) ? FAIL_BAD_CONSTRAINTS : WAIT_RESOURCES;
+	}
+	return reason;
 }
 
 bool fit_is_hopeless(struct core *c, const struct requirements *r)
