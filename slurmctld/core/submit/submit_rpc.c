@@ -45,8 +45,7 @@ enum err submit_possible_in(struct core *c, const struct job *j, const struct pa
 	return rc;
 }
 
-/* May its account, QOS or user not be there?  Then nobody looks at the nodes. */
-static bool kept_out(const struct core *c, const struct job *j, const struct part *p)
+bool submit_kept_out(const struct core *c, const struct job *j, const struct part *p)
 {
 	return part_job_may_use(c, p, j) != E_OK || assoc_part_refuses(c, j, p) || job_may_start(c, j, p) == WAIT_PART_CONFIG;
 }
@@ -69,8 +68,7 @@ static bool memory_beyond_any(const struct core *c, const struct job *j, struct 
 	return false;
 }
 
-/* The partition whose state Slurm answers with: of the lowest tier, the one that was named last. */
-static const struct part *last_part(const struct core *c, const struct job *j)
+const struct part *submit_last_part(const struct core *c, const struct job *j)
 {
 	const struct part *last = j->part, *p;
 
@@ -138,9 +136,9 @@ static enum err ever_possible(struct core *c, struct job *j, enum wire_version c
 			rc = before;
 			continue;
 		}
-		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && kept_out(c, j, part[i]))
+		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && submit_kept_out(c, j, part[i]))
 			rc = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN && part[i] == last_part(c, j))
+		if (rc == E_REQUESTED_NODE_CONFIG_UNAVAILABLE && job_may_start(c, j, part[i]) == WAIT_PART_DOWN && part[i] == submit_last_part(c, j))
 			return E_OK;
 		if (rc != E_OK && rc != E_INVALID_FEATURE && limit_comes_first(c, j, part[i], rc)) {
 			if (parts == 1 && rc == E_REQUESTED_PART_CONFIG_UNAVAILABLE && beyond_part(c, j))
@@ -334,123 +332,6 @@ void rpc_submit_batch(struct core *c, const struct core_event *ev, struct effect
 
 /* ---- allocations ------------------------------------------------------- */
 
-/* Nodes that it names are only kept for a job ahead of it.  Its reason reads the same where a reservation has them. */
-static bool waits_for_turn(struct core *c, const struct job *j)
-{
-	return streq(job_str(j, JS_STATE_DESC), NODES_KEPT_TEXT) && !sched_lacks_nodes(c, j);
-}
-
-/* Does a job with the reason "Resources" wait because too few nodes are up, and not because others use them? */
-static bool waits_for_repair(struct core *c, const struct job *j)
-{
-	return job_str(j, JS_STATE_DESC) && sched_lacks_nodes(c, j);
-}
-
-/* Does a reservation take all the nodes that the job could have? */
-static bool waits_for_maintenance(const struct job *j)
-{
-	return streq(job_str(j, JS_STATE_DESC), NODES_MAINTAINED_TEXT);
-}
-
-/* What srun and salloc print before "queued and waiting for resources": nothing
- * where the job only waits for its turn, or for the end of a maintenance. */
-static enum err waiting_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
-{
-	if (j->alloc)
-		return E_OK;
-	if (!j->priority)
-		return E_JOB_HELD;
-	switch (j->reason) {
-	case WAIT_NODE_NOT_AVAIL:
-		return waits_for_maintenance(j) || waits_for_turn(c, j) ? later : E_NODE_NOT_AVAIL;
-	case WAIT_RESOURCES:
-		return waits_for_repair(c, j) ? E_NODE_NOT_AVAIL : later;
-	case WAIT_PART_DOWN:
-	case WAIT_PART_INACTIVE:
-		return E_PARTITION_DOWN;
-	case WAIT_ACCOUNT:
-	case WAIT_QOS:
-		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-	case WAIT_PART_TIME_LIMIT:
-	case WAIT_PN_MEM_LIMIT:
-		return kept_out(c, j, j->part) ? E_REQUESTED_PART_CONFIG_UNAVAILABLE : E_OK;
-	case WAIT_LICENSES:     /* the number meant something else before */
-		return wire_version_in(client, SINCE(23_02)) ? E_LICENSES_UNAVAILABLE : E_OK;
-	}
-	return later;
-}
-
-/* Does it wait for its turn?  To Slurm also a job does whose partition keeps it out. */
-static bool is_in_line(const struct job *k)
-{
-	return k->state == JOB_PENDING && (k->reason == WAIT_RESOURCES || k->reason == WAIT_PRIORITY || k->reason == WAIT_LICENSES ||
-					   k->reason == WAIT_PART_CONFIG || k->reason == WAIT_ACCOUNT || k->reason == WAIT_QOS);
-}
-
-static bool is_behind_others(const struct core *c, const struct job *j)
-{
-	struct part *part[JOB_PARTS_MAX];
-	struct bitset *near = bitset_new(c->part_count);        /* partitions that share a node with one of its own */
-	uint32_t tier = last_part(c, j)->priority_tier;
-	bool behind = false;
-
-	for (uint32_t i = job_parts(c, j, part, JOB_PARTS_MAX); i-- > 0; )
-		for (uint32_t p = 0; p < c->part_count; p++)
-			if (!c->part[p]->deleted && bitset_overlap(c->part[p]->nodes, part[i]->nodes))
-				bitset_set(near, p);
-	for (const struct job *k = c->job_first; k && !behind; k = k->next) {
-		bool ahead = false, meets = false;
-
-		if (k == j || !is_in_line(k) || !streq(job_str(k, JS_RESERVATION), job_str(j, JS_RESERVATION)))
-			continue;
-		for (uint32_t i = job_parts(c, k, part, JOB_PARTS_MAX); i-- > 0; ) {
-			ahead |= part[i]->priority_tier > tier || (part[i]->priority_tier == tier && k->priority >= j->priority);
-			meets |= bitset_test(near, part[i]->index);
-		}
-		behind = ahead && meets;
-	}
-	bitset_free(near);
-	return behind;
-}
-
-/* Why not at once: what is not eligible "depends", on whatever it is. */
-static enum err not_now_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
-{
-	if (j->bitflags & JOB_DEPENDENT || !j->priority || j->rare->begin_time > c->now || j->reason == WAIT_RESERVATION)
-		return E_DEPENDENCY;
-	if (j->reason == WAIT_PRIORITY || is_behind_others(c, j))
-		return E_NOT_TOP_PRIORITY;
-	switch (j->reason) {
-	case WAIT_PART_DOWN:
-		return E_PARTITION_DOWN;
-	case WAIT_PART_NODE_LIMIT:
-	case WAIT_PART_CONFIG:
-		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-	case WAIT_PART_TIME_LIMIT:
-	case WAIT_PN_MEM_LIMIT:
-	case WAIT_ACCOUNT:
-	case WAIT_QOS:
-		return assoc_may_try(c, j, j->part) ? E_ACCOUNTING_POLICY : E_REQUESTED_PART_CONFIG_UNAVAILABLE;
-	case WAIT_NODE_NOT_AVAIL:
-		if (waits_for_maintenance(j))
-			return E_RESERVATION_BUSY;
-		return waits_for_turn(c, j) ? E_NOT_TOP_PRIORITY : E_NODE_NOT_AVAIL;
-	case WAIT_CONSTRAINTS:
-		return E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
-	case WAIT_LICENSES:
-		return wire_version_in(client, SINCE(23_02)) ? E_LICENSES_UNAVAILABLE : E_NODES_BUSY;
-	case WAIT_RESOURCES:
-		return waits_for_repair(c, j) ? E_NODE_NOT_AVAIL : E_NODES_BUSY;
-	case WAIT_MPI_PORTS_BUSY:
-		return E_PORTS_BUSY;
-	case WAIT_MAX_POWERED_NODES:
-		return E_MAX_POWERED_NODES;
-	}
-	if (assoc_is_limit(j->reason))
-		return E_ACCOUNTING_POLICY;
-	return later ? later : E_CAN_NOT_START_IMMEDIATELY;
-}
-
 void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 {
 	const struct job_desc_msg *d = ev->body;
@@ -472,7 +353,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 	sched_pass(c, &core_sched_ops, out, false);
 	c->alloc_reply_job = 0;
 	if (!j->alloc && immediate) {
-		rc = not_now_code(c, j, ev->caller.version, later);
+		rc = alloc_not_now_code(c, j, ev->caller.version, later);
 		job_reason(c, j, FAIL_BAD_CONSTRAINTS, NULL);
 		j->alloc_resp_port = j->other_port = 0;
 		job_run(j)->exit_code = 1;
@@ -487,7 +368,7 @@ void rpc_alloc(struct core *c, const struct core_event *ev, struct effects *out)
 	alloc_response_fill(c, out, j, true, m);
 	if (j->bitflags & JOB_REMOTE)
 		remote_fill(c, out, j, m);
-	m->error_code = (uint32_t)waiting_code(c, j, ev->caller.version, later);
+	m->error_code = (uint32_t)alloc_waiting_code(c, j, ev->caller.version, later);
 	effect_log(out, 3, "sched: JobId=%u %s NodeList=%s", j->id,
 		   j->alloc ? "allocated" : "queued", m->node_list ? m->node_list : "(null)");
 	depend_refresh(c, j, out);
