@@ -169,7 +169,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, FLOATS, r"^license \S+ Reserved$", r"[1-9]\d*", "0", "stock marks licenses for a time that never comes"),
     Known(ANY, "exclusiveuser=yes", r"^partition \S+ Exclusive$", "USER", "NODE",
           "26.05 takes it for Exclusive=USER, which ends whole nodes; older clients send the same and do not mean that"),
-    Known(ANY, r"Flags=\S*magnetic", r"^job \S+ Reason$", "Reservation", r"ReqNodeNotAvail\S*|Priority",
+    Known(ANY, r"[Ff]lags\+?=\S*magnetic", r"^job \S+ Reason$", "Reservation", r"ReqNodeNotAvail\S*|Priority",
           "stock tells a job of a magnetic reservation that it has not asked for; ours what it lacks outside", "PENDING"),
     Known(ANY, "^in .*srun", "^command err$", r"(\d+: )?error: _get_single_usable_gres [^\n]*", "",
           "there are more tasks than --ntasks-per-gpu has room for: both give the rest a GPU in turn, stock with an error"),
@@ -1020,6 +1020,14 @@ TABLE: tuple[Known, ...] = (
           "(DEADLINE|TIMEOUT) UNPLACED"),
     Known(ANY, r"sbatch (?=.*--gpus=).* -L ", "^command err$", ".*Licenses currently unavailable", ".*node configuration is not available",
           "its licenses are in use and no nodes will ever do: ours tells the latter"),
+    Known(ANY, "--reservation=.* :", r"^job \S+\+\d+ Reason$", "Reservation", "BadConstraints", "the reservation has begun, and no node of it suits a component"),
+    Known(ANY, "(?=.* -L ).*--reservation=", r"^job \S+ Reason$", "BadConstraints", "Licenses", TWO),
+    Known(ANY, r"--reservation=\w+,", r"^job \S+ Reason$", "Reservation", "Priority", "one of its reservations has begun, and it waits behind others there"),
+    Known(ANY, "^set PartitionName=.* MaxMemPerCPU=", r"^job \S+ (CPUs/Task|MinCPUsNode)$", r"[2-9]|\d\d", r"\d",
+          "an update makes stock show a running job with the CPUs that the new limit would give it", "RUNNING"),
+    Known(ANY, "rootonly=yes", r"^job \S+ Reason$", "PartitionConfig", "None", "an update gives a running job on stock the reason of one that waits", "RUNNING"),
+    Known(ANY, "ReqResv=YES", r"^job \S+ Reason$", "PartitionConfig", "ReqNodeNotAvail,_Reserved_for_maintenance",
+          "one of its partitions wants a reservation, and the nodes of the other are reserved: either is told"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1110,6 +1118,8 @@ IDLE: tuple[Idle, ...] = (
          "delete partitionname="),
     Idle(r"^job \S+ ReqTRES$|^sacct \S+ [^.]+$", r"mem=\d+M(?=[^|]*((\|[^|]*){6})?$)", "stock goes on showing the default memory of a job's partition that is gone",
          "delete partitionname="),
+    Idle(r"^job \S+ said$", r"s(run|alloc): (Insufficient resources in topology unit|No suitable topology unit found[^\n]*|Exceeded maximum node[^\n]*)\n",
+         "the nodes are busy: stock tells where its search has ended, also for a job behind others", site="topology/"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -1306,6 +1316,8 @@ BETTER: tuple[Better, ...] = (
            "the tasks need cores far from the GPUs, too: stock offers only the near ones", "gres.conf=near"),
     Better(ANY, r"sbatch -J (\w+) -p learn (?=.*-G2)(?=.* -n\d).*-C '\[amd\*1&intel\*1\]'", "Requested node configuration is not available", r"\1",
            "with counted features stock finds no CPUs beyond those of DefCpuPerGPU"),
+    Better(ANY, r"sbatch -J (\w+) .*--reservation=res,res2", "Requested node configuration is not available", r"\1",
+           "one of its reservations is still to come, and may change: ours looks at the nodes when that begins", earlier=r"starttime=now\+"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1641,6 +1653,10 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-C '\[amd\*1&intel\*1\]' -N1 ", "JobState", "PENDING", "", "no one node has both features: stock takes the job, and lets it wait for ever"),
     Apart(ANY, r"-q high(,normal)? --reservation=res2? ", "JobState", "PENDING", "", "no QOS of the job is open in both its partition and its "
           "reservation: stock takes the job, and lets it wait for ever", site="AllowQos=high,small|conf .*DenyQos=high"),
+    Apart(ANY, "-p short,main ", "NodeList", r"\S+", r"\S+", "main has got OverSubscribe=FORCE: on stock its running jobs share at once, and keep "
+          "others off their nodes", earlier="(?i)PartitionName=main OverSubscribe=FORCE"),
+    Apart(ANY, r"(?!.* -t ).*-p shared,main ", "JobState", "PENDING", "RUNNING", "it has named no time: stock holds the DefaultTime of one partition "
+          "against the MaxTime of both", site="PartitionName=shared .*MaxTime=40", waits="None"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
@@ -2558,7 +2574,7 @@ def loose_column(typed: list[str], seen: Seen, tables: tuple[str, str]) -> str:
 def without_shared_warnings(said: tuple[str, str]) -> tuple[str, str]:
     """Two answers without the warnings that the client gives by itself on both sides."""
     stock, ours = (text.split("\n") for text in said)
-    shared = {line for line in stock if line in ours and re.match(r"s(run|alloc|batch): warning: ", line)}
+    shared = {line for line in stock if line in ours and re.match(r"s(run|alloc|batch): warning: |\w+: error: \w+ ignored, ", line)}
     return "\n".join(line for line in stock if line not in shared), "\n".join(line for line in ours if line not in shared)
 
 

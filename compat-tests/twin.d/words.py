@@ -230,6 +230,8 @@ AREAS = {
     "allocations": area("srun=45 salloc=20 sbatch=8 end=5 cancel=14 update=4 join=10", "cpu=.7 mem=.3 time=.2 place=.3 who=.2 rare=.2", .25),
     "obstacles": area("srun=30 salloc=12 srunning=8 sbatch=10 end=6 cancel=6 node=8 partition=8 reserve=8 limit=4",
                       "cpu=.6 place=.25 license=.15 time=.1", .15),
+    "waiters": area("srunning=32 sallocing=14 sbatch=8 end=6 cancel=8 node=8 partition=6 reserve=14 limit=4",
+                    "cpu=.5 place=.25 reserved=.3 license=.15 time=.2 when=.3 depend=.15 who=.2", .15),
     "questions": area("sbatch=35 end=12 question=45 order=4 cancel=4 update=4", "cpu=.5 mem=.3 time=.2 rare=.5 array=.1 license=.1", .2),
     "accounts": area("sbatch=55 end=16 rarelimit=20 limit=3 update=5 order=3 cancel=3", "cpu=.7 mem=.3 time=.4 who=.6 array=.1", .25),
     "beside": area("sbatch=14 end=6 beside=66 ofsteps=14", "cpu=.9 mem=.3", .35),
