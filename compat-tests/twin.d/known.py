@@ -1028,6 +1028,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "rootonly=yes", r"^job \S+ Reason$", "PartitionConfig", "None", "an update gives a running job on stock the reason of one that waits", "RUNNING"),
     Known(ANY, "ReqResv=YES", r"^job \S+ Reason$", "PartitionConfig", "ReqNodeNotAvail,_Reserved_for_maintenance",
           "one of its partitions wants a reservation, and the nodes of the other are reserved: either is told"),
+    Known(ANY, "--test-only .*--reservation=", "^command err$", "allocation failure: Invalid time specified", ".*node configuration is not available",
+          "its reservation has not begun, and cannot hold it: ours tells the latter"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (

@@ -301,12 +301,14 @@ static bool is_to_blame(const struct core *c, const struct requirements *r)
 
 bool no_node_suits(const struct core *c, const struct requirements *r, const struct bitset *among)
 {
-	bitset_foreach(i, r->cand) {
+	const struct bitset *nodes = among ? among : r->cand;
+
+	bitset_foreach(i, nodes) {
 		bool has_features = !r->alt_count;
 
 		for (uint32_t a = 0; a < r->alt_count && !has_features; a++)
 			has_features = bitset_test(r->alt[a], i);
-		if (has_features && (!among || bitset_test(among, i)) && !node_lacks(r->job, c->node[i]))
+		if (has_features && bitset_test(r->cand, i) && !node_lacks(r->job, c->node[i]))
 			return false;
 	}
 	return true;
