@@ -1104,7 +1104,7 @@ IDLE: tuple[Idle, ...] = (
     Idle("^command err$", r"\nsalloc: Nodes \S+ are ready for job", "the job's NodeList is compared by itself"),
     Idle("^command err$", r"s(run|alloc): error: (CPU count per node|Socket, core and/or thread specification) can not be satisfied\n",
          "of a job for several partitions stock tells what the nodes of one lack, though it is refused for the busy nodes of another", PARTS),
-    Idle("^command err$", r"\nsbatch: error: (CPU count per node|Memory specification|Temporary disk specification) can not be satisfied", "ours says why",
+    Idle("^command err$", r"\nsbatch: error: (CPU count per node|(Memory|Temporary disk|Socket, core and/or thread) specification) can not be satisfied", "ours says why",
          "--tmp=|--reservation|CR_ONE_TASK_PER_CORE"),
     Idle(r"^job \S+ said$", r"\n|srun: error: a\d: task \d: Terminated", "ours also ends the tasks on the node that was set down", "state=down"),
     Idle(r"^sacct \S+ [^.]+$", r"(?<=\|)billing=[^|]+(?=\|\|)", "stock's accounts keep what a waiting job asked for before an update; "
