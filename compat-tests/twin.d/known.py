@@ -1030,6 +1030,7 @@ TABLE: tuple[Known, ...] = (
           "one of its partitions wants a reservation, and the nodes of the other are reserved: either is told"),
     Known(ANY, "--test-only .*--reservation=", "^command err$", "allocation failure: Invalid time specified", ".*node configuration is not available",
           "its reservation has not begun, and cannot hold it: ours tells the latter"),
+    Known(ANY, r"sbatch.* -p \w+,.* -w ", r"^job \S+ Reason$", "None", "PartitionDown", "the partition that has its node is down: stock gives no reason"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (

@@ -121,6 +121,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 	enum err e = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	bool busy = false;              /* it waits for nodes in one of them */
 	bool few = false;               /* or for its reservation to have more */
+	bool shut = false;              /* one of them keeps it waiting, whatever its nodes are */
 
 	t->looked = false;
 	t->reason = WAIT_PART_DOWN;
@@ -140,12 +141,13 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 				assoc_part_words(c, j, part[i], t->desc);
 			if (e == E_REQUESTED_PART_CONFIG_UNAVAILABLE && assoc_is_limit(wait))
 				e = E_ACCOUNTING_POLICY;
+			shut = true;
 			continue;
 		}
 		placer_reset(c);
 		/* such as nodes that are in another of its partitions: that one says why it waits */
 		if (request_build(c, j, part[i], &r, &own)) {
-			if (t->looked)
+			if (t->looked || shut)
 				continue;
 			t->reason = resv_is_to_come(c, j) ? WAIT_RESERVATION : FAIL_BAD_CONSTRAINTS;
 			if (t->desc && t->reason != WAIT_RESERVATION)
