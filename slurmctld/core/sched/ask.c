@@ -120,7 +120,7 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 {
 	enum err e = E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	bool busy = false;              /* it waits for nodes in one of them */
-	bool few = false;               /* or for its reservation to have more */
+	bool few = false;               /* its reservation has too few nodes in one of them */
 	bool shut = false;              /* one of them keeps it waiting, whatever its nodes are */
 
 	t->looked = false;

@@ -371,7 +371,7 @@ static enum err gate_place_any(struct core *c, struct requirements *r, struct ga
 		t->reason = FAIL_BAD_CONSTRAINTS;
 		t->desc->text[0] = '\0';
 	}
-	/* Nor does it wait for its own, or for a maintenance, if that has the wrong nodes or too few. */
+	/* A job whose own reservation has the wrong nodes, or too few, waits neither for its start nor for a maintenance. */
 	if (e == E_RESERVATION_BUSY && (t->reason == WAIT_RESERVATION || t->reason == WAIT_NODE_NOT_AVAIL) && t->desc && !t->plan &&
 	    (beyond = fit_beyond_own(c, r))) {
 		t->reason = beyond;

@@ -93,7 +93,8 @@ enum err sched_place(struct core *c, const struct job *j, struct arena *mem,
 		     struct placement *out, uint32_t *reason, struct err_text *desc);
 /* Partitions of a job in the order they are tried. */
 uint32_t job_parts(const struct core *c, const struct job *j, struct part **part, uint32_t max);
-/* The same for a list of names; tiers_alone: their PriorityJobFactor does not count. */
+/* The partitions of a list of names, in the order in which a job is tried in them.
+ * tiers_alone: their PriorityJobFactor does not count. */
 uint32_t parts_of_text(const struct core *c, const char *text, bool tiers_alone, struct part **part, uint32_t max);
 /* How many of the job's first partitions give it the same rank, so that --prefer decides between them; 0: no two do. */
 uint32_t prefers_among_parts(const struct core *c, const struct job *j, struct part *const *part, uint32_t parts);

@@ -161,6 +161,8 @@ struct resv *resv_of_job(const struct core *c, const struct job *j);
 struct resv *resv_of_job_in(const struct core *c, const struct job *j, const struct part *p);
 /* Has the one it waits for not begun? */
 bool resv_is_to_come(const struct core *c, const struct job *j);
+/* Has the reservation that leads the job to partition p not begun? */
+bool resv_is_to_come_in(const struct core *c, const struct job *j, const struct part *p);
 /* Is the job eligible only from its reservation's start?  With a begin time of its own, by --begin or a requeue, it is from then. */
 bool resv_makes_eligible(const struct job *j);
 /* Has any of the reservations that the job names not begun yet? */

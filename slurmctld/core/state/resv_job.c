@@ -164,11 +164,16 @@ bool resv_makes_eligible(const struct job *j)
 	return j->rare->begin_time <= j->submit_time;
 }
 
-bool resv_is_to_come(const struct core *c, const struct job *j)
+bool resv_is_to_come_in(const struct core *c, const struct job *j, const struct part *p)
 {
-	const struct resv *r = resv_of_job(c, j);
+	const struct resv *r = resv_of_job_in(c, j, p);
 
 	return r && !(r->flags & RESV_FLEX) && resv_start(c, r) > c->now;
+}
+
+bool resv_is_to_come(const struct core *c, const struct job *j)
+{
+	return resv_is_to_come_in(c, j, NULL);
 }
 
 bool resv_one_is_to_come(const struct core *c, const struct job *j)

@@ -61,8 +61,7 @@ static enum err network_code(const struct job *j, enum wire_version client, enum
 
 enum err alloc_waiting_code(struct core *c, const struct job *j, enum wire_version client, enum err later)
 {
-	const struct resv *own = resv_of_job_in(c, j, j->part);
-	bool early = own && !(own->flags & RESV_FLEX) && resv_start(c, own) > c->now;
+	bool early = resv_is_to_come_in(c, j, j->part);
 
 	if (j->alloc)
 		return E_OK;

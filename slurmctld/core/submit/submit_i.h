@@ -68,14 +68,14 @@ enum err array_again(const struct core *c, struct draft *t);
 
 /* submit_rpc.c: sched_possible(), which is asked once for equal requests. */
 enum err submit_possible_in(struct core *c, const struct job *j, const struct part *p, struct err_text *why);
-/* May its account, QOS or user not be there?  Then nobody looks at the nodes. */
+/* Does the partition refuse the job's account, QOS or user?  Then nobody looks at the nodes. */
 bool submit_kept_out(const struct core *c, const struct job *j, const struct part *p);
 /* The partition whose state Slurm answers with: of the lowest tier, the one that was named last. */
 const struct part *submit_last_part(const struct core *c, const struct job *j);
 /* alloc_codes.c: what srun and salloc print before "queued and waiting for resources".  It is E_OK where the job only
  * waits for its turn, or for the end of a maintenance.  later: as submit_prepare() has set it. */
 enum err alloc_waiting_code(struct core *c, const struct job *j, enum wire_version client, enum err later);
-/* Why they are refused with --immediate. */
+/* Why srun and salloc are refused with --immediate. */
 enum err alloc_not_now_code(struct core *c, const struct job *j, enum wire_version client, enum err later);
 /* unfit.c: what the nodes lack that the job wants, if they lack anything. */
 void unfit_words(struct core *c, const struct job *j, struct err_text *why);
