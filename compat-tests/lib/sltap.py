@@ -45,8 +45,11 @@ def takes(path):
     return int(m.group(1)) if m else 10
 
 
-def run_program(argv, label=None, env=None, limit=LIMIT):
-    """Run one program; returns its Total.  Prints failures whole."""
+def run_program(argv, label=None, env=None, limit=LIMIT, each_point=False):
+    """Run one program; returns its Total.  Prints failures whole.
+
+    The limit grows with the highest load that the program has met.  With each_point it begins anew
+    at every point, for a program whose work grows with the tree."""
     label = label or os.path.basename(argv[0])
     t = Total()
     start = last = time.monotonic()
@@ -64,9 +67,11 @@ def run_program(argv, label=None, env=None, limit=LIMIT):
 
     def stop():
         nonlocal timed_out
-        while time.monotonic() - start < limit * patience():
+        slower = patience()
+        while time.monotonic() - (last if each_point else start) < limit * slower:
             if ended.wait(1):
                 return
+            slower = max(slower, patience())
         if ended.is_set():
             return
         timed_out = time.monotonic() - start

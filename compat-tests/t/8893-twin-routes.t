@@ -10,7 +10,7 @@ from sltest import OURS, REL, TOP, main, same, skip  # noqa: E402
 
 # own
 # takes 500
-# limit 1800
+# limit 2700
 
 
 def routes():

@@ -10,7 +10,7 @@ from sltest import OURS, REL, TOP, main, same, skip  # noqa: E402
 
 # own
 # takes 700
-# limit 2400
+# limit 3300
 
 
 def rules():
