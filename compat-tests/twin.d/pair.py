@@ -73,6 +73,7 @@ class Pair:
         self.promised: sight.Seen = {}                  # and when it meant to start jobs, before the last line
         self.on_apart: Callable[[Differences], None] = lambda _: None       # hears of jobs that are let go their own way
         self.on_look: Callable[[Differences], None] | None = None           # hears all that differs after a line, excused or not
+        self.said: list[Said] = []                      # the answers to the last line, before any is excused
         self.changed = self.limited = False
         self.first = [{k: h.meta[k] for k in ("conf", "part_lines", "node_lines")} for h in self.halves]
         self.first = [{k: dict(v) if isinstance(v, dict) else v for k, v in m.items()} for m in self.first]
@@ -161,9 +162,10 @@ class Pair:
     def step(self, line: str, quiet: float = QUIET, least: float = 0) -> tuple[sight.Seen, Differences]:
         """One line on both; returns what stock shows then, and all that differs."""
         if any((f"job {job}", "*") in self.muted for job in re.findall(r"\{(j\d+)", line)):
+            self.said = []
             return self.seen, {}        # that job has gone its own way
         self.note(line)
-        said: list[Said] = self.both(lambda half: half.type(line))
+        said = self.said = self.both(lambda half: half.type(line))
         if "Zero Bytes were transmitted" in said[0].err and not self.halves[0].pid("slurmctld"):
             print(f"twin: stock's slurmctld has crashed at: {line}", file=sys.stderr)
             self.changed = True
@@ -246,6 +248,12 @@ class Pair:
         """A job is cancelled on both sides, and not looked at any more."""
         self.both(lambda half: half.type(f"root# touch j.{{{job}}}.over; scancel -n {job}"))
         self.muted |= {(f"{kind} {job}", "*") for kind in ("job", "step", "sacct")}
+
+    def printed(self) -> str:
+        """Remarks for who writes a scene: what the last line has printed on each side, once where that is the same."""
+        texts = [half.sight.words(said.out + said.err).strip() for half, said in zip(self.halves[:2], self.said)]
+        sides = zip(("both ",), texts) if len(set(texts)) == 1 else zip(("stock", "ours "), texts)
+        return "".join(f"# > {who} {line}\n" for who, text in sides for line in text.splitlines())
 
     def queues(self) -> str:
         """Remarks for who reads a difference: the jobs that have not ended, before the last line and on both sides now."""
