@@ -12,6 +12,7 @@
 #define NODES 50
 #define TIMES 100                       /* of each event */
 #define EVENTS_A_SECOND 10
+#define UNHINDERED (4 * TIMES + NODES * 4)
 
 static uint32_t jobs;                   /* in the queue */
 static char text[64];                   /* of the request that is being made */
@@ -48,7 +49,7 @@ static void kind_held(uint32_t i)
 {
 	struct job_desc_msg *d = plain();
 
-	d->priority = i < 4 * TIMES + NODES * 4 ? NO_VAL : 0;
+	d->priority = i < UNHINDERED ? NO_VAL : 0;
 	send(d);
 }
 
@@ -214,6 +215,68 @@ static void kind_reserved(uint32_t i)
 	send(d);
 }
 
+/* The first jobs have no obstacle: they fill the nodes, and follow those that end. */
+static void send_hindered(uint32_t i, struct job_desc_msg hindered)
+{
+	send(i < UNHINDERED ? plain() : &hindered);
+}
+
+static void send_reserved(uint32_t i, uint32_t nodes)
+{
+	struct job_desc_msg *d = plain();
+
+	d->time_limit = 30;
+	d->min_nodes = nodes;
+	d->reservation = "r";
+	send_hindered(i, *d);
+}
+
+/* The reservation loses a node when the queue is full, and holds none of its jobs any more. */
+static void kind_outgrown(uint32_t i)
+{
+	struct update_resv_msg less;
+
+	if (!i)
+		world_reserve(&W, "r", "n[1-3]", NULL, 0, W.now);
+	send_reserved(i, 3);
+	if (i + 1 != jobs)
+		return;
+	wire_init(&update_resv_msg_desc, &less);
+	less.name = "r";
+	less.node_list = "n[1-2]";
+	less.start_time = less.end_time = (int64_t)NO_VAL;
+	less.duration = less.max_start_delay = less.purge_comp_time = less.node_cnt = less.core_cnt = NO_VAL;
+	less.flags = NO_VAL64;
+	rpc_as(&W, 0, REQUEST_UPDATE_RESERVATION, &less);
+}
+
+static void kind_early(uint32_t i)
+{
+	if (!i)
+		world_reserve(&W, "r", "n[1-25]", NULL, 0, W.now + 86400);
+	send_reserved(i, 1);
+}
+
+static void kind_maintenance(uint32_t i)
+{
+	struct job_desc_msg *d;
+
+	if (!i)
+		world_reserve(&W, "r", "ALL", NULL, RESV_MAINT, W.now + 86400);
+	d = plain();
+	d->time_limit = 3000;
+	send_hindered(i, *d);
+}
+
+/* The kind's line of slurm.conf says what is wrong with the partition. */
+static void kind_shut_out(uint32_t i)
+{
+	struct job_desc_msg *d = plain();
+
+	d->partition = "q";
+	send_hindered(i, *d);
+}
+
 static void kind_users(uint32_t i)
 {
 	struct job_desc_msg *d = plain();
@@ -284,6 +347,12 @@ static const struct kind {
 	{ "preempt", kind_lists, SECOND_PART "PreemptType=preempt/partition_prio\nPreemptMode=REQUEUE\n" },
 	{ "gpus", kind_gpus, "" },
 	{ "reserved", kind_reserved, "" },
+	{ "outgrown", kind_outgrown, "" },
+	{ "early", kind_early, "" },
+	{ "maintenance", kind_maintenance, "" },
+	{ "closed", kind_shut_out, "PartitionName=q Nodes=n[1-10] DefMemPerCPU=100 State=DOWN\n" },
+	{ "beyond", kind_shut_out, "PartitionName=q Nodes=n[1-10] DefMemPerCPU=100 MaxTime=60\n" },
+	{ "no-nodes", kind_shut_out, "NodeName=z[1-2] CPUs=32 RealMemory=64000 State=DRAIN\nPartitionName=q Nodes=z[1-2] DefMemPerCPU=100\n" },
 	{ "limits", kind_users, LIMITS FACTORS },
 	{ "accrue", kind_accrue, LIMITS FACTORS },
 	{ "turns", kind_users, LIMITS "SchedulerParameters=bf_max_job_user=10\n" },
