@@ -80,7 +80,7 @@ class Stream:
         draw, self.jobs = self.random, self.jobs + 1
         gpu, called = draw.random() < self.area.gpu, kind in library.SUBMIT
         words = [draw.choice(GPU_PARTS if gpu else PARTS)] + ([draw.choice(GPU_SHAPE if self.shapes else GPU)] if gpu else [])
-        words = words[bool({"inpart", "anywhere", "host", "gpuhost"} & set(self.area.options)):] * (not called)       # these pools name the partition
+        words = words[bool({"inpart", "anywhere", "manyparts", "host", "gpuhost"} & set(self.area.options)):] * (not called)       # these pools name the partition
         for pool, chance in self.area.options.items():
             if draw.random() < chance and called == (pool in library.OPTIONS):
                 words.append(draw.choice(OPTIONS[pool]))

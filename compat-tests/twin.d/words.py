@@ -4,6 +4,7 @@
 {J} and {K} stand for jobs, {R} for one that runs, {ALL} for all of the round, {J:name} for a job's name, {N} for a node,
 {a} one of the first three, {off} one that is expected to boot or else has no job, {P} a partition, {A} an account,
 {Q} a QOS, {2-6} for a number between these."""
+import itertools
 from typing import NamedTuple
 
 import around
@@ -59,6 +60,9 @@ RESERVED = rows("""
 HET = rows("""
 : -n2\n: -p gpu -G1\n: -p shared -c2 --mem=1G\n: -n1 -t 10\n: -n2 : -c2\n: -N2\n: -n40\n: -p gpu --gres=gpu:2 -n2""")
 PARTS = ["", "", "", "", "", "-p short", "-p shared", "-p main,shared", "-p short,main"]
+LISTS = {"manyparts": [f"-p {','.join(some)}" for n in (2, 3) for some in itertools.permutations(("main", "shared", "gpu", "short"), n)] +
+         ["-p learn,gpu", "-p gpu,learn", "-p main,learn", "-p main", "-p gpu", "-p shared"] * 2,
+         "manyqos": ["-q normal,high", "-q high,normal", "-q small,normal", "-q normal,small"]}
 GPU_PARTS = ["-p gpu"] * 7 + ["-p learn", "-p short", "-p shared", "-p gpu,short"]
 # Each option with any number, beside any other
 SHAPE = {"tasks": ["-n{1-12}"], "nodes": rows("-N{1-3} -N{1-3} -N1-{2-4} -N2-{3-4}"), "each": ["-c{1-5}"],
@@ -73,7 +77,7 @@ OPTIONS = {**SHAPE, "withgpu": WITH_GPU, "cpu": CPU, "mem": MEM, "gpu": GPU, "gp
            "rare": rarer.OPTIONS, "rarer": rarer.OPTIONS, "people": rarer.OF_PEOPLE, "gres": rarer.GRES,
            "near": rarer.NEAR, "shards": rarer.SHARDS, "switches": rarer.SWITCHES, "mail": rarer.MAIL, "fragile": rarer.FRAGILE,
            "shares": ["-s"], "delayed": rarer.DELAYED, "timed": later.OPTIONS, "waking": later.WAKING,
-           "waiting": later.OF_WAITING, **dials.OPTIONS, **ways.OPTIONS, **pinning.OPTIONS, **library.OPTIONS}
+           "waiting": later.OF_WAITING, **LISTS, **dials.OPTIONS, **ways.OPTIONS, **pinning.OPTIONS, **library.OPTIONS}
 
 # -- steps, typed in a job's script ------------------------------------------------------------------------------
 STEP = rows("""
@@ -232,6 +236,8 @@ AREAS = {
                       "cpu=.6 place=.25 license=.15 time=.1", .15),
     "waiters": area("srunning=32 sallocing=14 sbatch=8 end=6 cancel=8 node=8 partition=6 reserve=14 limit=4",
                     "cpu=.5 place=.25 reserved=.3 license=.15 time=.2 when=.3 depend=.15 who=.2", .15),
+    "lists": area("srun=16 salloc=8 srunning=12 sallocing=6 sbatch=24 end=18 cancel=8 partition=3 node=2 update=3",
+                  "manyparts=1 manyqos=.2 cpu=.6 mem=.15 time=.2 place=.1 when=.1", 0),
     "questions": area("sbatch=35 end=12 question=45 order=4 cancel=4 update=4", "cpu=.5 mem=.3 time=.2 rare=.5 array=.1 license=.1", .2),
     "accounts": area("sbatch=55 end=16 rarelimit=20 limit=3 update=5 order=3 cancel=3", "cpu=.7 mem=.3 time=.4 who=.6 array=.1", .25),
     "beside": area("sbatch=14 end=6 beside=66 ofsteps=14", "cpu=.9 mem=.3", .35),

@@ -86,3 +86,44 @@ uint32_t job_parts(const struct core *c, const struct job *j, struct part **part
 	part[0] = j->part;
 	return 1;
 }
+
+/* Slurm leaves these jobs to its scheduler, though their client waits for the answer. */
+static bool is_left_to_the_queue(const struct core *c, const struct job *j)
+{
+	for (const struct resv *v = c->resv_first; v && !job_str(j, JS_RESERVATION); v = v->next)
+		if (v->flags & RESV_MAGNETIC)
+			return true;
+	return j->rare->deadline;
+}
+
+/* A partition is withheld for any job that ranks between the job's priorities, also for one that wants other nodes. */
+static bool is_open_to(const struct core *c, const struct part_queue *q, const struct part *p)
+{
+	for (uint32_t k = 0; k < q->part_count; k++)
+		if (q->part[k] == p)
+			return true;
+	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
+		const struct part_queue *other = c->sched->queue[i];
+
+		for (uint32_t k = 0; other != q && other->groups && k < other->part_all; k++)
+			if (bitset_overlap(other->part[k]->nodes, p->nodes))
+				return false;
+	}
+	return true;
+}
+
+uint32_t parts_as_named(const struct core *c, const struct job *j, const struct part_queue *q, struct part **part)
+{
+	uint32_t named, n = 0;
+
+	if (j->id != c->alloc_reply_job || q->part_all < 2 || q->of_resvs || is_left_to_the_queue(c, j))
+		return 0;
+	named = parts_of_text(c, q->text, true, part, JOB_PARTS_MAX);
+	for (uint32_t i = 0; i < named; i++) {
+		if (c->placer->blocked && bitset_overlap(c->placer->blocked, part[i]->nodes))
+			return 0;
+		if (is_open_to(c, q, part[i]))
+			part[n++] = part[i];
+	}
+	return n > q->part_count || memcmp(part, q->part, n * sizeof(*part)) ? n : 0;
+}

@@ -281,6 +281,9 @@ void queue_rank_again(struct core *c);
 /* part_order.c: with parts_of_text(), the two halves of job_parts(). */
 #define PARTS_TEXT 4096         /* names of a job's partitions */
 const char *text_of_resvs(const struct core *c, const struct job *j, char *text, size_t size);
+/* A new job of srun or salloc that nobody is ahead of takes partitions of one tier in the order named, whatever its priority
+ * in them.  Those of q in that order, up to JOB_PARTS_MAX; 0 for another job, or where the order is that of q. */
+uint32_t parts_as_named(const struct core *c, const struct job *j, const struct part_queue *q, struct part **part);
 
 /* ask.c.  Where could the job start now, in one of these partitions? */
 enum err place_job(struct core *c, const struct job *j, struct part *const *part, uint32_t parts, struct gate_ask *t);
