@@ -1031,6 +1031,10 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "--test-only .*--reservation=", "^command err$", "allocation failure: Invalid time specified", ".*node configuration is not available",
           "its reservation has not begun, and cannot hold it: ours tells the latter"),
     Known(ANY, r"sbatch.* -p \w+,.* -w ", r"^job \S+ Reason$", "None", "PartitionDown", "the partition that has its node is down: stock gives no reason"),
+    Known(ANY, r"sbatch --test-only.* -p \w+,", "^command err$", r"sbatch: Job ID to start at .*", r"sbatch: Job ID to start at .*",
+          "stock names the first partition of the list that has such nodes, ours the one where both would start the job"),
+    Known(ANY, r"(sbatch|srun|salloc).* -p (\w+,)*learn\b", r"^job \S+ MinMemory(CPU|Node)$", r"(0|\d+M)?", r"(0|\d+M)?",
+          "a partition without default memory gives whole nodes; stock shows the default of the partition that it looked at last", "PENDING|UNPLACED"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1289,8 +1293,10 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun .*-n2 (--tres-per-task=gres/gpu:1|--gpus-per-node=1)",
            r"(?s)(?=.*2 processes on 3 nodes).*(Unspecified error|Memory required by task)", r"\1",
            "each node of the job has a GPU and room for a task: stock refuses a step on fewer of them"),
-    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*-p main,shared", "Partition in DOWN state", r"\1",
-           "its first partition is down: stock does not try the second for a job that may not wait", earlier="partitionname=main state=down"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun -N2 -n2 --gpus-per-node=1 ", "Memory required by task", r"\1", "the same where -N asks for fewer",
+           r"-G6 .*--mem="),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*-p \w+,", "Partition in DOWN state", r"\1",
+           "one of its partitions is down: stock does not try the next for a job that may not wait", earlier=r"partitionname=\w+ state=down"),
     Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh)-p shared -s ", "Requested nodes are busy", r"\1",
            "stock keeps jobs that share off nodes with jobs that do not, also one that may not wait", earlier=r"-p (main,)?shared (?!.*-s )"),
     Better(ANY, r"sbatch -J (\w+) .*-N2 -G4 -w g1,g3 -n4", "Requested node configuration is not available", r"\1",
@@ -1321,6 +1327,8 @@ BETTER: tuple[Better, ...] = (
            "with counted features stock finds no CPUs beyond those of DefCpuPerGPU"),
     Better(ANY, r"sbatch -J (\w+) .*--reservation=res,res2", "Requested node configuration is not available", r"\1",
            "one of its reservations is still to come, and may change: ours looks at the nodes when that begins", earlier=r"starttime=now\+"),
+    Better(ANY, r"scontrol update jobid=\{(j\d+)", "Requested partition configuration not available now", r"\1",
+           "one of its partitions has become RootOnly: stock refuses a change that has nothing to do with that", r"-p \w+,", "rootonly=yes"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1660,6 +1668,9 @@ APART: tuple[Apart, ...] = (
           "others off their nodes", earlier="(?i)PartitionName=main OverSubscribe=FORCE"),
     Apart(ANY, r"(?!.* -t ).*-p shared,main ", "JobState", "PENDING", "RUNNING", "it has named no time: stock holds the DefaultTime of one partition "
           "against the MaxTime of both", site="PartitionName=shared .*MaxTime=40", waits="None"),
+    Apart(ANY, r"sbatch.* -p \w+,", "JobState", r"\w+", "", "of its partitions only one takes jobs, and that only from root: stock lets a user in "
+          "who names a list", earlier="rootonly=yes"),
+    Apart(ANY, r"sbatch.* -n\d.* -a ", "JobState", "", "RUNNING", STALE, updated="CPUsPerTask="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

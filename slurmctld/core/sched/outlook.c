@@ -364,7 +364,7 @@ enum err sched_estimate(struct core *c, const struct job *j, bool with_queue,
 {
 	static const struct sched_ops silent;
 	struct part *part[JOB_PARTS_MAX];
-	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
+	uint32_t parts = job_parts_if_sent(c, j, part, JOB_PARTS_MAX);
 	struct plan own = {0};
 	struct plan_answer a;
 	enum err result;

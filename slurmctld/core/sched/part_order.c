@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * The partitions that a job names, in the order in which it is tried in them. */
+#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/resv.h"
 
@@ -87,13 +88,23 @@ uint32_t job_parts(const struct core *c, const struct job *j, struct part **part
 	return 1;
 }
 
-/* Slurm leaves these jobs to its scheduler, though their client waits for the answer. */
-static bool is_left_to_the_queue(const struct core *c, const struct job *j)
+/* ---- a new job of srun or salloc --------------------------------------- */
+/* Slurm tries it in the order of its list before it answers.  Some it leaves to its scheduler, like batch jobs. */
+static bool goes_by_its_list(const struct core *c, const struct job *j)
 {
 	for (const struct resv *v = c->resv_first; v && !job_str(j, JS_RESERVATION); v = v->next)
 		if (v->flags & RESV_MAGNETIC)
-			return true;
-	return j->rare->deadline;
+			return false;
+	return !j->batch && !j->rare->deadline && !resv_names_parts(c, j);
+}
+
+uint32_t job_parts_if_sent(const struct core *c, const struct job *j, struct part **part, uint32_t max)
+{
+	const char *text = job_str(j, JS_PARTITION);
+
+	if (!j->listed && text && strchr(text, ',') && goes_by_its_list(c, j))
+		return parts_of_text(c, text, true, part, max);
+	return job_parts(c, j, part, max);
 }
 
 /* A partition is withheld for any job that ranks between the job's priorities, also for one that wants other nodes. */
@@ -112,18 +123,37 @@ static bool is_open_to(const struct core *c, const struct part_queue *q, const s
 	return true;
 }
 
-uint32_t parts_as_named(const struct core *c, const struct job *j, const struct part_queue *q, struct part **part)
+/* Slurm looks no further than a partition where the job waits for more than busy nodes. */
+static bool ends_the_list(struct core *c, const struct job *j, struct part *p, uint32_t reason)
 {
-	uint32_t named, n = 0;
+	if (reason == WAIT_PART_TIME_LIMIT || reason == WAIT_PN_MEM_LIMIT || reason == WAIT_PART_DOWN)
+		return !c->conf->enforcepartlimits && sched_possible(c, j, p, NULL) == E_OK;
+	return reason == WAIT_NODE_NOT_AVAIL || assoc_is_limit(reason);
+}
 
-	if (j->id != c->alloc_reply_job || q->part_all < 2 || q->of_resvs || is_left_to_the_queue(c, j))
-		return 0;
+bool place_by_its_list(struct core *c, const struct job *j, const struct part_queue *q, struct arena *mem, struct placement *out)
+{
+	const char *prefer = job_str(j, JS_PREFER);
+	struct part *part[JOB_PARTS_MAX];
+	bool found = false;
+	uint32_t named;
+
+	if (j->id != c->alloc_reply_job || q->part_all < 2 || !goes_by_its_list(c, j))
+		return false;
 	named = parts_of_text(c, q->text, true, part, JOB_PARTS_MAX);
-	for (uint32_t i = 0; i < named; i++) {
-		if (c->placer->blocked && bitset_overlap(c->placer->blocked, part[i]->nodes))
-			return 0;
-		if (is_open_to(c, q, part[i]))
-			part[n++] = part[i];
+	for (uint32_t i = 0; i < named && c->placer->blocked; i++)
+		if (bitset_overlap(c->placer->blocked, part[i]->nodes))
+			return false;
+	for (uint32_t i = 0; i < named && !found; i++) {
+		struct gate_ask t = { .mem = mem, .place = out };
+
+		if (!is_open_to(c, q, part[i]))
+			continue;
+		c->placer->preferred_only = prefer && *prefer;
+		found = place_job(c, j, &part[i], 1, &t) == E_OK;
+		c->placer->preferred_only = false;
+		if (!found && ends_the_list(c, j, part[i], t.reason))
+			break;
 	}
-	return n > q->part_count || memcmp(part, q->part, n * sizeof(*part)) ? n : 0;
+	return found;
 }

@@ -398,16 +398,12 @@ static enum err main_start(struct core *c, const struct sched_ops *ops, struct e
 			   struct job *j, struct job *as, struct gate_ask *t)
 {
 	const struct bitset *blocked = close_held_resvs(c, as);
-	struct part *named[JOB_PARTS_MAX];
-	uint32_t named_count = parts_as_named(c, as, q, named);
-	struct gate_ask first = { .mem = &c->sched->out_mem };
 	struct placement pl;
-	enum err err = E_OK;
+	enum err err;
 
-	t->mem = first.mem;
-	t->place = first.place = &pl;
-	if (!named_count || place_job(c, as, named, named_count, &first) != E_OK)
-		err = place_job(c, as, q->part, q->part_count, t);
+	t->mem = &c->sched->out_mem;
+	t->place = &pl;
+	err = place_by_its_list(c, as, q, t->mem, &pl) ? E_OK : place_job(c, as, q->part, q->part_count, t);
 	if (others_are_in_the_way(err, t) && (!t->by_node || as != j || preempt_named_has_turn(c, q, j)) &&
 	    !fits_in_later_turn(c, q, as) && preempt_make_room(c, ops, out, q, as)) {
 		c->placer->usable_valid = false;

@@ -282,8 +282,10 @@ void queue_rank_again(struct core *c);
 #define PARTS_TEXT 4096         /* names of a job's partitions */
 const char *text_of_resvs(const struct core *c, const struct job *j, char *text, size_t size);
 /* A new job of srun or salloc that nobody is ahead of takes partitions of one tier in the order named, whatever its priority
- * in them.  Those of q in that order, up to JOB_PARTS_MAX; 0 for another job, or where the order is that of q. */
-uint32_t parts_as_named(const struct core *c, const struct job *j, const struct part_queue *q, struct part **part);
+ * in them, and with --prefer the first that has what it prefers.  False for another job, or where it finds no place so. */
+bool place_by_its_list(struct core *c, const struct job *j, const struct part_queue *q, struct arena *mem, struct placement *out);
+/* job_parts(), but in that order for such a job of --test-only. */
+uint32_t job_parts_if_sent(const struct core *c, const struct job *j, struct part **part, uint32_t max);
 
 /* ask.c.  Where could the job start now, in one of these partitions? */
 enum err place_job(struct core *c, const struct job *j, struct part *const *part, uint32_t parts, struct gate_ask *t);
