@@ -1035,6 +1035,8 @@ TABLE: tuple[Known, ...] = (
           "stock names the first partition of the list that has such nodes, ours the one where both would start the job"),
     Known(ANY, r"(sbatch|srun|salloc).* -p (\w+,)*learn\b", r"^job \S+ MinMemory(CPU|Node)$", r"(0|\d+M)?", r"(0|\d+M)?",
           "a partition without default memory gives whole nodes; stock shows the default of the partition that it looked at last", "PENDING|UNPLACED"),
+    Known(ANY, r"sbatch (?!.*job\.sh).*(--begin=now\+|-d )", "^command err$", r".*Job dependency problem", r"(?s).*Requested node configuration is not available.*",
+          "a job that may not wait is early and fits no nodes: stock tells the first, ours what waiting would not cure"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1702,6 +1704,8 @@ PARTED: tuple[Known, ...] = (
     Known(ANY, r"duration\+=", r"^reservation \S+ Duration$", r"00:\d9:00", r"365-\S+", "stock adds to its number for infinite, which runs over"),
     Known(ANY, " -N2 ", r"^node \S+ State$", r"IDLE\+COMPLETING", "IDLE", "a job was sent to a dead node and to this one: stock is done with this one "
           "only with its next round", site=r"^kill [a-z]\d"),
+    Known(ANY, r"(?i)reservation.* nodecnt=", r"^reservation \S+ Nodes$", r"\S+", r"\S+",
+          "stock reserves by a node's old weight until it has looked for a job's nodes again", site=r"nodename=\S+ weight="),
 )
 # States of a job, stock's and ours, of which stock comes to the second with its next scan, within a minute
 SCANNED = (("CONFIGURING", "RUNNING"), ("RUNNING", "TIMEOUT"), ("PENDING", "DEADLINE"))

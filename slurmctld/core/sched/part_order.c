@@ -126,9 +126,17 @@ static bool is_open_to(const struct core *c, const struct part_queue *q, const s
 /* Slurm looks no further than a partition where the job waits for more than busy nodes. */
 static bool ends_the_list(struct core *c, const struct job *j, struct part *p, uint32_t reason)
 {
-	if (reason == WAIT_PART_TIME_LIMIT || reason == WAIT_PN_MEM_LIMIT || reason == WAIT_PART_DOWN)
+	switch (reason) {
+	case WAIT_PART_TIME_LIMIT:
+	case WAIT_PN_MEM_LIMIT:
+	case WAIT_PART_DOWN:
 		return !c->conf->enforcepartlimits && sched_possible(c, j, p, NULL) == E_OK;
-	return reason == WAIT_NODE_NOT_AVAIL || assoc_is_limit(reason);
+	case WAIT_RESOURCES:
+		return sched_lacks_nodes_in(c, j, p);
+	case WAIT_NODE_NOT_AVAIL:
+		return true;
+	}
+	return assoc_is_limit(reason);
 }
 
 bool place_by_its_list(struct core *c, const struct job *j, const struct part_queue *q, struct arena *mem, struct placement *out)

@@ -138,5 +138,6 @@ bool sched_outlook(struct core *c, const struct sched_ops *ops);
 int64_t sched_next_time(const struct core *c);
 /* Has none of its partitions the nodes for a job, even when others end, because these are down or reserved? */
 bool sched_lacks_nodes(struct core *c, const struct job *j);
+bool sched_lacks_nodes_in(struct core *c, const struct job *j, struct part *p);
 
 #endif

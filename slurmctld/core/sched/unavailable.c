@@ -249,20 +249,24 @@ uint32_t sched_unavailable(struct core *c, struct requirements *r, bool first,
 	return bitset_next(down, 0) == UINT32_MAX ? 0 : not_available(c, down, desc);
 }
 
+bool sched_lacks_nodes_in(struct core *c, const struct job *j, struct part *p)
+{
+	struct requirements r;
+	bool by_device;
+
+	placer_reset(c);
+	return request_build(c, j, p, &r, NULL) != E_OK || window_now(c, &r, NULL) || window_too_small(c, &r) ||
+		sched_unavailable(c, &r, false, NULL, &by_device) == WAIT_NODE_NOT_AVAIL;
+}
+
 bool sched_lacks_nodes(struct core *c, const struct job *j)
 {
 	struct part *part[JOB_PARTS_MAX];
 	uint32_t parts = job_parts(c, j, part, JOB_PARTS_MAX);
 
-	for (uint32_t i = 0; i < parts; i++) {
-		struct requirements r;
-		bool by_device;
-
-		placer_reset(c);
-		if (request_build(c, j, part[i], &r, NULL) == E_OK && !window_now(c, &r, NULL) && !window_too_small(c, &r) &&
-		    sched_unavailable(c, &r, false, NULL, &by_device) != WAIT_NODE_NOT_AVAIL)
+	for (uint32_t i = 0; i < parts; i++)
+		if (!sched_lacks_nodes_in(c, j, part[i]))
 			return false;
-	}
 	return parts;
 }
 
