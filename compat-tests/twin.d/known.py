@@ -232,7 +232,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "(^set |JobDefaults=).*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
-    Known("26.05", " -q high,small", r"^job \S+ QOS$", "small", "high", "a job that never started shows the QOS that was tried last", "CANCELLED"),
+    Known("26.05", r" -q \w+,", r"^job \S+ QOS$", r"\w+", r"\w+", "a job that never started shows the QOS that was tried last", "CANCELLED UNPLACED|FAILED UNPLACED"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
@@ -421,7 +421,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "priority/basic", r"^job \S+ Priority$", r"4294\d{6}", r"4294\d{6}", "stock also counts jobs that it refused; the order is compared"),
     Known(ANY, r"NodeList=\w", r"^job \S+ ReqTRES$", r"\S+", r"\S+", "a job that gave nodes back has asked for no more than is left; "
           "stock says so only where their number was named", "^(?!PENDING)"),
-    Known(ANY, r" -p \w+,", r"^sacct ", r".*\|FAILED\|.*\|\w+,\w+\|\w+\|\w+\|\w+", r".*\|FAILED\|.*", "the partition of a job that "
+    Known(ANY, r" -p \w+,", r"^sacct ", r".*\|FAILED\|.*\|\w+(,\w+)+\|\w+\|\w+\|\w+", r".*\|FAILED\|.*", "the partition of a job that "
           "could not start at once: all that it named, or the first"),
     Known(ANY, "update jobid=", "^command err$", r"Job has already finished.*|.*Invalid job id specified", r"Job has already finished.*|"
           r".*Invalid job id specified", "of a submission that was refused either keeps a record, or none"),
@@ -1037,6 +1037,8 @@ TABLE: tuple[Known, ...] = (
           "a partition without default memory gives whole nodes; stock shows the default of the partition that it looked at last", "PENDING|UNPLACED"),
     Known(ANY, r"sbatch (?!.*job\.sh).*(--begin=now\+|-d )", "^command err$", r".*Job dependency problem", r"(?s).*Requested node configuration is not available.*",
           "a job that may not wait is early and fits no nodes: stock tells the first, ours what waiting would not cure"),
+    Known(ANY, r"sbatch.* -q \w+,", r"^job \S+ Reason$", "QOSMaxWallDurationPerJobLimit", "Resources|Priority",
+          "one of its QOS does not allow its time: stock tells that, ours what it waits for in the other"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1065,7 +1067,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"\n|salloc: Job allocation \w+ has been revoked\.|srun: Force Terminated JobId=\w+",
          "a client that gives up may be gone before it hears that its job has ended", r"kill -"),
     Idle(r"^job \S+ said$", r"\n|s(run|alloc): (Partition in DOWN state|Required node not available \(.*?\)|Job is in held state, pending scheduler release)",
-         "each tells another of the things that the job waits for", "partitionname=main state=down|sacctmgr|--deadline"),
+         "each tells another of the things that the job waits for", r"partitionname=\w+ state=down|sacctmgr|--deadline"),
     Idle(r"^job \S+ output$", r"(?<=REASON: ).*", "each has its own words for a limit that is used up", "GrpWall|GrpTRESMins|MinsPerJob"),
     Idle("^command err$", r"(?<=_)\[|\](?=:)", THEIRS, "scontrol", OLDER),
     Idle("^command out$", r"DIR/shared/(?=slurm-)", THEIRS, "(?i)stdout", OLDER),

@@ -107,7 +107,23 @@ uint32_t job_parts_if_sent(const struct core *c, const struct job *j, struct par
 	return job_parts(c, j, part, max);
 }
 
-/* A partition is withheld for any job that ranks between the job's priorities, also for one that wants other nodes. */
+#define LIMIT_LOOKS_MOST 100    /* groups of a queue: beyond them one is taken to want nodes */
+
+static bool waits_at_limit(const struct job *j)
+{
+	return assoc_is_limit(j->reason) || j->reason == WAIT_PART_TIME_LIMIT || j->reason == WAIT_PART_NODE_LIMIT;
+}
+
+static bool wants_nodes(const struct part_queue *q)
+{
+	struct tree_node *n = tree_node_first(q->groups);
+
+	for (uint32_t i = 0; n && i < LIMIT_LOOKS_MOST && waits_at_limit(group_head(group_of(n))->job); i++)
+		n = tree_node_above(q->groups, &n->key);
+	return n;
+}
+
+/* A partition is withheld for any job that ranks between the job's priorities, also for one that wants none of its nodes. */
 static bool is_open_to(const struct core *c, const struct part_queue *q, const struct part *p)
 {
 	for (uint32_t k = 0; k < q->part_count; k++)
@@ -116,8 +132,8 @@ static bool is_open_to(const struct core *c, const struct part_queue *q, const s
 	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
 		const struct part_queue *other = c->sched->queue[i];
 
-		for (uint32_t k = 0; other != q && other->groups && k < other->part_all; k++)
-			if (bitset_overlap(other->part[k]->nodes, p->nodes))
+		for (uint32_t k = 0; other != q && k < other->part_all; k++)
+			if (bitset_overlap(other->part[k]->nodes, p->nodes) && wants_nodes(other))
 				return false;
 	}
 	return true;
