@@ -42,12 +42,17 @@ def of_job(seen: Seen, job: str) -> set[str]:
     """What is wrong with the job."""
     def of(field: str, pattern: str = r"^(\d+)", name: str = job) -> int:
         return number(pattern, seen.get((name, field), ""))
-    if seen.get((job, "JobState")) != "RUNNING":
+    if seen.get((job, "JobState")) not in ("RUNNING", "COMPLETED"):
         return set()
-    nodes, each = [f"node {node}" for node in node_names(seen[job, "NodeList"])], cpus_by_node(seen, job)
+    nodes = [f"node {node}" for node in node_names(seen[job, "NodeList"])]
     gpus, cpus, tasks = of("AllocTRES", r"gres/gpu=(\d+)"), of("AllocTRES", r"^cpu=(\d+)"), of("env SLURM_NTASKS")
     limit = of("MaxCPUsPerNode", name=f"partition {seen[job, 'Partition']}")
     places = [at for at, name in enumerate(NAMES) if f"node {name}" in nodes]
+    gaps = of("Contiguous") and max(places, default=0) - min(places, default=0) >= len(nodes)
+    if seen[job, "JobState"] == "COMPLETED":        # one of srun is over before the first look, and shows less
+        wrong = {"gaps between contiguous nodes": gaps, "more CPUs than MaxCPUsPerNode": 0 < limit * len(nodes) < cpus - len(nodes)}
+        return {what for what, so in wrong.items() if so}
+    each = cpus_by_node(seen, job)
     wrong = {
         "fewer GPUs than asked for": gpus < of("ReqTRES", r"gres/gpu=(\d+)"),
         "fewer GPUs than --gpus": gpus < of("TresPerJob", r"gpu:(?:\w+:)?(\d+)"),
@@ -57,7 +62,7 @@ def of_job(seen: Seen, job: str) -> set[str]:
         "fewer CPUs than its tasks need": bool(each) and not of("env SLURM_OVERCOMMIT") and
         sum(n // max(of("env SLURM_CPUS_PER_TASK"), of("TresPerTask", r"cpu=(\d+)"), 1) for n in each.values()) < tasks,
         "more tasks on a node than it allows": 0 < of("NtasksPerN:B:S:C") * len(nodes) < tasks,
-        "gaps between contiguous nodes": of("Contiguous") and max(places, default=0) - min(places, default=0) >= len(nodes),
+        "gaps between contiguous nodes": gaps,
         "more CPUs than a node has": cpus > sum(of("CPUTot", name=node) for node in nodes) or
         any(of("CPUAlloc", name=node) > of("CPUTot", name=node) for node in nodes),
         "more memory than a node has": any(of("AllocMem", name=node) > of("RealMemory", name=node) for node in nodes),

@@ -232,7 +232,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "(^set |JobDefaults=).*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
-    Known("26.05", r" -q \w+,", r"^job \S+ QOS$", r"\w+", r"\w+", "a job that never started shows the QOS that was tried last", "CANCELLED UNPLACED|FAILED UNPLACED"),
+    Known("26.05", r" -q \w+,", r"^job \S+ QOS$", r"\w+", r"\w+", "a job that has not started shows the QOS that was tried last", "UNPLACED"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
@@ -549,7 +549,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.*--reservation=", "^command err$", r".*(Problem using reservation|Requested reservation is invalid)",
           ".*Access denied to requested reservation", "it is refused for two reasons: either is told"),
     Known(ANY, " sbatch ", "^command err$", ".*Immediate execution impossible, insufficient priority" + WARNED,
-          ".*configuration is not available" + WARNED, "no node will ever do: stock finds first that the job is not the next"),
+          r".*configuration is not available(\n.* can not be satisfied)?" + WARNED, "no node will ever do: stock finds first that the job is not the next"),
     Known(ANY, "scontrol suspend", r"^sacct ", "", r"\S+\|\S+\|SUSPENDED\|.*", "stock takes a suspended job for one that is not eligible "
           "after an update, and sacct leaves it out"),
     Known(ANY, r"scontrol update jobid=\S+ (Gres|TresPer\w+)=", "^command err$", r"j\d+_\S+: Job has already finished",
@@ -621,6 +621,7 @@ TABLE: tuple[Known, ...] = (
           "PENDING"),
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
+    Known(ANY, r" -p (\w+,)+learn| -p learn,", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", r"\S*", r"\S*", "the same of defaults for each GPU", "UNPLACED"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
     Known(ANY, PARTS, r"^job \S+ Partition$", r"\w+", r"\w+", "the same where referee.fails_when_idle() has cancelled it", "CANCELLED UNPLACED"),
@@ -1039,6 +1040,16 @@ TABLE: tuple[Known, ...] = (
           "a job that may not wait is early and fits no nodes: stock tells the first, ours what waiting would not cure"),
     Known(ANY, r"sbatch.* -q \w+,", r"^job \S+ Reason$", "QOSMaxWallDurationPerJobLimit", "Resources|Priority",
           "one of its QOS does not allow its time: stock tells that, ours what it waits for in the other"),
+    Known(ANY, r"sbatch (?!.*job\.sh)", "^command err$", r".*: Requested partition configuration not available now" + WARNED,
+          r".*: Requested node configuration is not available" + WARNED, "no node will do, and its partition does not allow its size or time: either is told",
+          site="EnforcePartLimits=ANY"),
+    Known(ANY, r"sbatch (?!.*job\.sh).*singleton", r"^job \S+ Dependency$", r"[^,]+", r"\S+,singleton\(unfulfilled\)",
+          "ours has refused a job that may not wait before it looked for namesakes", "FAILED"),
+    Known(ANY, r"scontrol (u?hold|release) \{j\d+\}_", "^command err$", r"j\d+_\S+: Invalid job id specified", r"ID_\S+: Invalid job id specified",
+          "the job was refused: the id has no name on ours, where no job has had it"),
+    Known(ANY, r"sbatch.* -d \S+,", r"^job \S+ StartTime$", "Unknown", TIME, "stock's backfill clears the start of a job that it has just cancelled for its dependency",
+          "CANCELLED", "kill_invalid_depend"),
+    Known(ANY, FLOATS, r"^job \S+ Reason$", r"Nodes_required_for_job\S*", "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1333,6 +1344,8 @@ BETTER: tuple[Better, ...] = (
            "one of its reservations is still to come, and may change: ours looks at the nodes when that begins", earlier=r"starttime=now\+"),
     Better(ANY, r"scontrol update jobid=\{(j\d+)", "Requested partition configuration not available now", r"\1",
            "one of its partitions has become RootOnly: stock refuses a change that has nothing to do with that", r"-p \w+,", "rootonly=yes"),
+    Better(ANY, r"sbatch -J (\w+) .*--reservation=", "Requested node configuration is not available", r"\1",
+           "another reservation lies over the job's own: ours lets it wait, for that may end or go", earlier=r"(?i)create reservation.* flags=\S*(maint|overlap)"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",

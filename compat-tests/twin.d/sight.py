@@ -35,7 +35,7 @@ TICKING = re.compile(r" (?:RunTime|LastSchedEval|CPULoad|FreeMem|LastBusyTime)=\
 OF_JOB = re.compile(r"(?:show job)?\s*JobId=(\d+)")
 ID = re.compile(r"(?<!\d)7\d{5}(?!\d)")
 OF_STEPD = re.compile(r"^(\d+: )?(\[[\d.:T-]{23}\] |slurmstepd[\w.-]*: )", re.M)      # releases begin its lines otherwise
-SRUN_PID = re.compile(r"(?<=SrunHost:Pid=\w\d):\d+|\[\d+\](?=: mask)")       # and a task's, of --cpu-bind=verbose
+SRUN_PID = re.compile(r"(?:(?<=SrunHost:Pid=\w\d)|(?<=SrunHost:Pid=login)):\d+|\[\d+\](?=: mask)")       # and a task's, of --cpu-bind=verbose
 MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 MINUTES = re.compile(r"\+\d+min")
 TIME = re.compile(MOMENT.pattern + r"|\[?\d\d:\d\d:\d\d\.\d+\]?")
