@@ -78,6 +78,9 @@ static void select_check(const struct look *p)
 		     c->selecttypeparameters & CONF_SELECT_MEMORY ? "" : ", and memory is not counted");
 	if (unit && has(c->selecttype, "linear"))
 		WARN(p, selecttypeparameters, "SelectTypeParameters: its unit has no effect, select/linear gives whole nodes");
+	for (const struct conf_part *k = c->parts; has(c->selecttype, "linear") && k < c->parts + c->part_count; k++)
+		if (k->max_cpus_per_node != CONF_INFINITE || k->max_cpus_per_socket != CONF_INFINITE)
+			WARN(p, selecttype, "PartitionName=%s: MaxCPUsPerNode and MaxCPUsPerSocket keep no CPU from a job under select/linear", k->name);
 }
 
 static void exit_codes_check(const struct look *p, const char *key, const struct conf_origin *at, const char *list)

@@ -45,6 +45,8 @@ static const struct {
 	{ "memory is not counted", { .slurm = "SelectTypeParameters=CR_LLN" }, { .slurm = "SelectTypeParameters=CR_Core,CR_LLN" } },
 	{ "gives whole nodes", { .slurm = "SelectType=select/linear\nSelectTypeParameters=CR_Core" },
 	  { .slurm = "SelectType=select/linear\nSelectTypeParameters=CR_Memory" } },
+	{ "keep no CPU from a job", { .slurm = "SelectType=select/linear\nPartitionName=few MaxCPUsPerNode=2" },
+	  { .slurm = "PartitionName=few MaxCPUsPerNode=2" } },
 	{ "is no exit code", { .slurm = "RequeueExit=[3-5]" }, { .slurm = "RequeueExit=1,3-5" } },
 	{ "is no exit code", { .slurm = "RequeueExitHold=none" }, { .slurm = "RequeueExitHold=7" } },
 	{ "Enforce has no effect", { .slurm = "AccountingStorageEnforce=limits" },

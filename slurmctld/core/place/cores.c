@@ -113,7 +113,7 @@ static uint32_t part_cores_used(const struct core_view *v, uint32_t from, uint32
 static uint32_t socket_limited(const struct requirements *r, const struct node *n,
 			       const struct core_view *v, uint32_t s, uint32_t f)
 {
-	uint32_t cps = n->cores_per_socket, max = r->part->max_cpus_per_socket, used;
+	uint32_t cps = n->cores_per_socket, max = r->max_cpus_socket, used;
 
 	if (max == INFINITE || max == NO_VAL)
 		return f;
@@ -511,7 +511,7 @@ static struct bitset *cores_beyond(const struct requirements *r, const struct no
 static struct bitset *cores_over_limit(const struct requirements *r, const struct node *n,
 				       const struct core_view *v)
 {
-	uint32_t cps = n->cores_per_socket, max = r->part->max_cpus_per_socket;
+	uint32_t cps = n->cores_per_socket, max = r->max_cpus_socket;
 	bool by_tasks = r->tps && !r->cyclic && !r->overcommit;
 	struct bitset *used;
 

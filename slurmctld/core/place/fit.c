@@ -176,7 +176,7 @@ static struct differences differences_of(const struct core *c, const struct requ
 	if (view == FIT_NOW) {
 		d.load = s->extra_counts ? s->extra : NULL;
 		d.jobs = r->whole_user || r->sharer_key || r->max_cpus_node != INFINITE ||
-			r->part->max_cpus_per_socket != INFINITE;
+			r->max_cpus_socket != INFINITE;
 	} else {
 		d.load = view == FIT_LOAD ? s->load : NULL;
 		if (view == FIT_LOAD && s->load_cores)  /* the nodes with reserved cores are among these */

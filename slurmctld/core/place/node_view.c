@@ -54,7 +54,7 @@ static void view_blocked(struct core *c, const struct requirements *r, const str
 static void view_socket_limit(struct core *c, const struct requirements *r, const struct node *n,
 			      struct core_view *v)
 {
-	uint32_t cps = n->cores_per_socket, max = r->part->max_cpus_per_socket;
+	uint32_t cps = n->cores_per_socket, max = r->max_cpus_socket;
 	struct bitset *used;
 
 	if (max == INFINITE || max == NO_VAL || r->cr_type & CR_SOCKET)
@@ -97,7 +97,7 @@ static void view_joining(struct core *c, const struct requirements *r, const str
 
 	bitset_init(beyond, n->cores);
 	for (uint32_t first = 0; first < n->sockets * cps; first += cps) {
-		uint32_t in_socket = cores_left(r->part->max_cpus_per_socket, n, bitset_count_range(own, first, cps));
+		uint32_t in_socket = cores_left(r->max_cpus_socket, n, bitset_count_range(own, first, cps));
 
 		for (uint32_t k = first; k < first + cps; k++) {
 			if (bitset_test(v->used, k))
@@ -123,7 +123,7 @@ static void view_cores(struct core *c, const struct requirements *r, const struc
 {
 	v->used = later ? later : share_view(c, r, n);
 	v->used_cores = bitset_count(v->used);
-	if (r->max_cpus_node != INFINITE || r->part->max_cpus_per_socket != INFINITE) {
+	if (r->max_cpus_node != INFINITE || r->max_cpus_socket != INFINITE) {
 		struct bitset *own = share_part_cores(c, r->part, n, r->kept_key);
 
 		if (later)

@@ -81,7 +81,7 @@ struct requirements {
 	uint32_t kept_key;              /* not 0: suspended jobs whose closed_to is this keep their cores from it */
 	uint16_t rows;                  /* jobs that may share a core */
 	uint16_t plane;
-	uint32_t max_cpus_node;
+	uint32_t max_cpus_node, max_cpus_socket;        /* of the partition's jobs together, or INFINITE */
 	bool any_gres;
 	bool by_number;                 /* also on an idle machine it wants certain devices */
 	struct gres_need *gres;         /* per gres type */

@@ -362,12 +362,6 @@ static void request_mem(struct core *c, struct requirements *r)
 	}
 }
 
-/* select/linear knows whole nodes alone, and nothing of sockets and cores. */
-static bool selects_nodes(const struct core *c)
-{
-	return c->conf->selecttype && strstr(c->conf->selecttype, "linear");
-}
-
 static void request_cpus(struct core *c, struct requirements *r)
 {
 	const struct job *j = r->job;
@@ -621,7 +615,8 @@ enum err request_build(struct core *c, const struct job *j, const struct part *p
 	if (e)
 		return e;
 	request_per_gpu(c, r);
-	r->max_cpus_node = p->max_cpus_per_node == NO_VAL ? INFINITE : p->max_cpus_per_node;
+	r->max_cpus_node = part_cpu_limit(c, p->max_cpus_per_node);
+	r->max_cpus_socket = part_cpu_limit(c, p->max_cpus_per_socket);
 	r->counted = assoc_nodes_counted(c, j, p, &c->placer->mem);
 	r->contiguous = j->rare->contiguous == 1;
 	request_network(c, r);

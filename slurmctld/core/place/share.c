@@ -261,8 +261,8 @@ static bool is_beyond(const struct job_alloc *a, const struct job_share *sh, con
 
 bool share_part_has_room(struct core *c, const struct job *j)
 {
-	uint32_t of_node = j->part ? value_or(j->part->max_cpus_per_node, INFINITE) : INFINITE;
-	uint32_t of_socket = j->part ? value_or(j->part->max_cpus_per_socket, INFINITE) : INFINITE;
+	uint32_t of_node = j->part ? part_cpu_limit(c, j->part->max_cpus_per_node) : INFINITE;
+	uint32_t of_socket = j->part ? part_cpu_limit(c, j->part->max_cpus_per_socket) : INFINITE;
 	struct arena_mark before = arena_mark(&c->placer->mem);
 	bool beyond = false;
 

@@ -160,8 +160,7 @@ static enum err read_counts(struct change *k)
 		k->per_node = k->core_cnt;
 		k->core_cnt *= k->node_cnt;
 	}
-	if ((k->core_cnt != NO_VAL || k->gres) && k->c->conf->selecttype &&
-	    strstr(k->c->conf->selecttype, "linear"))
+	if ((k->core_cnt != NO_VAL || k->gres) && selects_nodes(k->c))
 		return resv_rpc_refuse(k, E_NOT_SUPPORTED,
 				       "CoreCnt only supported with cons_tres.");
 	if (k->old && ((partly && (k->node_cnt != NO_VAL || m->node_list)) ||

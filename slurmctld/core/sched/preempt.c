@@ -202,7 +202,7 @@ static bool some_cores_are_reserved(const struct core *c)
 static bool must_lift(const struct trial *t, const struct requirements *r)
 {
 	return t->shared_or_stopped || r->any_gres || r->tps || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->cr_type & CR_SOCKET ||
-		value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || some_cores_are_reserved(t->c);
+		r->max_cpus_socket != INFINITE || some_cores_are_reserved(t->c);
 }
 
 static void loads_with_promises(const struct trial *t, const struct requirements *r)

@@ -651,7 +651,7 @@ static void *scratch_copy(struct core *c, const void *from, size_t size)
 
 struct bitset **profile_cores_at(struct core *c, const struct profile *p, const struct requirements *r, int64_t at)
 {
-	bool by_socket = value_or(r->part->max_cpus_per_socket, INFINITE) != INFINITE || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->tps;
+	bool by_socket = r->max_cpus_socket != INFINITE || r->cfg_cores > 1 || r->cfg_sockets > 1 || r->tps;
 	struct bitset **used = NULL, *asked;
 
 	if (!by_socket && !r->blocked_cores && !c->gres_type_count)

@@ -445,9 +445,19 @@ uint16_t job_tasks_per_core(const struct core *c, const struct job *j)
 	return asked >= NO_VAL16 && c->conf->selecttypeparameters & CONF_SELECT_ONE_TASK_PER_CORE ? 1 : asked;
 }
 
+bool selects_nodes(const struct core *c)
+{
+	return c->conf->selecttype && strstr(c->conf->selecttype, "linear");
+}
+
+uint32_t part_cpu_limit(const struct core *c, uint32_t limit)
+{
+	return selects_nodes(c) ? INFINITE : value_or(limit, INFINITE);
+}
+
 bool job_pays_for_cores(const struct core *c, const struct job *j)
 {
-	return part_cr_type(c, j->part) & (CR_CORE | CR_SOCKET) || (c->conf->selecttype && strstr(c->conf->selecttype, "linear"));
+	return part_cr_type(c, j->part) & (CR_CORE | CR_SOCKET) || selects_nodes(c);
 }
 
 /* Threads of each core that the job uses on n; all of them where CPUs are given out one by one. */

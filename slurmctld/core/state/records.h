@@ -253,6 +253,10 @@ void depend_table_renew(struct core *c);
 
 /* SelectTypeParameters as they hold in p, which may be NULL. */
 uint16_t part_cr_type(const struct core *c, const struct part *p);
+/* select/linear knows whole nodes alone, and nothing of sockets and cores. */
+bool selects_nodes(const struct core *c);
+/* A partition's MaxCPUsPerNode or MaxCPUsPerSocket as it holds; INFINITE for none. */
+uint32_t part_cpu_limit(const struct core *c, uint32_t limit);
 /* What a job will hold, from the scheduler's choice; heap. */
 struct job_alloc *alloc_from_placement(struct core *c, const struct placement *p);
 /* A share's CPUs with the threads of their cores that --threads-per-core leaves unused, as Slurm's records count them. */

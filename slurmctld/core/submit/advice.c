@@ -293,7 +293,7 @@ static void tell_nodes(const struct advice *a, struct arena *mem)
 		const struct node *n = a->c->node[i];
 		uint64_t left = core_spec_cpus_left(n);
 
-		if (a->part->max_cpus_per_node && a->part->max_cpus_per_node < left)
+		if (a->part->max_cpus_per_node && part_cpu_limit(a->c, a->part->max_cpus_per_node) < left)
 			left = a->part->max_cpus_per_node;
 		cpus = left > cpus ? left : cpus;
 		mb = n->real_memory_mb - n->mem_spec_limit_mb > mb ?
