@@ -520,7 +520,7 @@ TABLE: tuple[Known, ...] = (
           "stock refuses any step of a job that has shards of a named type, ours only one that is too large"),
     Known(ANY, "hook.sh", r"^job \S+ mail-Ended SLURM_ARRAY_TASK_\w+$", "", r"\d+", "of an array that never ran ours tells more", "CANCELLED"),
     Known(ANY, FLOATS, r"^node \S+ ReservationName$", r"\w+", "", "stock marks nodes for a time that never comes"),
-    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", f"{WAITS}|Licenses|QOSMaxWall\\w+", "of a job in several partitions stock takes the reason back that it has just "
+    Known(ANY, r"sbatch.* -p \w+,", r"^job \S+ Reason$", "None", f"{WAITS}|Licenses|PartitionDown|QOSMaxWall\\w+", "of a job in several partitions stock takes the reason back that it has just "
           "found", "PENDING"),
     Known(ANY, r"sbatch.* -O", r"^sacct \S+ \S+\.\d+$", r".*\|cpu=0,.*", r".*\|cpu=[1-9].*", "stock counts no CPUs of a step with more tasks than CPUs"),
     Known(ANY, r"sbatch.* -G[5-9] -N1 ", "^command err$", ".*Requested nodes are busy", ".*configuration is not available",
@@ -621,7 +621,7 @@ TABLE: tuple[Known, ...] = (
           "PENDING"),
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
-    Known(ANY, r" -p (\w+,)+learn| -p learn,", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", r"\S*", r"\S*", "the same of defaults for each GPU", "UNPLACED"),
+    Known(ANY, r" -p (\w+,)+learn| -p learn,", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", r"\S*", r"\S*", "the same of defaults for each GPU"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
     Known(ANY, PARTS, r"^job \S+ Partition$", r"\w+", r"\w+", "the same where referee.fails_when_idle() has cancelled it", "CANCELLED UNPLACED"),
@@ -1050,6 +1050,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* -d \S+,", r"^job \S+ StartTime$", "Unknown", TIME, "stock's backfill clears the start of a job that it has just cancelled for its dependency",
           "CANCELLED", "kill_invalid_depend"),
     Known(ANY, FLOATS, r"^job \S+ Reason$", r"Nodes_required_for_job\S*", "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
+    Known(ANY, r"sbatch (?!.*job\.sh).*--reservation=", r"^job \S+ EligibleTime$", "Unknown", TIME, "a job that may not wait was refused for a reservation "
+          "that is to come", "FAILED"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1688,6 +1690,10 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"sbatch.* -p \w+,", "JobState", r"\w+", "", "of its partitions only one takes jobs, and that only from root: stock lets a user in "
           "who names a list", earlier="rootonly=yes"),
     Apart(ANY, r"sbatch.* -n\d.* -a ", "JobState", "", "RUNNING", STALE, updated="CPUsPerTask="),
+    Apart(ANY, r"-p learn,gpu", "NumCPUs", r"\d+", r"\d+", "stock gives it the CPUs for each GPU of the partition that it names first, ours of the one where it runs",
+          more="stock"),
+    Apart(ANY, r"(?=.* -p (\w+,)*shared)(?=.* -N\d-).* --mem=", "NumCPUs|NodeList|AllocTRES", r"\S+", r"\S+", "stock leaves a further node of a range fewer CPUs than "
+          "MaxMemPerCPU asks for its memory", site="MaxMemPerCPU="),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -114,6 +114,18 @@ struct job_size sched_size_when_empty(struct core *c, const struct job *j)
 }
 
 /* ---- now --------------------------------------------------------------- */
+/* Does the job name reservations, and may it have no node of p in any of them? */
+static bool has_none_of_its_own(const struct core *c, const struct job *j, const struct part *p)
+{
+	const char *names = job_str(j, JS_RESERVATION);
+
+	for (const struct resv *v = names ? c->resv_first : NULL; v; v = v->next)
+		if (resv_listed(names, v->name) &&
+		    (!v->nodes || v->flags & (RESV_FLEX | RESV_ANY_NODES) || !bitset_count(v->nodes) || bitset_overlap(v->nodes, p->nodes)))
+			return false;
+	return names;
+}
+
 /* In one partition after the other; the last one's refusal is told, but see job_wait_among(). */
 static enum err place_parts(struct core *c, const struct job *j, struct part *const *part,
 			    uint32_t parts, struct gate_ask *t)
@@ -155,6 +167,9 @@ static enum err place_parts(struct core *c, const struct job *j, struct part *co
 			e = E_REQUESTED_NODE_CONFIG_UNAVAILABLE;
 			continue;
 		}
+		/* and so does the one that has the nodes of its reservation */
+		if (shut && has_none_of_its_own(c, j, part[i]))
+			continue;
 		t->looked = true;
 		c->sched->bystanders.now.searches++;
 		if (t->desc)
