@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
  * The partitions that a job names, in the order in which it is tried in them. */
-#include "slurmctld/core/assoc/assoc.h"
 #include "slurmctld/core/sched/sched_i.h"
 #include "slurmctld/core/state/resv.h"
 
@@ -88,9 +87,7 @@ uint32_t job_parts(const struct core *c, const struct job *j, struct part **part
 	return 1;
 }
 
-/* ---- a new job of srun or salloc --------------------------------------- */
-/* Slurm tries it in the order of its list before it answers.  Some it leaves to its scheduler, like batch jobs. */
-static bool goes_by_its_list(const struct core *c, const struct job *j)
+bool goes_by_its_list(const struct core *c, const struct job *j)
 {
 	for (const struct resv *v = c->resv_first; v && !job_str(j, JS_RESERVATION); v = v->next)
 		if (v->flags & RESV_MAGNETIC)
@@ -105,79 +102,4 @@ uint32_t job_parts_if_sent(const struct core *c, const struct job *j, struct par
 	if (!j->listed && text && strchr(text, ',') && goes_by_its_list(c, j))
 		return parts_of_text(c, text, true, part, max);
 	return job_parts(c, j, part, max);
-}
-
-#define LIMIT_LOOKS_MOST 100    /* groups of a queue: beyond them one is taken to want nodes */
-
-static bool waits_at_limit(const struct job *j)
-{
-	return assoc_is_limit(j->reason) || j->reason == WAIT_PART_TIME_LIMIT || j->reason == WAIT_PART_NODE_LIMIT;
-}
-
-static bool wants_nodes(const struct part_queue *q)
-{
-	struct tree_node *n = tree_node_first(q->groups);
-
-	for (uint32_t i = 0; n && i < LIMIT_LOOKS_MOST && waits_at_limit(group_head(group_of(n))->job); i++)
-		n = tree_node_above(q->groups, &n->key);
-	return n;
-}
-
-/* A partition is withheld for any job that ranks between the job's priorities, also for one that wants none of its nodes. */
-static bool is_open_to(const struct core *c, const struct part_queue *q, const struct part *p)
-{
-	for (uint32_t k = 0; k < q->part_count; k++)
-		if (q->part[k] == p)
-			return true;
-	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
-		const struct part_queue *other = c->sched->queue[i];
-
-		for (uint32_t k = 0; other != q && k < other->part_all; k++)
-			if (bitset_overlap(other->part[k]->nodes, p->nodes) && wants_nodes(other))
-				return false;
-	}
-	return true;
-}
-
-/* Slurm looks no further than a partition where the job waits for more than busy nodes. */
-static bool ends_the_list(struct core *c, const struct job *j, struct part *p, uint32_t reason)
-{
-	switch (reason) {
-	case WAIT_PART_TIME_LIMIT:
-	case WAIT_PN_MEM_LIMIT:
-	case WAIT_PART_DOWN:
-		return !c->conf->enforcepartlimits && sched_possible(c, j, p, NULL) == E_OK;
-	case WAIT_RESOURCES:
-		return sched_lacks_nodes_in(c, j, p);
-	case WAIT_NODE_NOT_AVAIL:
-		return true;
-	}
-	return assoc_is_limit(reason);
-}
-
-bool place_by_its_list(struct core *c, const struct job *j, const struct part_queue *q, struct arena *mem, struct placement *out)
-{
-	const char *prefer = job_str(j, JS_PREFER);
-	struct part *part[JOB_PARTS_MAX];
-	bool found = false;
-	uint32_t named;
-
-	if (j->id != c->alloc_reply_job || q->part_all < 2 || !goes_by_its_list(c, j))
-		return false;
-	named = parts_of_text(c, q->text, true, part, JOB_PARTS_MAX);
-	for (uint32_t i = 0; i < named && c->placer->blocked; i++)
-		if (bitset_overlap(c->placer->blocked, part[i]->nodes))
-			return false;
-	for (uint32_t i = 0; i < named && !found; i++) {
-		struct gate_ask t = { .mem = mem, .place = out };
-
-		if (!is_open_to(c, q, part[i]))
-			continue;
-		c->placer->preferred_only = prefer && *prefer;
-		found = place_job(c, j, &part[i], 1, &t) == E_OK;
-		c->placer->preferred_only = false;
-		if (!found && ends_the_list(c, j, part[i], t.reason))
-			break;
-	}
-	return found;
 }

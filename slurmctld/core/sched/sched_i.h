@@ -281,11 +281,14 @@ void queue_rank_again(struct core *c);
 /* part_order.c: with parts_of_text(), the two halves of job_parts(). */
 #define PARTS_TEXT 4096         /* names of a job's partitions */
 const char *text_of_resvs(const struct core *c, const struct job *j, char *text, size_t size);
-/* A new job of srun or salloc that nobody is ahead of takes partitions of one tier in the order named, whatever its priority
- * in them, and with --prefer the first that has what it prefers.  False for another job, or where it finds no place so. */
-bool place_by_its_list(struct core *c, const struct job *j, const struct part_queue *q, struct arena *mem, struct placement *out);
+/* Is a new job tried in partitions of one tier in the order named?  One of srun or salloc is, unless it has a deadline or a
+ * magnetic reservation might draw it. */
+bool goes_by_its_list(const struct core *c, const struct job *j);
 /* job_parts(), but in that order for such a job of --test-only. */
 uint32_t job_parts_if_sent(const struct core *c, const struct job *j, struct part **part, uint32_t max);
+/* Places such a job (lists.c), with --prefer in the first partition that has what it prefers.  False for another job, or
+ * where it finds no place so. */
+bool place_by_its_list(struct core *c, const struct job *j, const struct part_queue *q, struct arena *mem, struct placement *out);
 
 /* ask.c.  Where could the job start now, in one of these partitions? */
 enum err place_job(struct core *c, const struct job *j, struct part *const *part, uint32_t parts, struct gate_ask *t);
