@@ -622,6 +622,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"sbatch.* (-p|--reservation=)\s?\w+,|Partition=\w+,", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
           "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last"),
     Known(ANY, r" -p (\w+,)+learn| -p learn,", r"^job \S+ (CpusPerTres|MemPerTres|MinMemoryTRES)$", r"\S*", r"\S*", "the same of defaults for each GPU"),
+    Known(ANY, r"(?=.* -p (\w+,)+learn).*--gpus-per-task", r"^job \S+ CPUs/Task$", "2", "1", "the same where they come to a task's CPUs"),
     Known(ANY, "scancel|--kill-on-invalid-dep", r"^job \S+ Partition$", r"\w+", r"\w+",
           "a job of several partitions that was cancelled before it ran is shown in the partition that was looked at last", "CANCELLED"),
     Known(ANY, PARTS, r"^job \S+ Partition$", r"\w+", r"\w+", "the same where referee.fails_when_idle() has cancelled it", "CANCELLED UNPLACED"),
@@ -1052,6 +1053,22 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, FLOATS, r"^job \S+ Reason$", r"Nodes_required_for_job\S*", "ReqNodeNotAvail,_Reserved_for_maintenance", TWO),
     Known(ANY, r"sbatch (?!.*job\.sh).*--reservation=", r"^job \S+ EligibleTime$", "Unknown", TIME, "a job that may not wait was refused for a reservation "
           "that is to come", "FAILED"),
+    Known(ANY, r"--gpus|-G\d|--tres-per-task", "^command err$", r"(?s).*Requested GRES option unsupported by configured SelectType.*", r"(?s).*error.*",
+          "stock refuses these options under select/linear; ours serves them, and refuses the job for something else", site="select/linear"),
+    Known(ANY, r"sbatch (?!.*job\.sh).*--mem-per-cpu=", "^command err$", r"(?s).*Requested nodes are busy", r"(?s).*Requested node configuration is not available",
+          "no node has that much for all its CPUs: stock finds out only when it would start the job", site="select/linear"),
+    Known(ANY, r"--mem=0\b", r"^job \S+ (MinMemoryNode|env SLURM_MEM_PER_NODE)$", r"\d+M?", "0?",
+          "under select/linear stock writes the memory of its smallest node into the job; ours shows what it does under cons_tres", site="select/linear"),
+    Known(ANY, r"--mem=0 .*--tmp=", "^command err$", r"(?s).*CPU count per node can not be satisfied.*", r"(?s).*Temporary disk specification can not.*",
+          "no node has its disk, nor the CPUs that MaxMemPerCPU asks for all memory: either is told", site="MaxMemPerCPU="),
+    Known(ANY, r"sbatch (?!.*job\.sh).* -q \w+,", "^command err$", r".*violates accounting/QOS policy.*", r".*Requested reservation is in use",
+          "one of its QOS does not allow its time: stock tells that, ours what it would wait for in the other"),
+    Known(ANY, rf"{ONE_THREAD}|-B \d:\d:1", r"^node \S+ AllocMem$", r"\d+", r"\d+", "under select/linear stock books memory on the node for threads "
+          "that the job leaves unused, and does not give it to the job", site="select/linear"),
+    Known(ANY, r"sbatch (?!.*job\.sh)(?=.* -N\d -c\d)(?!.* -n\d).*--mem=", "^command out$", r"(?s).* cpt=\d .*", r"(?s).* cpt=\d\d .*",
+          "MaxMemPerCPU brings more CPUs: stock makes further tasks of them, ours gives them to the tasks that were asked for", site="MaxMemPerCPU="),
+    Known(ANY, r"sbatch (?!.*job\.sh)(?=.* -N\d -c\d)(?!.* -n\d).*--mem=", r"^sacct \S+ \S+\.0$", r".*\|cpu=\d+,.*", r".*\|cpu=\d+,.*",
+          "MaxMemPerCPU brings more CPUs: on stock the step has those that whole tasks fill", site="MaxMemPerCPU="),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1144,6 +1161,7 @@ IDLE: tuple[Idle, ...] = (
          "delete partitionname="),
     Idle(r"^job \S+ said$", r"s(run|alloc): (Insufficient resources in topology unit|No suitable topology unit found[^\n]*|Exceeded maximum node[^\n]*)\n",
          "the nodes are busy: stock tells where its search has ended, also for a job behind others", site="topology/"),
+    Idle("^command out$", r"(?<= mem=)\d+(?=:)", "the memory that stock writes into a job with --mem=0 under select/linear", r"--mem=0\b", site="select/linear"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -1348,6 +1366,8 @@ BETTER: tuple[Better, ...] = (
            "one of its partitions has become RootOnly: stock refuses a change that has nothing to do with that", r"-p \w+,", "rootonly=yes"),
     Better(ANY, r"sbatch -J (\w+) .*--reservation=", "Requested node configuration is not available", r"\1",
            "another reservation lies over the job's own: ours lets it wait, for that may end or go", earlier=r"(?i)create reservation.* flags=\S*(maint|overlap)"),
+    Better(ANY, r"sbatch -J (\w+) .*-w \w+ .*--reservation=", "Required nodes outside of the reservation", r"\1",
+           "its node is in its reservation, and in another that overlaps that: ours lets it wait", earlier=r"(?i)create reservation.* flags=\S*overlap"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1381,7 +1401,7 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"-p [\w,]*learn", "Reason", "MaxMemPerLimit", r"\S+",
           "its memory goes by its GPUs, and its partition has no other default: stock takes it for a whole node's, and never starts it"),
     Apart(ANY, r"(?=.*\*\d)(?=.* -N\d-\d)", "NumNodes", r"\d", r"\d", "beside counted features stock takes the least of a range of nodes, ours the most, as elsewhere"),
-    Apart(ANY, "conf SelectType=select/linear", "JOB_GRES", r"(gpu:\w+:\d,?)*", r"(gpu:\w+:\d,?)+", "here a job has the GPUs of its whole nodes"),
+    Apart(ANY, "conf SelectType=select/linear", "JOB_GRES", r"(gpu:(\w+:)?\d,?)*", r"(gpu:\w+:\d,?)+", "here a job has the GPUs of its whole nodes"),
     Apart(ANY, r"(?=.*--gpus=\w+:\d,)(?=.*--exclusive)", "AllocTRES", r".*mem=8000M.*", r".*mem=4000M.*",
           "stock charges the memory of a whole node's GPUs once for each type that was named"),
     Apart(ANY, r"-N\d-\d.*=plane=", "env SLURM_JOB_CPUS_PER_NODE", r"\S+,0\S*", r"\S+", "stock leaves the last node of such a job without a CPU"),
@@ -1694,6 +1714,11 @@ APART: tuple[Apart, ...] = (
           more="stock"),
     Apart(ANY, r"(?=.* -p (\w+,)*shared)(?=.* -N\d-).* --mem=", "NumCPUs|NodeList|AllocTRES", r"\S+", r"\S+", "stock leaves a further node of a range fewer CPUs than "
           "MaxMemPerCPU asks for its memory", site="MaxMemPerCPU="),
+    Apart(ANY, r"sbatch.* -N ?\d,\d", "NumNodes", r"\d", r"\d", "under select/linear stock reads a list of sizes as a range", site="select/linear"),
+    Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of nodes that differ in size select/linear takes the fewest; ours chooses as cons_tres, by weight",
+          site="select/linear", more="ours"),
+    Apart(ANY, r"sbatch (?!.* job\.sh).* -q \w+,.*--tmp=", "JobState", "PENDING", "", "no node has its disk, and one of its QOS does not allow its time: "
+          "stock keeps it for ever, ours refuses it"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.

@@ -374,6 +374,8 @@ static void request_cpus(struct core *c, struct requirements *r)
 	if (!r->cpt)
 		r->cpt = 1;
 	r->tpn = requirements_set16(j->rare->ntasks_per_node);
+	if (selects_nodes(c) && r->tasks_set && r->tpn > r->tasks)      /* cons_tres wants room for as many all the same */
+		r->tpn = (uint16_t)r->tasks;
 	r->tps = selects_nodes(c) ? 0 : requirements_set16(j->rare->ntasks_per_socket);
 	r->tpcore = selects_nodes(c) ? 0 : requirements_set16(job_tasks_per_core(c, j));
 	r->pn_cpus = requirements_set16(j->pn_min_cpus);
