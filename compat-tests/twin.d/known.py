@@ -1069,6 +1069,8 @@ TABLE: tuple[Known, ...] = (
           "MaxMemPerCPU brings more CPUs: stock makes further tasks of them, ours gives them to the tasks that were asked for", site="MaxMemPerCPU="),
     Known(ANY, r"sbatch (?!.*job\.sh)(?=.* -N\d -c\d)(?!.* -n\d).*--mem=", r"^sacct \S+ \S+\.0$", r".*\|cpu=\d+,.*", r".*\|cpu=\d+,.*",
           "MaxMemPerCPU brings more CPUs: on stock the step has those that whole tasks fill", site="MaxMemPerCPU="),
+    Known(ANY, r"(?=.*--ntasks-per-core=1 ).*--threads-per-core=2|(?=.*--ntasks-per-core=2 ).*--threads-per-core=4", "^command out$", r"(?s).* tasks=\d+:\d\(x\d\) .*",
+          r"(?s).* tasks=\d+:\d,\d .*", "stock spreads tasks evenly though a core then has more than --ntasks-per-core", site="ThreadsPerCore=4"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (

@@ -205,9 +205,9 @@ uint32_t step_cpus_by_mem(const struct step_req *q, uint32_t k, uint32_t cpus, b
 uint32_t step_task_cpus(const struct step_req *q, uint32_t k, uint16_t per_core)
 {
 	uint32_t cpt = q->cpt ? q->cpt : 1;
-	uint32_t part = requirements_set16(per_core) ? step_core_cpus(q, k) / per_core : 0;
+	uint32_t part = requirements_set16(per_core) ? step_threads_asked(q, k, step_core_cpus(q, k)) / per_core : 0;
 
-	if (part < 2 || requirements_set16(q->msg->threads_per_core))
+	if (part < 2)
 		return cpt;
 	return (cpt + part - 1) / part * part;
 }
