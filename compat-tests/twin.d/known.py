@@ -784,7 +784,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, r"NumNodes=|NodeList=\w|state=down", r"^sacct \S+ \S+\.\w+$", r".*\|SUSPENDED\|0:0\|.*", r".*\|RUNNING\|0:0\|.*", "nor resume them"),
     Known(ANY, " -k ", r"^job \S+ output$", "", r"(error: hello\n?)+", "the script lives on a node that its job has lost: ours still gives it messages"),
     Known(ANY, "^conf JobSubmitPlugins=all_partitions", r"^job \S+ (Priority|MinMemoryCPU|OverSubscribe)$", r"\w+", r"\w+",
-          "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last", "PENDING"),
+          "each of a job's partitions has its priority and defaults; stock shows those of the one it looked at last", "PENDING|COMPLETED"),
     Known(ANY, "^(set|conf) .*MaxMemPerCPU=", r"^sacct \S+ \S+ ReqCPUS$", r"\d", r"\d+", "under that limit stock tells the accounts the CPUs of one node, "
           "and all in ReqTRES"),
     Known(ANY, r"srun .*--gres=none \./env", "^command out$", r".*SLURM_STEP_GPUS=.*", r"((?!SLURM_STEP_GPUS=).)*",
@@ -1071,6 +1071,8 @@ TABLE: tuple[Known, ...] = (
           "MaxMemPerCPU brings more CPUs: on stock the step has those that whole tasks fill", site="MaxMemPerCPU="),
     Known(ANY, r"(?=.*--ntasks-per-core=1 ).*--threads-per-core=2|(?=.*--ntasks-per-core=2 ).*--threads-per-core=4", "^command out$", r"(?s).* tasks=\d+:\d\(x\d\) .*",
           r"(?s).* tasks=\d+:\d,\d .*", "stock spreads tasks evenly though a core then has more than --ntasks-per-core", site="ThreadsPerCore=4"),
+    Known(ANY, r"sbatch (?!.*job\.sh).*--ntasks-per-core=1", "^command out$", r"(?s).* tasks=4:2\(x2\) .*cpus=\d:3,1.*", r"(?s).* tasks=4:3,1 .*",
+          "stock puts two tasks on a node where the job has one CPU", site="CR_CPU"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1370,6 +1372,8 @@ BETTER: tuple[Better, ...] = (
            "another reservation lies over the job's own: ours lets it wait, for that may end or go", earlier=r"(?i)create reservation.* flags=\S*(maint|overlap)"),
     Better(ANY, r"sbatch -J (\w+) .*-w \w+ .*--reservation=", "Required nodes outside of the reservation", r"\1",
            "its node is in its reservation, and in another that overlaps that: ours lets it wait", earlier=r"(?i)create reservation.* flags=\S*overlap"),
+    Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*-p \w+,", "Requested partition configuration not available now", r"\1",
+           "one of its partitions wants a reservation: stock does not try the next for a job that may not wait", "ReqResv=YES"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
