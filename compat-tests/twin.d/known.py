@@ -232,7 +232,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "u?hold ", r"^job \S+ Reason$", r"JobHeld\w+", "Prolog", "the job waits for its Prolog, not for the hold", "RUNNING"),
     Known(ANY, "(^set |JobDefaults=).*PerGPU=", r"^job \S+ (MemPerTres|CpusPerTres|MinMemory(CPU|TRES))$", r"\S*", r"\S*",
           "of a job that has not started ours shows the defaults for GPUs as they are now", "PENDING|CANCELLED|FAILED|SPECIAL_EXIT"),
-    Known("26.05", r" -q \w+,", r"^job \S+ QOS$", r"\w+", r"\w+", "a job that has not started shows the QOS that was tried last", "UNPLACED"),
+    Known("26.05", r" -q \w+,", r"^job \S+ QOS$", "small|normal", "high|normal", "a job that has not started shows on stock the QOS that was "
+          "tried last, here its best", "UNPLACED"),
     Known(ANY, " -q HIGH", r"^job \S+ QOS$", "HIGH", "high", "until the start stock shows the name as it was typed"),
     Known(ANY, "--set --jobid=.* --time", r"^job \S+ programs$", "(Trigger ?)+", "(Trigger ?)*",
           "stock pulls a trigger for the time limit also when the job ends long before", "COMPLETED|CANCELLED|FAIL"),
