@@ -60,20 +60,29 @@ static bool wants_nodes(const struct part_queue *q)
 	return n;
 }
 
-/* A partition is withheld for any job that ranks between the job's priorities, also for one that wants none of its nodes. */
-static bool is_open_to(const struct core *c, const struct part_queue *q, const struct part *p)
+/* The nodes that jobs of other queues may want now. */
+static const struct bitset *wanted_by_others(const struct core *c, const struct part_queue *q, struct arena *mem)
 {
-	for (uint32_t k = 0; k < q->part_count; k++)
-		if (q->part[k] == p)
-			return true;
+	struct bitset *wanted = arena_alloc(mem, bitset_sizeof(c->node_count));
+
+	bitset_init(wanted, c->node_count);
 	for (uint32_t i = 0; i < c->sched->queue_count; i++) {
 		const struct part_queue *other = c->sched->queue[i];
 
-		for (uint32_t k = 0; other != q && k < other->part_all; k++)
-			if (bitset_overlap(other->part[k]->nodes, p->nodes) && wants_nodes(other))
-				return false;
+		if (other == q || !wants_nodes(other))
+			continue;
+		for (uint32_t k = 0; k < other->part_all; k++)
+			bitset_or(wanted, other->part[k]->nodes);
 	}
-	return true;
+	return wanted;
+}
+
+static bool is_withheld(const struct part_queue *q, const struct part *p)
+{
+	for (uint32_t k = q->part_count; k < q->part_all; k++)
+		if (q->part[k] == p)
+			return true;
+	return false;
 }
 
 /* Slurm looks no further than a partition where the job waits for more than busy nodes. */
@@ -96,6 +105,7 @@ bool place_by_its_list(struct core *c, const struct job *j, const struct part_qu
 {
 	const char *prefer = job_str(j, JS_PREFER);
 	struct part *part[JOB_PARTS_MAX];
+	const struct bitset *wanted;
 	bool found = false;
 	uint32_t named;
 
@@ -105,10 +115,12 @@ bool place_by_its_list(struct core *c, const struct job *j, const struct part_qu
 	for (uint32_t i = 0; i < named && c->placer->blocked; i++)
 		if (bitset_overlap(c->placer->blocked, part[i]->nodes))
 			return false;
+	/* a partition is withheld for any job that ranks between this one's priorities, also for one that wants none of its nodes */
+	wanted = queue_is_withheld(q) ? wanted_by_others(c, q, mem) : NULL;
 	for (uint32_t i = 0; i < named && !found; i++) {
 		struct gate_ask t = { .mem = mem, .place = out };
 
-		if (!is_open_to(c, q, part[i]))
+		if (wanted && is_withheld(q, part[i]) && bitset_overlap(wanted, part[i]->nodes))
 			continue;
 		c->placer->preferred_only = prefer && *prefer;
 		found = place_job(c, j, &part[i], 1, &t) == E_OK;
