@@ -366,7 +366,7 @@ static void record_fill(struct export *x, const struct job *j, struct job_record
 
 	wire_init(&job_record_desc, m);
 	job_to_record(x->core, j, m, mem);
-	notes_write(j, m, x->release, mem);
+	notes_write(x->core, j, m, x->release, mem);
 	m->switch_jobinfo = imex_bytes(j->alloc ? job_channel(j) : 0, x->release, mem);
 	m->has_id = job_str(j, JS_IDENTITY) != NULL;
 	m->id = identity_of(j->uid, j->gid, job_str(j, JS_IDENTITY), mem);

@@ -150,7 +150,7 @@ static const char *partitions_text(const char *own, const char *all, struct aren
 	return text;
 }
 
-void notes_write(const struct job *j, struct job_record *m, enum wire_version release, struct arena *mem)
+void notes_write(const struct core *c, const struct job *j, struct job_record *m, enum wire_version release, struct arena *mem)
 {
 	struct job_details_record *d = &m->details;
 
@@ -175,6 +175,8 @@ void notes_write(const struct job *j, struct job_record *m, enum wire_version re
 		m->bit_flags |= SEGMENT_SIZE_ASKED;
 	if (!has_started(j))
 		return;
+	if (wire_version_in(release, KEEPS_RAISED))
+		d->cpus_per_task = job_cpus_per_task(c, j);     /* with those that came with its GPUs */
 	d->prolog_running = job_is_running(j) && j->run->prolog_ctld;   /* stock then runs PrologSlurmctld again */
 	if (j->run->preempt_time && !job_is_finished(j) && wire_version_in(release, SINCE(24_05)))
 		m->bit_flags |= GRACE_PREEMPT;  /* or a script that ends in its GraceTime would count as completed */

@@ -9,7 +9,7 @@
 #include "slurmctld/core/state/stock_job.h"
 
 void notes_read(const struct core *c, struct job *j, const struct job_record *m, enum wire_version release);
-void notes_write(const struct job *j, struct job_record *m, enum wire_version release, struct arena *mem);
+void notes_write(const struct core *c, const struct job *j, struct job_record *m, enum wire_version release, struct arena *mem);
 /* A record's whole_node as WHOLE_*. */
 uint8_t notes_whole_read(uint8_t whole, enum wire_version release);
 

@@ -39,7 +39,7 @@ static void there_and_back(const struct move *r)
 	j->bitflags |= r->note;
 	wire_init(&job_record_desc, &m);
 	job_to_record(W.c, j, &m, &mem);
-	notes_write(j, &m, r->release, &mem);
+	notes_write(W.c, j, &m, r->release, &mem);
 	ok(job_is_running(j) == r->runs && !(m.bit_flags & SEGMENT_SIZE_SET) == !r->flagged, "export: %s", r->name);
 	job_from_record(W.c, back, &m, W.now);
 	notes_read(W.c, back, &m, r->release);
