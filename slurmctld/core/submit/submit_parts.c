@@ -154,8 +154,8 @@ static enum err parts_access(struct core *c, struct draft *t)
 
 	for (uint32_t i = 0; i < t->part_count; i++) {
 		rc = part_access(c, t->part[i], t);
-		/* ANY: one and the same partition has to allow the job's size and its account */
-		if (rc == E_OK && enforce == ENFORCE_ANY && t->part_count > 1)
+		/* ANY: one and the same partition has to allow the job's size and its account.  ALL: the first one that refuses is told. */
+		if (rc == E_OK && enforce && t->part_count > 1)
 			rc = assoc_part_takes(c, t->part[i], t->uid, t->d->account, t->d->qos);
 		if (rc == E_OK) {
 			any = true;
