@@ -61,7 +61,7 @@ static void node_idle_again(struct node *n)
 	n->core_sharers = NULL;
 	n->cpus_alloc = 0;
 	n->mem_alloc_mb = 0;
-	n->run_jobs = n->comp_jobs = n->sharing_jobs = n->apart_jobs = 0;
+	n->run_jobs = n->comp_jobs = n->sharing_jobs = n->sharers_aside = n->apart_jobs = 0;
 	n->owner_uid = NO_VAL;
 	n->owner_jobs = 0;
 	node_set_str(&n->mcs_label, NULL);

@@ -206,6 +206,8 @@ static void alloc_weigh(struct core *c, struct job *j, struct job_share *s, bool
 	if (j->alloc->shares)
 		n->sharing_jobs = add ? n->sharing_jobs + 1 :
 			n->sharing_jobs ? n->sharing_jobs - 1 : 0;
+	if (j->alloc->stands_aside)
+		n->sharers_aside = add ? n->sharers_aside + 1 : n->sharers_aside - 1;
 }
 
 void alloc_memory_lower(struct core *c, struct job *j, uint64_t mb)
@@ -296,6 +298,11 @@ static void alloc_share_cores(struct core *c, struct job_alloc *a, bool is)
 	a->shares_cores = is;
 }
 
+static bool stands_aside(const struct job *j)
+{
+	return j->alloc->shares && j->bitflags & JOB_STOPPED_FOR_GOOD;
+}
+
 void alloc_charge(struct core *c, struct job *j)
 {
 	struct job_alloc *a = j->alloc;
@@ -307,6 +314,7 @@ void alloc_charge(struct core *c, struct job *j)
 	 * started before its partition shared, and keeps them off. */
 	a->apart = !a->shares && !(job_mixes(j, j->part) && (j->part->max_share & ~SHARED_FORCE) <= 1);
 	a->counted = !job_is_completing(j);
+	a->stands_aside = stands_aside(j);
 	alloc_share_cores(c, a, a->yields_cores && a->counted && job_base(j) == JOB_RUNNING);
 	for (uint32_t i = 0; i < a->node_count; i++) {
 		struct node *n = c->node[a->share[i].node];
@@ -332,10 +340,12 @@ void alloc_yield_cores(struct core *c, struct job *j)
 		alloc_share_cores(c, j->alloc, false);
 		return;
 	}
+	j->alloc->stands_aside = stands_aside(j);
 	for (uint32_t i = 0; i < j->alloc->node_count; i++) {
 		struct node *n = c->node[j->alloc->share[i].node];
 
 		weigh_cores(c, j, &j->alloc->share[i], false);
+		n->sharers_aside += j->alloc->stands_aside;
 		n->sharing_part = j->alloc->shares ? NO_VAL : n->sharing_part;
 		node_settle(c, n);
 	}
@@ -368,9 +378,10 @@ bool alloc_retake_cores(struct core *c, struct job *j)
 	}
 	for (uint32_t i = 0; i < a->node_count; i++) {
 		weigh_cores(c, j, &a->share[i], true);
+		c->node[a->share[i].node]->sharers_aside -= a->stands_aside;
 		node_settle(c, c->node[a->share[i].node]);
 	}
-	a->yields_cores = false;
+	a->yields_cores = a->stands_aside = false;
 	alloc_share_cores(c, a, false);
 	return true;
 }

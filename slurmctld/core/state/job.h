@@ -123,6 +123,7 @@ struct job_alloc {
 	bool gone_whole;                /* ... from its nodes, not only from its cores */
 	bool whole_node;
 	bool yields_cores;              /* it was suspended: others may have its cores */
+	bool stands_aside;              /* it shares cores, and an administrator has suspended it.  Not saved */
 	bool shares_cores;              /* it runs again, on cores that others took meanwhile */
 	bool hollow;                    /* its nodes were edited while slurmctld was away: it has nothing on them, and must end */
 	bool charged;                   /* alloc_charge ran */

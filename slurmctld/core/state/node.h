@@ -79,6 +79,7 @@ struct node {
 	struct node_devices *devices;   /* NULL: nothing was said yet */
 	uint32_t run_jobs, comp_jobs;   /* jobs here running/suspended; completing */
 	uint32_t sharing_jobs;          /* of run_jobs, in OverSubscribe partitions */
+	uint32_t sharers_aside;         /* of those, suspended by an administrator: their cores are free for anybody */
 	uint32_t sharing_part;          /* the partition of the sharing jobs; NO_VAL: several, or one is suspended or has the whole node */
 	uint32_t apart_jobs;            /* of all but suspended ones, those that want no sharers beside them */
 	bool modes_due;                 /* a job has just changed its modes: the order to reboot names them */
@@ -292,7 +293,7 @@ uint32_t bits_first(uint64_t v);        /* GRES_DEVICES_MAX: none */
  * have given up their cores. */
 static inline uint32_t node_jobs_there(const struct node *n)
 {
-	return (n->cpus_alloc || n->sharing_jobs ? n->run_jobs : 0) + n->comp_jobs;
+	return (n->cpus_alloc || n->sharing_jobs > n->sharers_aside ? n->run_jobs : 0) + n->comp_jobs;
 }
 
 #endif
