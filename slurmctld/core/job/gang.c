@@ -18,16 +18,15 @@ struct turn {
 	int64_t since;
 };
 
-static bool shares_cores(const struct job *j)
+static bool shares_cores(const struct core *c, const struct job *j)
 {
-	return j->alloc && j->alloc->shares && j->alloc->counted &&
-		(job_is_running(j) || (job_base(j) == JOB_SUSPENDED && j->priority));
+	return j->alloc && j->alloc->shares && j->alloc->counted && (job_is_running(j) || stopped_goes_on(c, j));
 }
 
 /* The first component, from k on, that does. */
-static struct job *sharing(struct job *k)
+static struct job *sharing(const struct core *c, struct job *k)
 {
-	while (k && !shares_cores(k))
+	while (k && !shares_cores(c, k))
 		k = k->ties->het_next;
 	return k;
 }
@@ -46,9 +45,9 @@ static int turn_cmp(const void *x, const void *y)
 	return a->job->id < b->job->id ? -1 : a->job->id > b->job->id;
 }
 
-static struct turn turn_of(struct job *leader, bool change)
+static struct turn turn_of(const struct core *c, struct job *leader, bool change)
 {
-	const struct job *j = sharing(leader);
+	const struct job *j = sharing(c, leader);
 	bool runs = job_is_running(j);
 	struct turn t = { .job = leader, .tier = j->part ? j->part->priority_tier : 0,
 			  .order = !runs ? TURN_WAITS : change ? TURN_OVER : TURN_GOES_ON,
@@ -83,17 +82,17 @@ static bool cores_meet(struct core *c, const struct job_alloc *a, struct bitset 
 /* Has nobody who goes first one of its cores?  Then they are its own. */
 static bool takes_cores(struct core *c, struct job *j, struct bitset **taken)
 {
-	for (struct job *k = sharing(j); k; k = sharing(k->ties->het_next))
+	for (struct job *k = sharing(c, j); k; k = sharing(c, k->ties->het_next))
 		if (cores_meet(c, k->alloc, taken, false))
 			return false;
-	for (struct job *k = sharing(j); k; k = sharing(k->ties->het_next))
+	for (struct job *k = sharing(c, j); k; k = sharing(c, k->ties->het_next))
 		cores_meet(c, k->alloc, taken, true);
 	return true;
 }
 
 static void turn_change(struct core *c, struct job *j, bool on, struct effects *out)
 {
-	for (struct job *k = sharing(j); k; k = sharing(k->ties->het_next)) {
+	for (struct job *k = sharing(c, j); k; k = sharing(c, k->ties->het_next)) {
 		if (!on && job_is_running(k))
 			job_suspend(c, k, false, out);
 		else if (on && !job_is_running(k))
@@ -110,8 +109,8 @@ static void take_turns(struct core *c, bool change, bool all, struct effects *ou
 	uint32_t n = 0;
 
 	for (const struct holder *h = c->placer->holders; h; h = h->next)
-		if (!het_is_part(h->job) && sharing(h->job))
-			v[n++] = turn_of(h->job, change);
+		if (!het_is_part(h->job) && sharing(c, h->job))
+			v[n++] = turn_of(c, h->job, change);
 	qsort(v, n, sizeof(*v), turn_cmp);
 	c->gang_waiting = 0;
 	for (uint32_t i = 0; i < n; i++) {

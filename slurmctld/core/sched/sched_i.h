@@ -387,9 +387,6 @@ void rooms_used(struct core *c, uint32_t job_id);
 /* ---- stopped.c --------------------------------------------------------- */
 /* Jobs that were resumed on cores of others are counted on their nodes again once these have left. */
 void stopped_take_back(struct core *c);
-/* Will a suspended job go on by itself?  One that an administrator has suspended has no priority.  scontrol release gives it
- * one, which is no resume, except that PreemptMode=GANG then gives it turns. */
-bool stopped_goes_on(const struct core *c, const struct job *k);
 
 /* ---- license_claims.c -------------------------------------------------- */
 /* The job, or the leader of components, was found to wait for licenses; key is its place in the queue. */

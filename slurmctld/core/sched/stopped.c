@@ -7,12 +7,6 @@
 
 #define STOPPED_WORK 2          /* a suspended job, or one of its nodes, costs a placement as much as 2 nodes */
 
-bool stopped_goes_on(const struct core *c, const struct job *k)
-{
-	return job_base(k) == JOB_SUSPENDED && k->priority &&
-		(!(k->bitflags & JOB_STOPPED_FOR_GOOD) || c->conf->preemptmode & PREEMPT_MODE_GANG);
-}
-
 static bool waits_to_go_on(const struct core *c, const struct job *k)
 {
 	return stopped_goes_on(c, k) && k->alloc && !job_is_completing(k);

@@ -298,6 +298,12 @@ static void alloc_share_cores(struct core *c, struct job_alloc *a, bool is)
 	a->shares_cores = is;
 }
 
+bool stopped_goes_on(const struct core *c, const struct job *k)
+{
+	return job_base(k) == JOB_SUSPENDED && k->priority &&
+		(!(k->bitflags & JOB_STOPPED_FOR_GOOD) || c->conf->preemptmode & PREEMPT_MODE_GANG);
+}
+
 static bool stands_aside(const struct job *j)
 {
 	return j->alloc->shares && j->bitflags & JOB_STOPPED_FOR_GOOD;

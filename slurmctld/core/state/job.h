@@ -156,6 +156,9 @@ bool job_shares(const struct job *j);
 bool job_owns(const struct job *j);
 /* Does it run among sharers there?  All jobs of a partition with FORCE do, FORCE:1 as well. */
 bool job_mixes(const struct job *j, const struct part *p);
+/* Will a suspended job go on by itself?  One that an administrator has suspended has no priority.  scontrol release gives it
+ * one, which is no resume, except that PreemptMode=GANG then gives it turns. */
+bool stopped_goes_on(const struct core *c, const struct job *k);
 
 /* Array bookkeeping of the record that stands for tasks not yet started.
  * A task gets a record of its own when it starts. */
