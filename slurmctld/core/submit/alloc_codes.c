@@ -40,12 +40,12 @@ static bool would_lack_nodes(struct core *c, const struct job *j)
 		sched_lacks_nodes(c, j);
 }
 
-/* Has the job one partition, which does not take its size or its user? */
-static bool part_is_shut(const struct core *c, const struct job *j)
+/* Has the job one partition, which does not take its number of nodes?  If it is not `eligible`, also: or its user? */
+static bool part_is_shut(const struct core *c, const struct job *j, bool eligible)
 {
 	uint32_t wait = strchr(job_str(j, JS_PARTITION), ',') ? 0 : part_refuses(c, j, j->part);
 
-	return wait == WAIT_PART_NODE_LIMIT || wait == WAIT_PART_CONFIG || wait == WAIT_ACCOUNT || wait == WAIT_QOS;
+	return wait == WAIT_PART_NODE_LIMIT || (!eligible && (wait == WAIT_PART_CONFIG || wait == WAIT_ACCOUNT || wait == WAIT_QOS));
 }
 
 /* The code for a job that has found nodes, but in no one block, ring or torus; or `otherwise`. */
@@ -65,7 +65,7 @@ enum err alloc_waiting_code(struct core *c, const struct job *j, enum wire_versi
 
 	if (j->alloc)
 		return E_OK;
-	if ((!j->priority || early || j->reason == WAIT_TIME || j->reason == WAIT_DEPENDENCY) && part_is_shut(c, j))
+	if (part_is_shut(c, j, j->priority && !early && j->reason != WAIT_TIME && j->reason != WAIT_DEPENDENCY))
 		return E_REQUESTED_PART_CONFIG_UNAVAILABLE;
 	if (!j->priority)
 		return E_JOB_HELD;
