@@ -57,8 +57,7 @@ static void bits_widen(struct bitset **b, uint32_t bits)
 static void node_idle_again(struct node *n)
 {
 	bitset_clear_all(n->cores_used);
-	free(n->core_sharers);
-	n->core_sharers = NULL;
+	node_core_counts_free(n);
 	n->cpus_alloc = 0;
 	n->mem_alloc_mb = 0;
 	n->run_jobs = n->comp_jobs = n->sharing_jobs = n->sharers_aside = n->apart_jobs = 0;

@@ -434,7 +434,7 @@ static void check_noted(struct vcluster *v, const struct node *n)
 static void check_node(struct vcluster *v, struct node *n)
 {
 	struct bitset *used = bitset_new(n->cores);
-	uint32_t run = 0, comp = 0, cpus = 0, aside = 0, *sharers = mem_zalloc(n->cores * sizeof(*sharers));
+	uint32_t run = 0, comp = 0, cpus = 0, aside = 0, overlaid = 0, *sharers = mem_zalloc(n->cores * sizeof(*sharers));
 	uint64_t mem = 0;
 	bool whole = false;
 
@@ -446,6 +446,7 @@ static void check_node(struct vcluster *v, struct node *n)
 		run += j->alloc->counted;
 		comp += !j->alloc->counted;
 		aside += j->alloc->stands_aside;
+		overlaid += j->alloc->shares_cores;
 		cpus += j->alloc->yields_cores ? 0 : s->cpus;
 		mem += s->mem_mb;
 		whole |= j->alloc->whole_node;
@@ -469,6 +470,8 @@ static void check_node(struct vcluster *v, struct node *n)
 	if (run != n->run_jobs || comp != n->comp_jobs)
 		vcluster_fault(v, "%s counts %u+%u jobs, has %u+%u", n->name, n->run_jobs, n->comp_jobs, run,
 		      comp);
+	if (overlaid != n->overlaid_jobs || !overlaid != !n->core_overlays)
+		vcluster_fault(v, "%s counts %u jobs on cores of others, has %u", n->name, n->overlaid_jobs, overlaid);
 	if (aside != n->sharers_aside)
 		vcluster_fault(v, "%s counts %u suspended sharers, has %u", n->name, n->sharers_aside, aside);
 	if (cpus != n->cpus_alloc || (cpus > n->cpus && !n->sharing_jobs))

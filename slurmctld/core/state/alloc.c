@@ -286,13 +286,29 @@ bool job_mixes(const struct job *j, const struct part *p)
 	return p && (p->max_share & SHARED_FORCE || (p->max_share > 1 && j->shared == JOB_SHARED_OK));
 }
 
+static void share_overlay(struct node *n, const struct job_alloc *a, const struct job_share *s, bool add)
+{
+	if (!add && !n->overlaid_jobs)          /* the node's cores were edited */
+		return;
+	if (!n->core_overlays)
+		n->core_overlays = mem_zalloc(n->cores * sizeof(*n->core_overlays));
+	for (uint32_t k = 0; k < s->cores && k < n->cores; k++)
+		if (holds_core(a, s, k))
+			n->core_overlays[k] = add ? n->core_overlays[k] + 1 : n->core_overlays[k] - 1;
+	n->overlaid_jobs = add ? n->overlaid_jobs + 1 : n->overlaid_jobs - 1;
+	if (!n->overlaid_jobs) {
+		free(n->core_overlays);
+		n->core_overlays = NULL;
+	}
+}
+
 /* Does it run on cores that others have?  The nodes count those jobs. */
 static void alloc_share_cores(struct core *c, struct job_alloc *a, bool is)
 {
 	for (uint32_t i = 0; i < a->node_count && a->shares_cores != is; i++) {
 		struct node *n = c->node[a->share[i].node];
 
-		n->overlaid_jobs = is ? n->overlaid_jobs + 1 : n->overlaid_jobs - 1;
+		share_overlay(n, a, &a->share[i], is);
 		node_settle(c, n);
 	}
 	a->shares_cores = is;
@@ -321,6 +337,7 @@ void alloc_charge(struct core *c, struct job *j)
 	a->apart = !a->shares && !(job_mixes(j, j->part) && (j->part->max_share & ~SHARED_FORCE) <= 1);
 	a->counted = !job_is_completing(j);
 	a->stands_aside = stands_aside(j);
+	a->shares_cores = false;        /* the nodes count anew */
 	alloc_share_cores(c, a, a->yields_cores && a->counted && job_base(j) == JOB_RUNNING);
 	for (uint32_t i = 0; i < a->node_count; i++) {
 		struct node *n = c->node[a->share[i].node];
@@ -539,7 +556,7 @@ void alloc_give_up(struct core *c, struct job *j, const struct bitset *gone)
 		}
 		alloc_weigh(c, j, s, false);
 		if (a->shares_cores)
-			n->overlaid_jobs--;
+			share_overlay(n, a, s, false);
 		bitset_clear(a->nodes, s->node);
 		assert(n->run_jobs);
 		n->run_jobs--;

@@ -209,10 +209,19 @@ uint16_t node_cpus_held(const struct node *n)
 {
 	uint32_t per = n->cores && n->cpus > n->cores ? n->cpus / n->cores : 1;
 	uint32_t cores = n->cores_used ? bitset_count(n->cores_used) : 0, most = core_spec_cpus_left(n);
+	bool shared = n->sharing_jobs && n->core_sharers;
 
-	for (uint32_t k = 0; n->sharing_jobs && n->core_sharers && k < n->cores; k++)
-		cores += n->core_sharers[k] && !bitset_test(n->cores_used, k);
+	for (uint32_t k = 0; (shared || n->core_overlays) && k < n->cores; k++)
+		cores += ((shared && n->core_sharers[k]) || (n->core_overlays && n->core_overlays[k])) && !bitset_test(n->cores_used, k);
 	return (uint16_t)(cores * per < most ? cores * per : most);
+}
+
+void node_core_counts_free(struct node *n)
+{
+	free(n->core_sharers);
+	free(n->core_overlays);
+	n->core_sharers = n->core_overlays = NULL;
+	n->overlaid_jobs = 0;
 }
 
 void node_ask_later(struct core *c, struct node *n, int64_t when)
@@ -414,8 +423,7 @@ void node_from_conf(struct core *c, struct node *n, const struct conf_node *cn)
 	if (!n->cores_used || n->cores_used->bits != n->cores) {
 		bitset_free(n->cores_used);
 		n->cores_used = bitset_new(n->cores);
-		free(n->core_sharers);
-		n->core_sharers = NULL;
+		node_core_counts_free(n);
 	}
 	free(n->gres);
 	n->gres = mem_zalloc((c->gres_type_count ? c->gres_type_count : 1) * sizeof(*n->gres));
@@ -481,7 +489,7 @@ void node_free(struct node *n)
 	free(n->gres);
 	node_gres_free(n);
 	bitset_free(n->cores_used);
-	free(n->core_sharers);
+	node_core_counts_free(n);
 	bitset_free(n->parts);
 	conf_unref(n->keep);
 	free(n);

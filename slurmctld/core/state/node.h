@@ -84,6 +84,7 @@ struct node {
 	uint32_t apart_jobs;            /* of all but suspended ones, those that want no sharers beside them */
 	bool modes_due;                 /* a job has just changed its modes: the order to reboot names them */
 	uint32_t overlaid_jobs;         /* resumed on cores that others took meanwhile */
+	uint32_t *core_overlays;        /* by core: of those, the jobs that have it; NULL while there are none */
 	uint32_t owner_uid;             /* exclusive=user: NO_VAL nobody */
 	uint32_t owner_jobs;            /* of run_jobs and comp_jobs, those that make him the owner */
 	/* from registrations and updates */
@@ -217,6 +218,8 @@ static inline uint32_t node_tpc(const struct node *n)
 }
 /* CPUs that nobody else can have: a core is held as a whole. */
 uint16_t node_cpus_held(const struct node *n);
+/* No job is counted on its cores, beside those of cores_used. */
+void node_core_counts_free(struct node *n);
 
 #define GPU_CORE_FREE UINT8_MAX
 /* RestrictedCoresPerGPU: the number of the GPU for whose jobs each core is kept, GPU_CORE_FREE:
