@@ -748,7 +748,7 @@ TABLE: tuple[Known, ...] = (
           "a step takes the GPUs near its job's cores; on stock only in a job of one node", site="gres.conf=(near|links)"),
     Known(ANY, "PriorityWeightTRES", r"^job \S+ Priority$", r"\d+", r"\d+", "an update makes stock weigh what a job has got, ours what it has asked for", "^(?!.*UNPLACED)"),
     Known(ANY, r"scontrol requeue \{j", r"^job \S+ Priority$", r"\d+", r"\d+", "the same, of its last run", "PENDING", site="PriorityWeightTRES"),
-    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
+    Known(ANY, "conf .*OverSubscribe=(FORCE|YES:3)", r"^node \S+ State$", "MIXED|ALLOCATED", "MIXED|ALLOCATED", "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "^set .*ExclusiveUser=YES", r"^node \S+ Owner$", "N/A", r"\w+\(\d+\)", "stock gives a node no owner for a job that was suspended before"),
     Known(ANY, "conf NodeName=.* CPUs=4", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?[5-9].*", r"(cpu=)?4.*", "stock counts more CPUs in use than the node has"),
     Known(ANY, r"srun -l .*--pty", "^command out$", ".+", ".+", "srun labels each piece that comes from a terminal, wherever that begins"),
@@ -776,7 +776,8 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "StartTime=now$", r"^job \S+ EligibleTime$", TIME, "Unknown", "stock calls a job eligible from then on though it waits for another", "PENDING|CANCELLED"),
     Known(ANY, r"StartTime=now\+|--begin=now\+", r"^job \S+ EligibleTime$", TIME, "Unknown",
           "stock calls a job eligible from its begin time on though its dependency can never be satisfied", "HOPELESS"),
-    Known(ANY, "conf .*OverSubscribe=FORCE", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?\d+(,gres\S+)?", r"(cpu=)?\d+(,gres\S+)?", "the same"),
+    Known(ANY, "conf .*OverSubscribe=(FORCE|YES:3)", r"^node \S+ (AllocTRES|CPUAlloc)$", r"(cpu=)?\d+(,gres\S+)?", r"(cpu=)?\d+(,gres\S+)?",
+          "jobs that may share CPUs lie on the same ones, or on others"),
     Known(ANY, "NumTasks=", r"^job \S+ (NumCPUs|ReqTRES)$", r"(cpu=)?(\d\d|6|9)\b.*", r"(cpu=)?3\b.*",
           "stock asks for a CPU a task then, as ours, but reckons again with -c where the job has GPUs", "PENDING|CANCELLED"),
     Known(ANY, "NumTasks=", r"^sacct \S+ [^.]+$", r"(\S+\|){5}billing=\d\d,[^|]*gres.*", r"(\S+\|){5}billing=\d,[^|]*gres.*", "the same in the accounts"),
@@ -1074,6 +1075,16 @@ TABLE: tuple[Known, ...] = (
           r"(?s).* tasks=\d+:\d,\d .*", "stock spreads tasks evenly though a core then has more than --ntasks-per-core", site="ThreadsPerCore=4"),
     Known(ANY, r"sbatch (?!.*job\.sh).*--ntasks-per-core=1", "^command out$", r"(?s).* tasks=4:2\(x2\) .*cpus=\d:3,1.*", r"(?s).* tasks=4:3,1 .*",
           "stock puts two tasks on a node where the job has one CPU", site="CR_CPU"),
+    Known(ANY, r"^in .*srun -n(8|16) ", "^command (err|out|status)$", r"0?|(\d+ on .* tasks=(8|16):\d+ .* cpus=[1-7]:\d\n?)+", ".*More processors requested.*|1|",
+          "a step with one task for each core of the node: stock runs it on the few CPUs of its job, and refuses one task more or less"),
+    Known(ANY, r"^in .*srun -n(8|16) ", r"^sacct \S+ \S+\.\d+$", r".*\|COMPLETED\|0:0\|\|\|cpu=(8|16),gres/gpu=.*", "", "the same"),
+    Known(ANY, "scontrol resume", r"^node \S+ State$", "MIXED", "ALLOCATED", "a job was resumed on the cores of another: all CPUs are taken, and stock's sum is not the node's"),
+    Known(ANY, "scontrol suspend", r"^node \S+ MCS_label$", "N/A", r"\w+", "when stock starts anew it forgets the label that a suspended job has given its node"),
+    Known(ANY, "^set AccountingStorageEnforce=associations$", r"^job \S+ Reason$", LIMIT, "Priority|Resources", "limits hold no more: stock keeps the words of one"),
+    Known(ANY, r"jobid=\S+ Deadline=", r"^job \S+ EligibleTime$", "Unknown", TIME, "tasks that waited for their array's throttle have missed their deadline", "DEADLINE"),
+    Known(ANY, "# kill -TERM", r"^job \S+ StartTime$", TIME, "Unknown", "it has ended while it waited: stock goes on showing the start that it had expected", "UNPLACED"),
+    Known(ANY, "--deadline=", r"^sacct \S+ j\d+$", r".*\|DEADLINE\|[^|]*\|[^|]*\|[^|]*\|billing=[^|]*\|0\|.*", r".*\|DEADLINE\|[^|]*\|[^|]*\|[^|]*\|\|.*",
+          "stock books CPUs for a job that has missed its deadline and never had a node"),
 )
 UNBILLED = "stock does not bill parts of heterogeneous jobs"
 IDLE: tuple[Idle, ...] = (
@@ -1167,6 +1178,7 @@ IDLE: tuple[Idle, ...] = (
     Idle(r"^job \S+ said$", r"s(run|alloc): (Insufficient resources in topology unit|No suitable topology unit found[^\n]*|Exceeded maximum node[^\n]*)\n",
          "the nodes are busy: stock tells where its search has ended, also for a job behind others", site="topology/"),
     Idle("^command out$", r"(?<= mem=)\d+(?=:)", "the memory that stock writes into a job with --mem=0 under select/linear", r"--mem=0\b", site="select/linear"),
+    Idle("^command err$", r"(?<=bind_type:)threads,|,one_thread(?=\))", "neither node can bind the tasks; stock's words for it have more flags", "--hint=nomultithread"),
 )
 ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ (JOB_GRES|on \S+ GRES)$", "stock names gres as they were asked for, ours as slurm.conf has them"),
@@ -1174,8 +1186,8 @@ ORDER: tuple[Order, ...] = (
     Order(r"^job \S+ Partition$|^sacct ", "stock sorts a job's partitions by tier when it has found room for it, ours always"),
 )
 BETTER: tuple[Better, ...] = (
-    Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} TresPerTask=gres/gpu:1$", "Access/permission denied", r"\1",
-           "stock refuses the owner GPUs for each task beside those for each node", "--gres=gpu:"),
+    Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} TresPer(?:Task|Node)=gres/gpu:1$", "Access/permission denied", r"\1",
+           "stock refuses the owner GPUs for each task beside those for each node", "--gres=gpu:|--gpus-per-task="),
     Better(ANY, r"sbatch -J (\w+) .*--gpus=a100:1,v100:1 ", "node configuration is not available", r"\1",
            "stock refuses GPUs of two types beside DefCpuPerGPU, though a node has room", earlier="DefCpuPerGPU="),
     Better(ANY, r"^alice\$ scontrol update jobid=\{(j\d+)\} (QOS=\w+ )?TimeLimit=\d+$", "Access/permission denied", r"\1",
@@ -1195,7 +1207,7 @@ BETTER: tuple[Better, ...] = (
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d", "More processors requested", r"\1",
            "without -n stock makes a task for each thread, and then finds too few cores", "--ntasks-per-core=1"),
     Better(ANY, r"in \{(j\d+)\S*\}: srun (?!.* -n\d).*-c\d.* --ntasks-per-core=1", "More processors requested", r"\1", "the same"),
-    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|--cpus-per-gpu=|--gpus-per-task=|--gres=gpu:)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
+    Better(ANY, r"in \{(j\d+)\S*\}: srun --immediate .*(-c|-G|--cpus-per-gpu=|--gpus-per-task=|--gres=gpu:)\d.*cpus\.sh", "Requested nodes are busy", r"\1",
            "the job has too few cores near the step's GPUs: stock waits for ever, ours takes its others", "enforce-binding"),
     Better(ANY, r"in \{(j\d+)\S*\}: \S+ -r\d .*(-G|--gpus=)\d", "Requested nodes are busy|Cancelled pending job step", r"\1",
            "stock chooses a step's node for its GPUs before it looks at --relative, and waits for ever"),
@@ -1373,6 +1385,10 @@ BETTER: tuple[Better, ...] = (
            "its node is in its reservation, and in another that overlaps that: ours lets it wait", earlier=r"(?i)create reservation.* flags=\S*overlap"),
     Better(ANY, r"sbatch -J (\w+) (?!.*job\.sh).*-p \w+,", "Requested partition configuration not available now", r"\1",
            "one of its partitions wants a reservation: stock does not try the next for a job that may not wait", "ReqResv=YES"),
+    Better(ANY, r"sbatch -J (\w+) (?=.*--reservation=\w+ )(?=.*(-N[2-9]|-w ))", "Requested node configuration is not available", r"\1",
+           "another reservation overlaps the job's: ours lets it wait until that one ends", earlier=r"create reservation.* [Ff]lags=\S*(maint|overlap)"),
+    Better(ANY, r"in \{(j\d+)\S*\}: srun .*--cpu-bind=\S*_ldom", "Entire node must be allocated", r"\1",
+           "the job has too few cores near the step's GPUs: stock lays several tasks on each of them, ours takes its others", "--exclusive.*enforce-binding"),
 )
 APART: tuple[Apart, ...] = (
     Apart(ANY, "sbatch", "NumNodes", r"\d", r"\d", "of a range that an administrator has set stock gives the least; ours as many as it can, as at a submission",
@@ -1504,7 +1520,8 @@ APART: tuple[Apart, ...] = (
     Apart(ANY, r"(?=.*--gpus-per-task).*--gpus-per-socket", "JobState", "PENDING", "RUNNING", "stock takes such a job and never starts it"),
     Apart(ANY, r"-t 15 --time-min=20", "JobState", "PENDING|RUNNING", "", "with the flag PartitionTimeLimit stock takes a least time "
           "that is above the job's own limit"),
-    Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued", "requeue |state=(down|future)"),
+    Apart(ANY, "sbatch", "Reason", "JobHeldAdmin", "BeginTime", "stock holds a job that was suspended when it is requeued",
+          r"requeue |state=(down|future)|rm -f on\.wait", lately="requeue |state=(down|future)"),
     Apart(ANY, "--spread-job", "Reason", r"PartitionNodeLimit|(QOS|Assoc)\w+Node\w*Limit", "None",
           "with more tasks than the partition or a limit allows nodes stock waits for ever"),
     Apart(ANY, r"-p short(,main)? .*-c[3-9] .*--spread-job -N2 -n4", "JobState", "RUNNING|PENDING", "",
@@ -1724,6 +1741,13 @@ APART: tuple[Apart, ...] = (
           site="select/linear", more="ours"),
     Apart(ANY, r"sbatch (?!.* job\.sh).* -q \w+,.*--tmp=", "JobState", "PENDING", "", "no node has its disk, and one of its QOS does not allow its time: "
           "stock keeps it for ever, ours refuses it"),
+    Apart(ANY, r"-p short .*(-c16|--mem=40G)", "Priority", r"[1-9]\d*", "0", "a limit kept both from looking for nodes, of which none will do: ours "
+          "has found that out when the limit had room for a moment", "^end ", LIMIT),
+    Apart(ANY, r" -G\d .*--mem-per-gpu=8G", r"on \w+ (GRES|Mem)", r"gpu:\S+|\d+", r"gpu:\S+|\d+", "stock gives four GPUs of a node, and with them more memory than it has"),
+    Apart(ANY, "--mem=", r"on \w+ CPUs", r"\d+", r"\d+", "MaxMemPerCPU has raised its CPUs: ours gives the whole sockets that both charge for",
+          site="PartitionName=.*CR_Socket", earlier="MaxMemPerCPU=", more="ours"),
+    Apart(ANY, "sbatch", "JobState", "RUNNING", "PENDING", "when stock starts anew it forgets whose node a suspended job has made it",
+          earlier="scontrol suspend", lately=ANEW, site="MCSParameters=", waits="Resources"),
 )
 
 # Nodes that differ so go their own ways, and the jobs after them: the round is over.  `typed` is about the last line.
