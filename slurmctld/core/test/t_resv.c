@@ -509,8 +509,35 @@ static void taken_of_several(void)
 	world_end(&w);
 }
 
+static bool starts_after_overlap(uint64_t flag)
+{
+	struct job_desc_msg *d;
+	struct world w;
+	uint32_t id;
+	bool waited, runs;
+
+	world_begin(&w, "ClusterName=test\nSlurmctldHost=ctl\nSlurmUser=root\nNodeName=c[1-2]\nPartitionName=normal Nodes=ALL Default=YES\n");
+	register_all(&w);
+	make(&w, "own", w.now, 100, NO_VAL64, "c[1-2]");
+	make(&w, "other", w.now, 1, flag, "c2");
+	d = desc(&w, true);
+	d->reservation = "own";
+	d->min_nodes = 2;
+	d->time_limit = 10;
+	id = submit(&w, d);
+	sched(&w);
+	waited = id && state_of(&w, id) == JOB_PENDING;
+	tick(&w, 61);
+	sched(&w);
+	runs = waited && state_of(&w, id) == JOB_RUNNING;
+	world_end(&w);
+	return runs;
+}
+
 int main(void)
 {
+	ok(starts_after_overlap(RESV_MAINT), "a job waits for nodes of its reservation that a maintenance has, and then starts");
+	ok(starts_after_overlap(RESV_OVERLAP), "so it does beside OVERLAP");
 	taken_of_several();
 	ok(endless_after(RESV_DUR_PLUS, 60, 0) == 365 * 1440 + 60, "an hour is added to a reservation without an end");
 	ok(endless_after(RESV_DUR_MINUS, 60, 0) == 365 * 1440 - 60, "an hour is taken from it");
