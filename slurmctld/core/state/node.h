@@ -218,7 +218,7 @@ static inline uint32_t node_tpc(const struct node *n)
 }
 /* CPUs that nobody else can have: a core is held as a whole. */
 uint16_t node_cpus_held(const struct node *n);
-/* No job is counted on its cores, beside those of cores_used. */
+/* Forget the jobs that core_sharers and core_overlays count. */
 void node_core_counts_free(struct node *n);
 
 #define GPU_CORE_FREE UINT8_MAX
