@@ -1082,7 +1082,7 @@ TABLE: tuple[Known, ...] = (
     Known(ANY, "scontrol suspend", r"^node \S+ MCS_label$", "N/A", r"\w+", "when stock starts anew it forgets the label that a suspended job has given its node"),
     Known(ANY, "^set AccountingStorageEnforce=associations$", r"^job \S+ Reason$", LIMIT, "Priority|Resources", "limits hold no more: stock keeps the words of one"),
     Known(ANY, r"jobid=\S+ Deadline=", r"^job \S+ EligibleTime$", "Unknown", TIME, "tasks that waited for their array's throttle have missed their deadline", "DEADLINE"),
-    Known(ANY, "# kill -TERM", r"^job \S+ StartTime$", TIME, "Unknown", "it has ended while it waited: stock goes on showing the start that it had expected", "UNPLACED"),
+    Known(ANY, "# kill -TERM", r"^job \S+ StartTime$", TIME, "Unknown", "it has ended while it waited: stock goes on showing the start that it had expected", "CANCELLED UNPLACED"),
     Known(ANY, "--deadline=", r"^sacct \S+ j\d+$", r".*\|DEADLINE\|[^|]*\|[^|]*\|[^|]*\|billing=[^|]*\|0\|.*", r".*\|DEADLINE\|[^|]*\|[^|]*\|[^|]*\|\|.*",
           "stock books CPUs for a job that has missed its deadline and never had a node"),
 )
@@ -1743,8 +1743,8 @@ APART: tuple[Apart, ...] = (
           "stock keeps it for ever, ours refuses it"),
     Apart(ANY, r"-p short .*(-c16|--mem=40G)", "Priority", r"[1-9]\d*", "0", "a limit kept both from looking for nodes, of which none will do: ours "
           "has found that out when the limit had room for a moment", "^end ", LIMIT),
-    Apart(ANY, r" -G\d .*--mem-per-gpu=8G", r"on \w+ (GRES|Mem)", r"gpu:\S+|\d+", r"gpu:\S+|\d+", "stock gives four GPUs of a node, and with them more memory than it has"),
-    Apart(ANY, "--mem=", r"on \w+ CPUs", r"\d+", r"\d+", "MaxMemPerCPU has raised its CPUs: ours gives the whole sockets that both charge for",
+    Apart(ANY, r" -G\d .*--mem-per-gpu=8G", r"on \w+ Mem", "32768", "24576", "stock gives four GPUs of a node, and with them more memory than it has"),
+    Apart(ANY, "--mem=", r"on \w+ CPUs", r"\d+", "4|8|16", "MaxMemPerCPU has raised its CPUs: ours gives the whole sockets that both charge for",
           site="PartitionName=.*CR_Socket", earlier="MaxMemPerCPU=", more="ours"),
     Apart(ANY, "sbatch", "JobState", "RUNNING", "PENDING", "when stock starts anew it forgets whose node a suspended job has made it",
           earlier="scontrol suspend", lately=ANEW, site="MCSParameters=", waits="Resources"),
